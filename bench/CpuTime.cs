@@ -9,7 +9,7 @@ internal static class CpuTime
     private const int SystemField = 15;
     private const double TicksPerSecond = 100;      // USER_HZ, include/asm-generic/param.h
 
-    public static TimeSpan Of(int pid)
+    public static TimeSpan ReadForProcess(int pid)
     {
         var stat = File.ReadAllText($"/proc/{pid}/stat");
         // The second field is the program's name in parentheses and may contain anything, so counting starts after it.

@@ -13,18 +13,18 @@ internal static class Tools
     /// </summary>
     public static void EnsureInstalled(string program, string package)
     {
-        if (Find(program) is not null)
+        if (FindProgram(program) is not null)
             return;
-        if (!Environment.IsPrivilegedProcess || Find("apt-get") is null)
+        if (!Environment.IsPrivilegedProcess || FindProgram("apt-get") is null)
             throw new BenchException($"{program} is missing: install the package {package}");
         Console.Error.WriteLine($"bench: installing {package}");
-        Output("apt-get", "install", "-y", "-q", package);
-        if (Find(program) is null)
+        RunAndReadOutput("apt-get", "install", "-y", "-q", package);
+        if (FindProgram(program) is null)
             throw new BenchException($"{program} is missing even after apt-get install {package}");
     }
 
     /// <summary>Runs a program to its end and returns what it wrote.</summary>
-    public static string Output(string program, params string[] arguments)
+    public static string RunAndReadOutput(string program, params string[] arguments)
     {
         using var process = Start(program, arguments);
         var errors = process.StandardError.ReadToEndAsync();
@@ -50,7 +50,7 @@ internal static class Tools
 
     /// <summary>Starts a program on the given CPUs.</summary>
     /// <param name="processors">A CPU list in taskset(1) syntax.</param>
-    public static Process StartOn(string processors, params string[] command) => Start("taskset", ["-c", processors, .. command]);
+    public static Process StartOnCpus(string processors, params string[] command) => Start("taskset", ["-c", processors, .. command]);
 
     /// <summary>
     /// Returns the total client and server connections that a proxy can have. Each uses a descriptor, and some are reserved for the proxy
@@ -77,7 +77,7 @@ internal static class Tools
         }
     }
 
-    private static string? Find(string program) =>
+    private static string? FindProgram(string program) =>
         $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
             .Select(folder => Path.Combine(folder, program))
             .FirstOrDefault(File.Exists);

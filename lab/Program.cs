@@ -71,12 +71,12 @@ internal static class Program
         root.Add(down);
 
         var explore = new ExploreCommand();
-        explore.SetAction(parsed => ReportErrors(() => explore.Run(parsed, Artifacts())));
+        explore.SetAction(parsed => ReportErrors(() => explore.Run(parsed, FindArtifactsFolder())));
         root.Add(explore);
 
         foreach (var routed in new[] { RoutedCommand.Hoster, RoutedCommand.Bgp })
         {
-            routed.SetAction(_ => ReportErrors(() => routed.Run(Artifacts())));
+            routed.SetAction(_ => ReportErrors(() => routed.Run(FindArtifactsFolder())));
             root.Add(routed);
         }
 
@@ -92,7 +92,7 @@ internal static class Program
     private static int RunScenario(string scenario, bool keep, string earlier)
     {
         LabNetwork.EnsureRoot();
-        var programs = Path.Combine(Artifacts(), "bin");
+        var programs = Path.Combine(FindArtifactsFolder(), "bin");
         if (scenario == "upgrade" && earlier.Length == 0)
             throw new LabException("no earlier version was given: run ./ha lab upgrade, which builds it");
         var reporter = new ScenarioReporter();
@@ -120,8 +120,8 @@ internal static class Program
             reporter.Check(false, e.Message);
         }
 
-        var passed = reporter.End(
-            CpuSchedulingStats.Of(site.Nodes.SelectMany(node => LabNetwork.Processes(node.Name)).Append(Environment.ProcessId)));
+        var passed = reporter.PrintSummary(
+            CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)).Append(Environment.ProcessId)));
         if (!passed)
             PrintLogs(site);
 
@@ -133,7 +133,7 @@ internal static class Program
     }
 
     /// <summary>Finds the artifacts folder that contains this program, at any depth.</summary>
-    private static string Artifacts()
+    private static string FindArtifactsFolder()
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (folder is { Name: not "artifacts" })
@@ -157,13 +157,13 @@ internal static class Program
 
     private static void PrintGuide(LabSite site)
     {
-        var host = LabNetwork.Namespace(site.Nodes[0].Name);
+        var host = LabNetwork.NamespaceOf(site.Nodes[0].Name);
         Console.WriteLine($"""
 
             The lab is still running. To look around:
               ip netns exec {host} artifacts/bin/pbm 127.0.0.1:9110 vip show
               ip -n {host} addr show dev eth0
-              ip netns exec {LabNetwork.Namespace("client")} curl http://{site.Addresses[0]}/
+              ip netns exec {LabNetwork.NamespaceOf("client")} curl http://{site.Addresses[0]}/
               ip netns exec {host} tcpdump -vni eth0 'vrrp or arp'
               tail -f {site.Nodes[0].Log}
             ./ha lab down removes it.

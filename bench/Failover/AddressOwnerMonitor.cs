@@ -28,13 +28,13 @@ internal sealed class AddressOwnerMonitor : IDisposable
         _address = WireAddress.From(System.Net.IPAddress.Parse(address));
         _hosts = hosts.ToDictionary(host => host, _ => new HostState());
         using var listening = new CountdownEvent(_hosts.Count);
-        _threads = [.. _hosts.Select(host => NamespaceThread.Start(host.Key, () => Follow(host.Value, listening)))];
+        _threads = [.. _hosts.Select(host => NamespaceThread.Start(host.Key, () => MonitorHost(host.Value, listening)))];
         if (!listening.Wait(TimeSpan.FromSeconds(30)))
             throw new BenchException("cannot subscribe to the kernel's address notifications");
     }
 
     /// <summary>Whether the host's interface has the address.</summary>
-    public bool Has(string host) => Volatile.Read(ref _hosts[host].Has);
+    public bool HasAddress(string host) => Volatile.Read(ref _hosts[host].Has);
 
     /// <summary>
     /// The <see cref="Stopwatch.GetTimestamp"/> at which the interface last gained or lost the address; 0 if it never had it.
@@ -42,9 +42,9 @@ internal sealed class AddressOwnerMonitor : IDisposable
     public long ChangedAt(string host) => Volatile.Read(ref _hosts[host].ChangedAt);
 
     /// <summary>Returns the host that has the address; null unless there is exactly one.</summary>
-    public string? Owner()
+    public string? FindOwner()
     {
-        string[] owners = [.. _hosts.Keys.Where(Has)];
+        string[] owners = [.. _hosts.Keys.Where(HasAddress)];
         return owners.Length == 1 ? owners[0] : null;
     }
 
@@ -54,7 +54,7 @@ internal sealed class AddressOwnerMonitor : IDisposable
         _threads.ForEach(thread => thread.Join());
     }
 
-    private void Follow(HostState host, CountdownEvent listening)
+    private void MonitorHost(HostState host, CountdownEvent listening)
     {
         using var socket = new NetlinkSocket(NetlinkSocket.AddressGroup);
         var poll = new PollSet(socket.Fd);
@@ -77,7 +77,7 @@ internal sealed class AddressOwnerMonitor : IDisposable
     {
         if (type is not (NetlinkMessage.NewAddress or NetlinkMessage.DelAddress) || MemoryMarshal.Read<int>(body[4..]) != eth0)
             return;
-        var local = NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal);
+        var local = NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal);
         var has = type == NetlinkMessage.NewAddress;
         if (has == host.Has || !local.SequenceEqual(_address.ToIPAddress().GetAddressBytes()))
             return;

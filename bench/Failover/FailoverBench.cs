@@ -115,8 +115,8 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                 continue;
             yield return Of(
                 "planned move",
-                router => ((HaActorsRouter)router).Move(Segment.Hosts[1]),
-                router => ((HaActorsRouter)router).Move(PreferredHost));
+                router => ((HaActorsRouter)router).MoveVipTo(Segment.Hosts[1]),
+                router => ((HaActorsRouter)router).MoveVipTo(PreferredHost));
             yield return Of(
                 "drain",
                 router => ((HaActorsRouter)router).Drain(PreferredHost),
@@ -127,7 +127,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
     private static void Restart(Router router)
     {
         // A killed keepalived or ucarp leaves the address behind, which an operator would also have to remove.
-        Shell.Try("ip", "-n", LabNetwork.Namespace(PreferredHost), "addr", "del", $"{Segment.Address}/24", "dev", "eth0");
+        Shell.Try("ip", "-n", LabNetwork.NamespaceOf(PreferredHost), "addr", "del", $"{Segment.Address}/24", "dev", "eth0");
         router.Start(PreferredHost);
     }
 
@@ -143,12 +143,12 @@ internal sealed class FailoverBench(string programs, int trials, string only)
 
         if (!SpinWait.SpinUntil(() => router.IsSettled, SettleTimeout))
             throw new BenchException($"{router.Name} did not start within {SettleTimeout.TotalSeconds} s");
-        router.Prefer(PreferredHost);
+        router.SetPreferredHost(PreferredHost);
         foreach (var series in contender)
         {
             for (var number = 1; number <= trials; number++)
             {
-                Settle(router, monitor);
+                WaitUntilStable(router, monitor);
                 var lost = Trial.Run(
                     series.Loss,
                     router,
@@ -157,8 +157,8 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                     PreferredHost,
                     series.Loss == "SIGTERM" ? ShortConnectionLifetime : null,
                     () => series.Lose(router),
-                    () => Segment.Hosts.Any(host => host != PreferredHost && monitor.Has(host)));
-                var successor = Segment.Hosts.FirstOrDefault(host => host != PreferredHost && monitor.Has(host)) ?? Segment.Hosts[1];
+                    () => Segment.Hosts.Any(host => host != PreferredHost && monitor.HasAddress(host)));
+                var successor = Segment.Hosts.FirstOrDefault(host => host != PreferredHost && monitor.HasAddress(host)) ?? Segment.Hosts[1];
                 Record(lost, router.DescribeLastTakeover(successor));
                 Record(
                     Trial.Run(
@@ -169,7 +169,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                         successor,
                         null,
                         () => series.Restore(router),
-                        () => monitor.Owner() == PreferredHost), "");
+                        () => monitor.FindOwner() == PreferredHost), "");
             }
         }
 
@@ -182,20 +182,20 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             Console.Error.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"bench: {Stopwatch.GetElapsedTime(_start).TotalSeconds,5:0} s: {trial.Contender}, {trial.Loss}, {trial.Number} of "
-                + $"{trials}: ping {trial.Outage(trial.Ping):0} ms, {trial.Ping.Lost} lost, connect {trial.Outage(trial.Connect):0} ms, "
-                + $"{trial.Connect.Lost} lost ({trial.Accept.Lost} not accepted), stream {trial.Outage(trial.Stream):0} ms, "
+                + $"{trials}: ping {trial.OutageMilliseconds(trial.Ping):0} ms, {trial.Ping.Lost} lost, connect {trial.OutageMilliseconds(trial.Connect):0} ms, "
+                + $"{trial.Connect.Lost} lost ({trial.Accept.Lost} not accepted), stream {trial.OutageMilliseconds(trial.Stream):0} ms, "
                 + $"{trial.Stream.Lost} broken; {trial.Length.TotalSeconds:0.0} s; load {LoadNow} {takeoverEvent}"));
         }
     }
 
     /// <summary>Waits until only the preferred host has had the address for a while and the others are ready to take over.</summary>
-    private static void Settle(Router router, AddressOwnerMonitor monitor)
+    private static void WaitUntilStable(Router router, AddressOwnerMonitor monitor)
     {
         var start = Stopwatch.GetTimestamp();
         (string? owner, var since) = (null, start);
         while (Stopwatch.GetElapsedTime(start) < SettleTimeout)
         {
-            var now = monitor.Owner();
+            var now = monitor.FindOwner();
             if (now != owner)
                 (owner, since) = (now, Stopwatch.GetTimestamp());
             if (owner == PreferredHost && Stopwatch.GetElapsedTime(since) > StableTime && router.IsSettled)
@@ -204,6 +204,6 @@ internal sealed class FailoverBench(string programs, int trials, string only)
         }
 
         throw new BenchException($"{router.Name} did not stabilize within {SettleTimeout.TotalSeconds} s: "
-            + $"{string.Join(' ', Segment.Hosts.Where(monitor.Has))} had the address at the end{router.Explanation}");
+            + $"{string.Join(' ', Segment.Hosts.Where(monitor.HasAddress))} had the address at the end{router.Explanation}");
     }
 }

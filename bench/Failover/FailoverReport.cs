@@ -42,7 +42,7 @@ internal static class FailoverReport
 
         var file = Path.Combine("artifacts", "bench", "failover.csv");
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-        File.WriteAllText(file, Csv(trials));
+        File.WriteAllText(file, FormatCsv(trials));
         Console.WriteLine(
             $"{each} trials of each loss, each followed by a return; "
             + $"an outage that had not ended with its trial counts as the whole trial; every trial is in {file}");
@@ -75,26 +75,26 @@ internal static class FailoverReport
         double? ours;
         foreach (var contender in new[] { Default, Vrrp2, Carp })
         {
-            ours = Worst(trials, "host loss", contender, trial => trial.Outage(trial.Ping));
+            ours = FindWorst(trials, "host loss", contender, trial => trial.OutageMilliseconds(trial.Ping));
             yield return ($"host loss, {contender}: longest client gap {FormatMilliseconds(ours)}, target {HostLossTarget:0} ms",
-                Within(ours, HostLossTarget));
-            ours = Worst(trials, "SIGKILL", contender, trial => trial.Outage(trial.Ping));
+                IsWithinLimit(ours, HostLossTarget));
+            ours = FindWorst(trials, "SIGKILL", contender, trial => trial.OutageMilliseconds(trial.Ping));
             yield return ($"SIGKILL, {contender}: longest client gap {FormatMilliseconds(ours)}, target {DeathTarget:0} ms",
-                Within(ours, DeathTarget));
+                IsWithinLimit(ours, DeathTarget));
         }
 
-        var theirs = Worst(trials, "host loss", FastKeepalived, trial => trial.Outage(trial.Ping));
-        ours = Worst(trials, "host loss", Fast, trial => trial.Outage(trial.Ping));
+        var theirs = FindWorst(trials, "host loss", FastKeepalived, trial => trial.OutageMilliseconds(trial.Ping));
+        ours = FindWorst(trials, "host loss", Fast, trial => trial.OutageMilliseconds(trial.Ping));
         yield return ($"host loss, 10 ms adverts: {FormatMilliseconds(ours)}, target keepalived's own {FormatMilliseconds(theirs)}",
-            Within(ours, theirs));
-        ours = Worst(trials, "SIGKILL", Fast, trial => trial.Outage(trial.Ping));
+            IsWithinLimit(ours, theirs));
+        ours = FindWorst(trials, "SIGKILL", Fast, trial => trial.OutageMilliseconds(trial.Ping));
         yield return ($"SIGKILL, 10 ms adverts: {FormatMilliseconds(ours)}, target keepalived's host loss {FormatMilliseconds(theirs)}",
-            Within(ours, theirs));
+            IsWithinLimit(ours, theirs));
         foreach (var contender in new[] { Default, Fast })
         {
-            var gone = Worst(trials, "SIGKILL", contender, trial => trial.RemovedAfter?.TotalMilliseconds ?? double.PositiveInfinity);
+            var gone = FindWorst(trials, "SIGKILL", contender, trial => trial.RemovedAfter?.TotalMilliseconds ?? double.PositiveInfinity);
             yield return ($"SIGKILL, {contender}: its address gone from its interface after {FormatMilliseconds(gone)}, "
-                + $"target {AddressGoneTarget:0} ms", Within(gone, AddressGoneTarget));
+                + $"target {AddressGoneTarget:0} ms", IsWithinLimit(gone, AddressGoneTarget));
             foreach (var loss in Losses.Skip(2).Concat(Losses.Select(loss => RecoveryPrefix + loss)))
             {
                 List<Trial> moves = [.. trials.Where(trial => trial.Loss == loss && trial.Contender == contender)];
@@ -114,9 +114,9 @@ internal static class FailoverReport
         }
     }
 
-    private static bool? Within(double? value, double? limit) => value is null || limit is null ? null : value <= limit;
+    private static bool? IsWithinLimit(double? value, double? limit) => value is null || limit is null ? null : value <= limit;
 
-    private static double? Worst(List<Trial> trials, string loss, string contender, Func<Trial, double> value) =>
+    private static double? FindWorst(List<Trial> trials, string loss, string contender, Func<Trial, double> value) =>
         trials.Where(trial => trial.Loss == loss && trial.Contender == contender).Select(value).Cast<double?>().Max();
 
     private static string FormatMilliseconds(double? milliseconds) =>
@@ -124,7 +124,7 @@ internal static class FailoverReport
 
     private static string FormatWorstAndMedian(IEnumerable<Trial> series, Func<Trial, Gap> gap)
     {
-        double[] outages = [.. series.Select(trial => trial.Outage(gap(trial))).Order()];
+        double[] outages = [.. series.Select(trial => trial.OutageMilliseconds(gap(trial))).Order()];
         return string.Create(CultureInfo.InvariantCulture, $"{outages[^1]:0}{outages[outages.Length / 2],7:0}");
     }
 
@@ -133,7 +133,7 @@ internal static class FailoverReport
             ? Losses.Length + SortKey(loss[RecoveryPrefix.Length..])
             : Array.IndexOf(Losses, loss);
 
-    private static string Csv(List<Trial> trials)
+    private static string FormatCsv(List<Trial> trials)
     {
         var csv = new StringBuilder(
             "loss,contender,trial,trial_ms,ping_ms,pings,pings_lost,connect_ms,connects,connects_lost,not_accepted,stream_ms,requests,"
@@ -144,11 +144,11 @@ internal static class FailoverReport
                 CultureInfo.InvariantCulture, $"{trial.Loss},\"{trial.Contender}\",{trial.Number},{trial.Length.TotalMilliseconds:0},")
                 .Append(
                     CultureInfo.InvariantCulture,
-                    $"{trial.Outage(trial.Ping):0.0},{trial.Ping.Sent},{trial.Ping.Lost},{trial.Outage(trial.Connect):0.0},"
+                    $"{trial.OutageMilliseconds(trial.Ping):0.0},{trial.Ping.Sent},{trial.Ping.Lost},{trial.OutageMilliseconds(trial.Connect):0.0},"
                     + $"{trial.Connect.Sent},{trial.Connect.Lost},{trial.Accept.Lost},")
                 .Append(
                     CultureInfo.InvariantCulture,
-                    $"{trial.Outage(trial.Stream):0.0},{trial.Stream.Sent},{trial.Stream.Lost},"
+                    $"{trial.OutageMilliseconds(trial.Stream):0.0},{trial.Stream.Sent},{trial.Stream.Lost},"
                     + $"{trial.RemovedAfter?.TotalMilliseconds:0}\n");
         }
 

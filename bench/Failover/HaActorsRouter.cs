@@ -36,7 +36,7 @@ internal sealed class HaActorsRouter : Router
 
     public override string Name { get; }
 
-    public override bool IsSettled => _nodes.Values.All(node => node.Show("vip") is [var vip]
+    public override bool IsSettled => _nodes.Values.All(node => node.ShowTable("vip") is [var vip]
         && Segment.Hosts.All(vip["ranking"].Split(' ').Contains)
         && vip["ranking"].StartsWith(vip["owner"], StringComparison.Ordinal));
 
@@ -50,14 +50,14 @@ internal sealed class HaActorsRouter : Router
     public override void Stop(string host) => _nodes[host].Stop();
 
     /// <summary>Pins the address to a host with an operator command.</summary>
-    public void Move(string host) => Command("vip", "move", "-vip", "web", "-node", host);
+    public void MoveVipTo(string host) => RunCommand("vip", "move", "-vip", "web", "-node", host);
 
     /// <summary>Pins the address, because otherwise the planner leaves it where it is as long as the distribution is even.</summary>
-    public override void Prefer(string host) => Move(host);
+    public override void SetPreferredHost(string host) => MoveVipTo(host);
 
-    public void Drain(string host) => Command("node", "drain", "-node", host);
+    public void Drain(string host) => RunCommand("node", "drain", "-node", host);
 
-    public void Undrain(string host) => Command("node", "undrain", "-node", host);
+    public void Undrain(string host) => RunCommand("node", "undrain", "-node", host);
 
     public override string DescribeLastTakeover(string host)
     {
@@ -78,7 +78,7 @@ internal sealed class HaActorsRouter : Router
     }
 
     // Runs on the host that never fails.
-    private void Command(params string[] words)
+    private void RunCommand(params string[] words)
     {
         (var status, _, var error) = _nodes[Segment.Hosts[^1]].Pbm(words);
         if (status != 0)

@@ -44,7 +44,7 @@ internal sealed class KeepalivedRouter(string name, string globals, string adver
     public override void Stop(string host)
     {
         Signal(host, Program, LabNative.SigTerm);
-        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopTimeout))
+        if (!SpinWait.SpinUntil(() => !FindProcesses(host, Program).Any(), StopTimeout))
             throw new BenchException($"keepalived on {host} did not exit");
     }
 }

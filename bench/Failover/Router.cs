@@ -24,7 +24,7 @@ internal abstract class Router : IDisposable
     public virtual bool IsSettled => true;
 
     /// <summary>Makes a host the preferred owner of the address. Called once, when all hosts are up.</summary>
-    public virtual void Prefer(string host)
+    public virtual void SetPreferredHost(string host)
     {
     }
 
@@ -37,19 +37,19 @@ internal abstract class Router : IDisposable
 
     /// <summary>Runs a program inside a host, in the background, its output in a file of the lab.</summary>
     protected static void Launch(string host, string program, params string[] arguments) => Shell.Start(
-        Path.Combine(LabNetwork.StateFolder, $"{host}.log"), "ip", ["netns", "exec", LabNetwork.Namespace(host), program, .. arguments])
+        Path.Combine(LabNetwork.StateFolder, $"{host}.log"), "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), program, .. arguments])
             .Dispose();
 
     /// <summary>Sends a signal to every process of that name inside a host.</summary>
     protected static void Signal(string host, string program, int signal)
     {
-        foreach (var pid in Processes(host, program))
+        foreach (var pid in FindProcesses(host, program))
             LabNative.Signal(pid, signal);
     }
 
     /// <summary>Ids of the processes of that name inside a host.</summary>
-    protected static IEnumerable<int> Processes(string host, string program) =>
-        LabNetwork.Processes(host).Where(pid => CommandOf(pid) == program);
+    protected static IEnumerable<int> FindProcesses(string host, string program) =>
+        LabNetwork.ListProcesses(host).Where(pid => CommandOf(pid) == program);
 
     private static string CommandOf(int pid)
     {

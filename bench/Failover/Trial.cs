@@ -24,7 +24,7 @@ internal sealed record Trial(
     public TimeSpan? TakenOverAfter { get; private init; }
 
     /// <summary>Returns a client's outage in ms. An outage that has not ended counts as the whole trial.</summary>
-    public double Outage(Gap gap) => (gap.IsOngoing ? Length : gap.Longest).TotalMilliseconds;
+    public double OutageMilliseconds(Gap gap) => (gap.IsOngoing ? Length : gap.Longest).TotalMilliseconds;
 
     /// <summary>Runs an action on the owner and measures its effect.</summary>
     /// <param name="owner">The host that has the address beforehand.</param>
@@ -53,8 +53,9 @@ internal sealed record Trial(
             Thread.Sleep(PollInterval);
 
         Thread.Sleep(TrailTime);
-        TimeSpan? gone = monitor.Has(owner) ? null : Stopwatch.GetElapsedTime(start, monitor.ChangedAt(owner));
-        TimeSpan? taken = monitor.Owner() is { } next && next != owner ? Stopwatch.GetElapsedTime(start, monitor.ChangedAt(next)) : null;
+        TimeSpan? gone = monitor.HasAddress(owner) ? null : Stopwatch.GetElapsedTime(start, monitor.ChangedAt(owner));
+        TimeSpan? taken = monitor.FindOwner() is { } next
+            && next != owner ? Stopwatch.GetElapsedTime(start, monitor.ChangedAt(next)) : null;
         connect.RequestStop();
         stream.RequestStop();
         var length = Stopwatch.GetElapsedTime(start);

@@ -12,8 +12,8 @@ internal sealed class UcarpRouter(string name) : Router
 
     public override void Start(string host)
     {
-        var up = Script(host, "up", "add");
-        var down = Script(host, "down", "del");
+        var up = WriteScript(host, "up", "add");
+        var down = WriteScript(host, "down", "del");
         Launch(
             host,
             Program,
@@ -30,11 +30,11 @@ internal sealed class UcarpRouter(string name) : Router
     public override void Stop(string host)
     {
         Signal(host, Program, LabNative.SigTerm);
-        if (!SpinWait.SpinUntil(() => !Processes(host, Program).Any(), StopTimeout))
+        if (!SpinWait.SpinUntil(() => !FindProcesses(host, Program).Any(), StopTimeout))
             throw new BenchException($"ucarp on {host} did not exit");
     }
 
-    private static string Script(string host, string name, string verb)
+    private static string WriteScript(string host, string name, string verb)
     {
         var path = Path.Combine(LabNetwork.StateFolder, $"{host}-{name}.sh");
         File.WriteAllText(path, $"#!/bin/sh\nexec ip addr {verb} {Segment.Address}/24 dev \"$1\"\n");

@@ -38,7 +38,7 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
     public string? Run(long inputs, bool isAlone = true)
     {
         var before = GC.GetTotalMemory(forceFullCollection: true);
-        var worker = new Thread(() => Work(inputs)) { IsBackground = true, Name = $"fuzz {target.Name}" };
+        var worker = new Thread(() => FuzzInputs(inputs)) { IsBackground = true, Name = $"fuzz {target.Name}" };
         worker.Start();
         var (last, since, used) = (-1L, 0L, TimeSpan.Zero);
         while (!worker.Join(TimeSpan.FromMilliseconds(200)))
@@ -57,12 +57,12 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
         return _finding ?? (isAlone && retained > MaxRetainedBytes ? $"keeps {retained / 1_000_000} MB" : null);
     }
 
-    private void Work(long inputs)
+    private void FuzzInputs(long inputs)
     {
         var mutator = new Mutator(target, seed);
         for (var i = 0L; i < inputs && _finding is null; i++)
         {
-            _length = mutator.Next(_input);
+            _length = mutator.WriteNextInput(_input);
             _input.AsSpan(0, _length).CopyTo(_copy);
             var allocated = GC.GetAllocatedBytesForCurrentThread();
             try

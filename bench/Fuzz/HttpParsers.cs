@@ -55,68 +55,68 @@ internal sealed class HttpParsers
             var parsers = new HttpParsers();
             return
             [
-                Target(
+                CreateTarget(
                     "http-request",
-                    parsers.Request,
+                    parsers.FuzzRequest,
                     "GET /a/b?c=d HTTP/1.1\r\nHost: www.example:8080\r\nCookie: a=b; c=d\r\nAccept: */*\r\n\r\n",
                     "POST http://a/ HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\nConnection: close\r\n\r\nabc",
                     "OPTIONS * HTTP/1.0\r\n\r\n"),
-                Target(
+                CreateTarget(
                     "http-response",
-                    parsers.Response,
+                    parsers.FuzzResponse,
                     "HTTP/1.1 200 OK\r\nContent-Length: 3\r\nSet-Cookie: a=b\r\n\r\nabc",
                     "HTTP/1.1 304 Not\r\nX: a\r\n b\r\n\r\n",
                     "HTTP/1.0 101 \r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n"),
-                Target(
+                CreateTarget(
                     "chunks",
-                    parsers.Chunks,
+                    parsers.FuzzChunkedBody,
                     "5\r\nhello\r\n0\r\n\r\n",
                     "01;a=b\r\nx\r\nA \r\n0123456789\r\n0\r\nX: y\r\nTrailer: z\r\n\r\n"),
-                Target(
+                CreateTarget(
                     "http-check",
-                    Check,
+                    FuzzProbeResponse,
                     "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nabc",
                     "HTTP/1.1 100 C\r\n\r\nHTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n3\nabc\n0\n\n"),
             ];
         }
     }
 
-    private static FuzzTarget Target(string name, FuzzTarget.Parser parse, params string[] samples) =>
+    private static FuzzTarget CreateTarget(string name, FuzzTarget.Parser parse, params string[] samples) =>
         new(name, [.. samples.Select(Encoding.Latin1.GetBytes)], Tokens, parse) { MaxLength = MaxLength };
 
-    private long Request(Span<byte> bytes)
+    private long FuzzRequest(Span<byte> bytes)
     {
         var error = _request.Parse(bytes);
         if (error != HeadError.None)
             return (int)error;
         // Read every parsed field, which throws if one lies outside the head.
         _request.TryGetValue(bytes, "host"u8, out var host);
-        var read = _request.Line(bytes).Length + _request.Target(bytes).Length + _request.Authority(bytes).Length
+        var read = _request.RequestLine(bytes).Length + _request.Target(bytes).Length + _request.Authority(bytes).Length
             + _request.Path(bytes).Length
-            + _request.Query(bytes).Length + host.Length + Fields(_request, bytes);
+            + _request.Query(bytes).Length + host.Length + ReadAllFields(_request, bytes);
         return 1000 + ((int)_request.Method * 100_000) + ((int)_request.Body * 10_000) + (_request.KeepsAlive ? 5000 : 0)
             + (_request.RequestsUpgrade ? 2500 : 0) + Math.Min(read / 16, 999);
     }
 
-    private long Response(Span<byte> bytes)
+    private long FuzzResponse(Span<byte> bytes)
     {
         var error = _response.Parse(bytes, isHeadResponse: false);
         return error != HeadError.None
             ? (int)error
             : 1000 + (_response.Status / 100 * 100_000L) + ((int)_response.Body * 10_000) + (_response.KeepsAlive ? 5000 : 0)
-                + Math.Min((_response.StatusLine(bytes).Length + Fields(_response, bytes)) / 16, 999);
+                + Math.Min((_response.StatusLine(bytes).Length + ReadAllFields(_response, bytes)) / 16, 999);
     }
 
-    private static int Fields(MessageHead head, ReadOnlySpan<byte> bytes)
+    private static int ReadAllFields(MessageHead head, ReadOnlySpan<byte> bytes)
     {
         var read = 0;
         foreach (ref readonly var field in head.Fields)
-            read += head.Value(bytes, field).Length + bytes[field.Start..field.End].Length;
+            read += head.GetValue(bytes, field).Length + bytes[field.Start..field.End].Length;
         return bytes[..head.Length].Length + read;
     }
 
     /// <summary>The output must be the same however the body is fragmented.</summary>
-    private long Chunks(Span<byte> bytes)
+    private long FuzzChunkedBody(Span<byte> bytes)
     {
         var whole = Run(bytes, _whole, bytes.Length);
         foreach (var size in new[] { 1, 7 })
@@ -141,7 +141,7 @@ internal sealed class HttpParsers
         {
             var fragment = body.Slice(at, Math.Min(size, body.Length - at));
             fragment.CopyTo(room[ChunkFilter.Headroom..]);
-            filter.Run(room, ChunkFilter.Headroom, fragment.Length, out var start, out var count);
+            filter.Process(room, ChunkFilter.Headroom, fragment.Length, out var start, out var count);
             room.Slice(start, count).CopyTo(output[length..]);
             length += count;
         }
@@ -150,7 +150,7 @@ internal sealed class HttpParsers
         return (filter.IsMalformed ? 0 : length, filter.IsComplete, filter.IsMalformed);
     }
 
-    private static long Check(Span<byte> bytes)
+    private static long FuzzProbeResponse(Span<byte> bytes)
     {
         try
         {

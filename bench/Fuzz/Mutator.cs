@@ -17,7 +17,7 @@ internal sealed class Mutator(FuzzTarget target, int seed)
 
     /// <summary>Writes the next input.</summary>
     /// <returns>Its length.</returns>
-    public int Next(Span<byte> buffer)
+    public int WriteNextInput(Span<byte> buffer)
     {
         var from = _inputs[_random.Next(_inputs.Count)];
         var length = Math.Min(from.Length, buffer.Length);

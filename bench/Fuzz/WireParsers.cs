@@ -14,11 +14,11 @@ namespace HaActors.Bench.Fuzz;
 /// </summary>
 internal static class WireParsers
 {
-    private static readonly byte[] Query = DnsMessage.Query(0x1234, "www.example", DnsType.TXT);
+    private static readonly byte[] Query = DnsMessage.BuildQuery(0x1234, "www.example", DnsType.TXT);
 
     public static IEnumerable<FuzzTarget> All =>
     [
-        new("adverts", [.. Frames()], [[224, 0, 0, 18], [0x21, 51], [0x31, 51], [255, 112]], Advert)
+        new("adverts", [.. SampleFrames()], [[224, 0, 0, 18], [0x21, 51], [0x31, 51], [255, 112]], FuzzAdvert)
         {
             MaxLength = 1600,
             Repair = RepairFrame,
@@ -26,27 +26,29 @@ internal static class WireParsers
         new(
             "proxy",
             [
-                Latin("PROXY TCP4 10.0.0.1 10.0.0.2 1234 80\r\n"),
-                Latin("PROXY TCP6 fe80::1 2001:db8::2 1 65535\r\n"),
-                Latin("PROXY UNKNOWN\r\n"),
-                Binary(0x11, 12),
-                Binary(0x21, 36),
+                ToLatin1("PROXY TCP4 10.0.0.1 10.0.0.2 1234 80\r\n"),
+                ToLatin1("PROXY TCP6 fe80::1 2001:db8::2 1 65535\r\n"),
+                ToLatin1("PROXY UNKNOWN\r\n"),
+                BuildProxyV2Header(0x11, 12),
+                BuildProxyV2Header(0x21, 36),
             ],
-            [Latin("TCP4 "), Latin("\r\n"), Latin("::"), Latin("65536"), Latin("::ffff:1.2.3.4")], Proxy) { MaxLength = 2300 },
-        new("client-hello", [Hello("www.example"), Hello("a")], [[0, 0], [0xff, 0xff], [0, 0, 0, 5, 0, 3, 0]], ClientHelloName)
+            [ToLatin1("TCP4 "), ToLatin1("\r\n"), ToLatin1("::"), ToLatin1("65536"), ToLatin1("::ffff:1.2.3.4")],
+            FuzzProxyHeader) { MaxLength = 2300 },
+        new("client-hello", [BuildClientHello("www.example"), BuildClientHello("a")], [[0, 0], [0xff, 0xff], [0, 0, 0, 5, 0, 3, 0]],
+            FuzzClientHello)
         {
             MaxLength = 2048,
-            Repair = RepairHello,
+            Repair = RepairClientHello,
         },
         new(
             "dns",
             [
-                DnsResponse(DnsType.TXT, 5, Latin("\u0004text")),
-                DnsResponse(DnsType.A, 4, [10, 0, 0, 1]),
-                DnsResponse(DnsType.CNAME, 2, [0xc0, 12]),
+                BuildDnsResponse(DnsType.TXT, 5, ToLatin1("\u0004text")),
+                BuildDnsResponse(DnsType.A, 4, [10, 0, 0, 1]),
+                BuildDnsResponse(DnsType.CNAME, 2, [0xc0, 12]),
             ],
             [[0xc0, 12], [0xc0, 0xff], [0, 16, 0, 1]],
-            Dns)
+            FuzzDnsResponse)
         {
             MaxLength = 1500,
             Repair = RepairDnsResponse,
@@ -61,12 +63,12 @@ internal static class WireParsers
             [
                 [0x20], [0x3f, 0x21], [0x3f, 0xe1, 0x1f], [0xbe], [0x7f, 0], [0xff, 0xff, 0xff, 0xff, 0x7f],
                 [0x40, 0x84, 0xff, 0xff, 0xff, 0xff],
-            ], Hpack),
+            ], FuzzHpack),
     ];
 
-    private static byte[] Latin(string text) => Encoding.Latin1.GetBytes(text);
+    private static byte[] ToLatin1(string text) => Encoding.Latin1.GetBytes(text);
 
-    private static IEnumerable<byte[]> Frames()
+    private static IEnumerable<byte[]> SampleFrames()
     {
         var mac = MacAddress.Read([2, 0, 0, 0, 0, 1]);
         var path = AdvertPath.ToGroup(mac, WireAddress.Read([10, 0, 0, 1]));
@@ -88,7 +90,7 @@ internal static class WireParsers
         }
     }
 
-    private static long Advert(Span<byte> frame)
+    private static long FuzzAdvert(Span<byte> frame)
     {
         var reason = AdvertPacket.TryRead(frame, out var packet);
         var claim = AddressClaim.TryRead(frame, out _) ? 1000 : 0;
@@ -132,9 +134,10 @@ internal static class WireParsers
         return length;
     }
 
-    private static byte[] Binary(byte family, int size) => [.. "\r\n\r\n\0\r\nQUIT\n"u8, 0x21, family, 0, (byte)size, .. new byte[size]];
+    private static byte[] BuildProxyV2Header(byte family, int size) =>
+        [.. "\r\n\r\n\0\r\nQUIT\n"u8, 0x21, family, 0, (byte)size, .. new byte[size]];
 
-    private static long Proxy(Span<byte> bytes)
+    private static long FuzzProxyHeader(Span<byte> bytes)
     {
         var state = ProxyProtocol.Read(bytes, out var length, out var source, out _);
         if (state == PrefaceState.Complete && length > bytes.Length)
@@ -142,19 +145,19 @@ internal static class WireParsers
         return ((int)state * 1000) + (source.Family * 10) + (length == 0 ? 0 : 1);
     }
 
-    private static byte[] Hello(string name)
+    private static byte[] BuildClientHello(string name)
     {
-        byte[] server = [0, .. Word(name.Length), .. Latin(name)];
-        byte[] names = [.. Word(server.Length), .. server];
-        byte[] extensions = [0, 10, 0, 2, 0, 0, 0, 0, .. Word(names.Length), .. names];
-        byte[] body = [3, 3, .. new byte[32], 0, 0, 2, 0x13, 1, 1, 0, .. Word(extensions.Length), .. extensions];
-        byte[] hello = [1, 0, .. Word(body.Length), .. body];
-        return [22, 3, 1, .. Word(hello.Length), .. hello];
+        byte[] server = [0, .. ToBigEndian16(name.Length), .. ToLatin1(name)];
+        byte[] names = [.. ToBigEndian16(server.Length), .. server];
+        byte[] extensions = [0, 10, 0, 2, 0, 0, 0, 0, .. ToBigEndian16(names.Length), .. names];
+        byte[] body = [3, 3, .. new byte[32], 0, 0, 2, 0x13, 1, 1, 0, .. ToBigEndian16(extensions.Length), .. extensions];
+        byte[] hello = [1, 0, .. ToBigEndian16(body.Length), .. body];
+        return [22, 3, 1, .. ToBigEndian16(hello.Length), .. hello];
     }
 
-    private static byte[] Word(int value) => [(byte)(value >> 8), (byte)value];
+    private static byte[] ToBigEndian16(int value) => [(byte)(value >> 8), (byte)value];
 
-    private static long ClientHelloName(Span<byte> bytes)
+    private static long FuzzClientHello(Span<byte> bytes)
     {
         var state = ClientHello.Read(bytes, out var name);
         if (name.Length > ClientHello.MaxNameLength)
@@ -162,20 +165,21 @@ internal static class WireParsers
         return ((int)state * 1000) + name.Length;
     }
 
-    private static int RepairHello(Span<byte> buffer, int length)
+    private static int RepairClientHello(Span<byte> buffer, int length)
     {
         if (length > 5)
             BinaryPrimitives.WriteUInt16BigEndian(buffer[3..], (ushort)(length - 5));
         return length;
     }
 
-    private static byte[] DnsResponse(DnsType type, int size, byte[] data) =>
+    private static byte[] BuildDnsResponse(DnsType type, int size, byte[] data) =>
     [
-        .. Query[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. Query[12..], 0xc0, 12, .. Word((int)type), 0, 1, 0, 0, 0, 60, .. Word(size),
+        .. Query[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. Query[12..], 0xc0, 12, .. ToBigEndian16((int)type), 0, 1, 0, 0, 0, 60,
+        .. ToBigEndian16(size),
         .. data,
     ];
 
-    private static long Dns(Span<byte> bytes)
+    private static long FuzzDnsResponse(Span<byte> bytes)
     {
         var pathId = 0L;
         foreach (var type in new[] { DnsType.TXT, DnsType.A, DnsType.CNAME, DnsType.MX, DnsType.SRV })
@@ -207,7 +211,7 @@ internal static class WireParsers
     }
 
     /// <summary>Decodes the block twice, because the first pass changes the dynamic table for the second.</summary>
-    private static long Hpack(Span<byte> block)
+    private static long FuzzHpack(Span<byte> block)
     {
         var (decoder, fields) = (new HpackDecoder(8192), new FieldCounter());
         var first = decoder.Decode(block, fields);

@@ -23,55 +23,55 @@ internal static class CertificateGrowth
         {
             Directory.CreateDirectory(FolderOf(node));
             for (var site = 1; site <= node.Size; site++)
-                Issue(node, site);
+                IssueCertificate(node, site);
         }
 
         pair.Compare("start and the next 6 s, ms", node =>
-            (node.Start(backends: 0, [$"ha.frontends.www.tls.certificates = \"{FolderOf(node)}\""]) + AwaitWatcher(node))
+            (node.Start(backends: 0, [$"ha.frontends.www.tls.certificates = \"{FolderOf(node)}\""]) + MeasureFileWatcher(node))
                 .TotalMilliseconds);
         pair.Compare("full handshake for the last name, µs", MeasureHandshake, rounds: 5, warmUps: 1);
         pair.CompareIdle();
         pair.Compare("reload of the frontend and the next 6 s, ms", node =>
-            (node.CpuOf(node.Reload) + AwaitWatcher(node)).TotalMilliseconds);
+            (node.MeasureCpu(node.Reload) + MeasureFileWatcher(node)).TotalMilliseconds);
         pair.Compare("renewal of one file, ms", MeasureRenewal);
         pair.Compare("resident memory, MB", node => node.Node.Resources().ResidentMegabytes);
     }
 
     private static string FolderOf(SizedNode node) => Path.Combine(LabNetwork.StateFolder, $"{node.Node.Name}-certificates");
 
-    private static string NameOf(int site) => $"site{site:0000}.bench.test";
+    private static string HostNameOf(int site) => $"site{site:0000}.bench.test";
 
-    private static TimeSpan AwaitWatcher(SizedNode node) => node.CpuOf(() => Thread.Sleep(WatcherTime));
+    private static TimeSpan MeasureFileWatcher(SizedNode node) => node.MeasureCpu(() => Thread.Sleep(WatcherTime));
 
     /// <returns>The certificate's hash.</returns>
-    private static string Issue(SizedNode node, int site)
+    private static string IssueCertificate(SizedNode node, int site)
     {
-        using var certificate = TestCa.SelfSigned(NameOf(site), TimeSpan.FromDays(300));
+        using var certificate = TestCa.SelfSigned(HostNameOf(site), TimeSpan.FromDays(300));
         using var key = certificate.GetECDsaPrivateKey()!;
-        var file = Path.Combine(FolderOf(node), $"{NameOf(site)}.pem");
+        var file = Path.Combine(FolderOf(node), $"{HostNameOf(site)}.pem");
         File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
         File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return certificate.GetCertHashString();
     }
 
-    private static double MeasureHandshake(SizedNode node) => node.CpuOf(() =>
+    private static double MeasureHandshake(SizedNode node) => node.MeasureCpu(() =>
     {
         for (var i = 0; i < Handshakes; i++)
-            Handshake(NameOf(node.Size));
+            FetchCertificateHash(HostNameOf(node.Size));
     }).TotalMicroseconds / Handshakes;
 
-    private static double MeasureRenewal(SizedNode node) => node.CpuOf(() =>
+    private static double MeasureRenewal(SizedNode node) => node.MeasureCpu(() =>
     {
-        var renewed = Issue(node, node.Size);
+        var renewed = IssueCertificate(node, node.Size);
         Wait.Until(
             $"the renewed certificate of {node.Node.Name}",
             () => File.ReadAllText(node.Node.Log).Contains("Loaded the changed certificate", StringComparison.Ordinal)
-                && Handshake(NameOf(node.Size)) == renewed,
+                && FetchCertificateHash(HostNameOf(node.Size)) == renewed,
             node.Node);
     }).TotalMilliseconds;
 
     /// <returns>The hash of the node's certificate, which must be for the name.</returns>
-    private static string Handshake(string name)
+    private static string FetchCertificateHash(string name)
     {
         using var client = new TcpClient(AddressFamily.InterNetwork) { ReceiveTimeout = HttpClients.TimeoutMilliseconds };
         client.Connect(IPAddress.Loopback, SizedNode.Port);

@@ -11,14 +11,14 @@ internal static class ClusterGrowth
 
     public static void Measure(string programs)
     {
-        LabNode[] usual = Nodes(programs, "usual", 1, 3), large = Nodes(programs, "large", 2, 10);
+        LabNode[] usual = CreateNodes(programs, "usual", 1, 3), large = CreateNodes(programs, "large", 2, 10);
         LabNode[] all = [.. usual, .. large];
         GrowthTable.PrintHeader("nodes", usual.Length, large.Length);
         try
         {
             LabNetwork.Create(all.ToDictionary(node => node.Name, node => $"{node.Address}/24"));
             // Put the two clusters on separate switches, or each would receive the other's adverts.
-            LabNetwork.Split(usual.Select(node => node.Name), apart: true);
+            LabNetwork.SetPartitioned(usual.Select(node => node.Name), apart: true);
             Start(usual, "10.77.1");
             Start(large, "10.77.2");
             Wait.Until("both clusters", () => IsServing(usual) && IsServing(large), all);
@@ -27,7 +27,7 @@ internal static class ClusterGrowth
             var (ofUsual, ofLarge) = (new CpuMeter(usual), new CpuMeter(large));
             Thread.Sleep(MeasureTime);
             GrowthTable.PrintRow("idle, % of a core per node", ofUsual.Percent, ofLarge.Percent);
-            GrowthTable.PrintRow("resident memory per node, MB", Megabytes(usual), Megabytes(large));
+            GrowthTable.PrintRow("resident memory per node, MB", AverageMegabytes(usual), AverageMegabytes(large));
             if (!IsServing(usual) || !IsServing(large))
                 throw new BenchException("a cluster lost a member or an owner, so its nodes were not idle; the machine may be overloaded");
         }
@@ -38,7 +38,7 @@ internal static class ClusterGrowth
         }
     }
 
-    private static LabNode[] Nodes(string programs, string prefix, int subnet, int count) =>
+    private static LabNode[] CreateNodes(string programs, string prefix, int subnet, int count) =>
         [.. Enumerable.Range(1, count).Select(i => new LabNode($"{prefix}{i}", $"10.77.{subnet}.{10 + i}", programs))];
 
     private static void Start(LabNode[] nodes, string network)
@@ -56,7 +56,7 @@ internal static class ClusterGrowth
     }
 
     private static bool IsServing(LabNode[] nodes) =>
-        LabSite.IsOneCluster(nodes) && nodes[0].Show("vip").Count(row => row["owner"].Length > 0) == nodes.Length;
+        LabSite.IsOneCluster(nodes) && nodes[0].ShowTable("vip").Count(row => row["owner"].Length > 0) == nodes.Length;
 
-    private static double Megabytes(LabNode[] nodes) => nodes.Average(node => node.Resources().ResidentMegabytes);
+    private static double AverageMegabytes(LabNode[] nodes) => nodes.Average(node => node.Resources().ResidentMegabytes);
 }

@@ -34,7 +34,7 @@ internal static class ConnectionGrowth
             pair.Compare("request, before they open, µs", node => HttpClients.MeasureRequest(node, Host), rounds: 5, warmUps: 10);
             pair.Compare(
                 "new connection with one request, µs",
-                node => node.CpuOf(() => clients[node].Open(node.Size)).TotalMicroseconds / node.Size);
+                node => node.MeasureCpu(() => clients[node].Open(node.Size)).TotalMicroseconds / node.Size);
             pair.Compare("request, while they are open, µs", node => HttpClients.MeasureRequest(node, Host), rounds: 9);
             pair.CompareIdle();
             pair.Compare("resident memory, MB", node => node.Node.Resources().ResidentMegabytes);

@@ -22,12 +22,12 @@ internal sealed class HttpClients(string host) : IDisposable
     private readonly List<Socket> _sockets = [];
 
     /// <summary>Returns the node's CPU time per request in microseconds, under load from 50 new connections.</summary>
-    public static double MeasureRequest(SizedNode node, string host) => node.CpuOf(() =>
+    public static double MeasureRequest(SizedNode node, string host) => node.MeasureCpu(() =>
     {
         using var clients = new HttpClients(host);
         clients.Open(Concurrency);
         for (var sent = Concurrency; sent < Requests; sent += Concurrency)
-            clients.Exchange(0);
+            clients.ExchangeRequests(0);
     }).TotalMicroseconds / Requests;
 
     /// <summary>Opens connections until there are this many, and completes one request on each.</summary>
@@ -45,7 +45,7 @@ internal sealed class HttpClients(string host) : IDisposable
                 _sockets[i].Connect(new IPAddress([127, 0, 0, (byte)(1 + (i / ConnectionsPerAddress))]), SizedNode.Port);
             }
 
-            Exchange(first);
+            ExchangeRequests(first);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class HttpClients(string host) : IDisposable
     public void Dispose() => _sockets.ForEach(socket => socket.Dispose());
 
     /// <summary>Sends a request on each connection from the given one on, then receives the responses.</summary>
-    private void Exchange(int first)
+    private void ExchangeRequests(int first)
     {
         var sockets = _sockets[first..];
         sockets.ForEach(socket => socket.Send(_request));

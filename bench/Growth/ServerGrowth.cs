@@ -10,7 +10,7 @@ internal static class ServerGrowth
     public static void Measure(string programs)
     {
         using var pair = new NodePair(programs, "servers", 5000);
-        pair.Compare("start, ms", node => node.Start(BackendsOf(node), Site(BackendsOf(node))).TotalMilliseconds);
+        pair.Compare("start, ms", node => node.Start(CountBackends(node), BuildSiteConfig(CountBackends(node))).TotalMilliseconds);
         foreach (var node in pair.Nodes)
             Wait.Until($"the checks of {node.Node.Name}", () => IsComplete(Scrape(node), node), node.Node);
         pair.Compare("scrape of /metrics, ms", MeasureScrape, rounds: 7, warmUps: 5);
@@ -18,9 +18,9 @@ internal static class ServerGrowth
         pair.Compare("resident memory, MB", node => node.Node.Resources().ResidentMegabytes);
     }
 
-    private static int BackendsOf(SizedNode node) => node.Size / ServersPerBackend;
+    private static int CountBackends(SizedNode node) => node.Size / ServersPerBackend;
 
-    private static double MeasureScrape(SizedNode node) => node.CpuOf(() =>
+    private static double MeasureScrape(SizedNode node) => node.MeasureCpu(() =>
     {
         if (!IsComplete(Scrape(node), node))
             throw new BenchException($"/metrics of {node.Node.Name} does not report {node.Size} successful checks");
@@ -32,15 +32,15 @@ internal static class ServerGrowth
 
     // The site's configuration. Its check interval is so long that no check runs during the measurement, after the first check of each
     // server.
-    private static IEnumerable<string> Site(int backends) =>
+    private static IEnumerable<string> BuildSiteConfig(int backends) =>
     [
-        $"ha.frontends.www.rules = [{string.Join(", ", Enumerable.Range(1, backends).Select(Rule))}]",
+        $"ha.frontends.www.rules = [{string.Join(", ", Enumerable.Range(1, backends).Select(FormatRule))}]",
         .. Enumerable.Range(1, backends).Select(backend =>
-            $"ha.backends.b{backend} {{ check {{ type = tcp, inter = 1h }}, servers {{ {string.Join(", ", ServersOf(backend))} }} }}"),
+            $"ha.backends.b{backend} {{ check {{ type = tcp, inter = 1h }}, servers {{ {string.Join(", ", FormatServers(backend))} }} }}"),
     ];
 
-    private static string Rule(int backend) => $"\"use-backend b{backend} if {{ host site{backend}.bench.test }}\"";
+    private static string FormatRule(int backend) => $"\"use-backend b{backend} if {{ host site{backend}.bench.test }}\"";
 
-    private static IEnumerable<string> ServersOf(int backend) =>
+    private static IEnumerable<string> FormatServers(int backend) =>
         Enumerable.Range(1, ServersPerBackend).Select(i => $"s{i}.address = \"127.1.{backend}.{i}:{SizedNode.ServerPort}\"");
 }

@@ -50,7 +50,7 @@ internal sealed class SizedNode : IDisposable
     }
 
     /// <summary>Runs an action in the node's namespace and returns the CPU time that the node used meanwhile.</summary>
-    public TimeSpan CpuOf(Action action)
+    public TimeSpan MeasureCpu(Action action)
     {
         var meter = new CpuMeter(Node);
         NamespaceThread.Start(Node.Name, action).Join();

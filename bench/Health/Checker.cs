@@ -28,7 +28,7 @@ internal sealed class Checker : IDisposable
     public string Name { get; }
 
     /// <summary>Starts a complete HaActors node without VIPs or frontends.</summary>
-    public static Checker HaActors(IPEndPoint[] servers, string programs, string folder)
+    public static Checker StartHaActors(IPEndPoint[] servers, string programs, string folder)
     {
         var file = Path.Combine(folder, "node.conf");
         var backends = servers.Chunk(ServersPerBackend).Select((chunk, b) =>
@@ -37,8 +37,8 @@ internal sealed class Checker : IDisposable
         File.WriteAllText(file, $$"""
             ha {
               node { name = bench, interface = lo, address = {{LoopbackNamespace.Address}} }
-              cluster.port = {{Endpoints.FreeLocal().Port}}
-              admin.pbm.port = {{Endpoints.FreeLocal().Port}}
+              cluster.port = {{Endpoints.FindFreeEndpoint().Port}}
+              admin.pbm.port = {{Endpoints.FindFreeEndpoint().Port}}
               log.level = warning
               backends {
             {{string.Join('\n', backends)}}
@@ -50,7 +50,7 @@ internal sealed class Checker : IDisposable
     }
 
     /// <summary>HAProxy with one thread.</summary>
-    public static Checker HaProxy(IPEndPoint[] servers, string folder)
+    public static Checker StartHaProxy(IPEndPoint[] servers, string folder)
     {
         var file = Path.Combine(folder, "haproxy-checker.cfg");
         var backends = servers.Chunk(ServersPerBackend).Select((chunk, b) =>
@@ -65,7 +65,7 @@ internal sealed class Checker : IDisposable
                 timeout client 30s
                 timeout server 30s
             listen idle
-                bind {Endpoints.FreeLocal()}
+                bind {Endpoints.FindFreeEndpoint()}
             {string.Join('\n', backends)}
 
             """);
@@ -73,7 +73,8 @@ internal sealed class Checker : IDisposable
     }
 
     /// <summary>The CPU time used so far.</summary>
-    public TimeSpan Cpu => _process.HasExited ? throw new BenchException($"{Name} ended: {_errors.Trim()}") : CpuTime.Of(_process.Id);
+    public TimeSpan Cpu =>
+        _process.HasExited ? throw new BenchException($"{Name} ended: {_errors.Trim()}") : CpuTime.ReadForProcess(_process.Id);
 
     public void Dispose()
     {

@@ -15,7 +15,8 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
     private const double MaxDriftMilliseconds = 100;
     private const double MinRateShare = 0.95;
 
-    private sealed record Run(string Name, double Core, double MicrosecondsPerCheck, double Checks, double P99, double P999, double Worst);
+    private sealed record RunResult(
+        string Name, double Core, double MicrosecondsPerCheck, double Checks, double P99, double P999, double Worst);
 
     /// <returns>The exit status: 1 if a target was missed.</returns>
     public int Execute()
@@ -29,14 +30,14 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
             using var network = new LoopbackNamespace();
             using var servers = new CheckedServers(options.Servers);
             using var capture = new SynCapture(options.Servers, servers.Port);
-            var runs = new List<Run>();
+            var runs = new List<RunResult>();
             for (var round = 0; round < options.Rounds; round++)
             {
-                runs.Add(Measure(() => Checker.HaProxy(servers.Endpoints, folder), capture));
-                runs.Add(Measure(() => Checker.HaActors(servers.Endpoints, programs, folder), capture));
+                runs.Add(Measure(() => Checker.StartHaProxy(servers.Endpoints, folder), capture));
+                runs.Add(Measure(() => Checker.StartHaActors(servers.Endpoints, programs, folder), capture));
             }
 
-            return Report(runs);
+            return PrintReport(runs);
         }
         finally
         {
@@ -44,19 +45,19 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         }
     }
 
-    private Run Measure(Func<Checker> start, SynCapture capture)
+    private RunResult Measure(Func<Checker> start, SynCapture capture)
     {
         using var checker = start();
         Thread.Sleep(options.WarmUp);
         var before = checker.Cpu;
         var clock = Stopwatch.StartNew();
-        var seen = capture.Watch(options.Measured);
+        var seen = capture.ObserveChecks(options.Measured);
         var seconds = clock.Elapsed.TotalSeconds;
         var used = checker.Cpu - before;
         if (seen.Intervals.Length == 0)
             throw new BenchException($"{checker.Name} checked nothing");
         double[] drift = [.. seen.Intervals.Select(interval => Math.Abs(interval - IntervalMilliseconds)).Order()];
-        var run = new Run(
+        var run = new RunResult(
             checker.Name,
             used.TotalSeconds / seconds,
             used.TotalMicroseconds / seen.Checks,
@@ -71,7 +72,7 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         return run;
     }
 
-    private int Report(List<Run> runs)
+    private int PrintReport(List<RunResult> runs)
     {
         var csv = new StringBuilder("contender,core,us_per_check,checks_per_second,drift_p99_ms,drift_p999_ms,drift_max_ms\n");
         Console.WriteLine($"{"contender",-12}{"checks/s",10}{"of a core",11}{"µs/check",10}{"drift p99",11}{"p99.9",11}{"max",11}");
@@ -92,7 +93,7 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         var file = Path.Combine("artifacts", "bench", "health.csv");
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);
         File.WriteAllText(file, csv.ToString());
-        Run[] ours = [.. runs.Where(run => run.Name == "haactors")];
+        RunResult[] ours = [.. runs.Where(run => run.Name == "haactors")];
         double perCheck = Median(ours), theirs = Median(runs.Where(run => run.Name == "haproxy"));
         // Extrapolate to the full rate, so that a machine too busy to reach it does not look efficient.
         var core = perCheck * options.Servers / 1e6;
@@ -114,7 +115,7 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         return isCheap && isSteady ? 0 : 1;
     }
 
-    private static double Median(IEnumerable<Run> runs)
+    private static double Median(IEnumerable<RunResult> runs)
     {
         double[] sorted = [.. runs.Select(run => run.MicrosecondsPerCheck).Order()];
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;

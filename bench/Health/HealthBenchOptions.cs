@@ -22,9 +22,9 @@ internal sealed record HealthBenchOptions(int Servers = 10_000, int Rounds = 2, 
             var value = i + 1 < options.Length ? options[i + 1] : "";
             parsed = options[i] switch
             {
-                "--servers" => parsed with { Servers = Number(options[i], value, 1, 60_000) },
-                "--rounds" => parsed with { Rounds = Number(options[i], value, 1, 100) },
-                "--seconds" => parsed with { Seconds = Number(options[i], value, 2, 600) },
+                "--servers" => parsed with { Servers = ParseNumber(options[i], value, 1, 60_000) },
+                "--rounds" => parsed with { Rounds = ParseNumber(options[i], value, 1, 100) },
+                "--seconds" => parsed with { Seconds = ParseNumber(options[i], value, 2, 600) },
                 _ => throw new BenchException($"health: unknown option {options[i]}"),
             };
         }
@@ -32,7 +32,7 @@ internal sealed record HealthBenchOptions(int Servers = 10_000, int Rounds = 2, 
         return parsed;
     }
 
-    private static int Number(string option, string value, int min, int max) =>
+    private static int ParseNumber(string option, string value, int min, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
             : throw new BenchException($"health: {option} = {value}: must be {min}-{max}");

@@ -32,7 +32,7 @@ internal sealed class SynCapture : IDisposable
     public SynCapture(int servers, int port)
     {
         _lastAt = new long[servers];
-        _tcpdump = Tools.StartOn(
+        _tcpdump = Tools.StartOnCpus(
             Environment.ProcessorCount > 1 ? $"1-{Environment.ProcessorCount - 1}" : "0",
             "tcpdump",
             "-i",
@@ -53,13 +53,13 @@ internal sealed class SynCapture : IDisposable
                 _listens.TrySetResult();
         };
         _tcpdump.BeginErrorReadLine();
-        new Thread(Read) { IsBackground = true }.Start();
+        new Thread(ReadPackets) { IsBackground = true }.Start();
         if (!_listens.Task.Wait(TimeSpan.FromSeconds(30)))
             throw new BenchException($"tcpdump does not listen: {_stderr.Trim()}");
     }
 
     /// <summary>Collects checks for the given time.</summary>
-    public ObservedChecks Watch(TimeSpan duration)
+    public ObservedChecks ObserveChecks(TimeSpan duration)
     {
         lock (_gate)
         {
@@ -83,7 +83,7 @@ internal sealed class SynCapture : IDisposable
         _tcpdump.Dispose();
     }
 
-    private void Read()
+    private void ReadPackets()
     {
         Stream stream = new BufferedStream(_tcpdump.StandardOutput.BaseStream, 1 << 16);
         var bytes = new byte[1 << 16];

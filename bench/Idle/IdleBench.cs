@@ -29,7 +29,7 @@ internal sealed class IdleBench(string programs, string commit)
         Compare("vrrp3", "");
         Compare("vrrp2", "protocol = vrrp2");
         Compare("carp", "protocol = carp, password = bench");
-        return _reporter.End(share: default) ? 0 : 1;
+        return _reporter.PrintSummary(share: default) ? 0 : 1;
     }
 
     private void Compare(string protocol, string defaults)
@@ -43,7 +43,7 @@ internal sealed class IdleBench(string programs, string commit)
         _reporter.Log($"{SettleTime.TotalSeconds} s to settle, {MeasureTime.TotalSeconds} s to measure");
         Thread.Sleep(SettleTime);
 
-        var (ours, theirs) = (new Meter(current), new Meter(earlier));
+        var (ours, theirs) = (new UsageMeter(current), new UsageMeter(earlier));
         Thread.Sleep(MeasureTime);
         var growth = ours.Percent - theirs.Percent;
         _reporter.RecordMeasurement($"this version  {ours}");
@@ -53,7 +53,7 @@ internal sealed class IdleBench(string programs, string commit)
     }
 
     /// <summary>Measures the resources that a node of a site has used since the meter was created.</summary>
-    private sealed class Meter(IdleSite site)
+    private sealed class UsageMeter(IdleSite site)
     {
         private readonly long _start = Stopwatch.GetTimestamp();
         private readonly TimeSpan _cpu = site.Cpu;

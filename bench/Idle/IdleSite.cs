@@ -18,7 +18,7 @@ internal sealed class IdleSite(string lab, string programs, bool isEarlier) : ID
 
     /// <summary>The part of the CPU time used by the advert and heartbeat threads.</summary>
     public TimeSpan RedundancyCpu =>
-        CpuSchedulingStats.Of(_nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / _nodes.Length;
+        CpuSchedulingStats.Read(_nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / _nodes.Length;
 
     /// <summary>The mean resident memory per node.</summary>
     public double Megabytes => _nodes.Average(node => node.Resources().ResidentMegabytes);

@@ -24,7 +24,7 @@ internal static class PatternBench
             var own = new CapturePattern(pattern);
             var regex = Patterns.Compile(pattern, ignoreCase: false);
             Console.WriteLine(pattern);
-            Measure("CapturePattern", () => own.Match(bytes) ? own.Group(bytes, 1).Length : 0);
+            Measure("CapturePattern", () => own.Match(bytes) ? own.GetGroup(bytes, 1).Length : 0);
             Measure("Regex", () => regex.Match(Encoding.Latin1.GetString(bytes)).Groups[1].Length);
         }
 

@@ -16,9 +16,9 @@ internal sealed class Sha256Contender : Contender
     public override int[] FailOver(bool[] present, int[] owners) => Rebalance(present, owners.Length, owners);
 
     public override int[] Rebalance(bool[] present, int addresses, int[]? owners) =>
-        [.. Enumerable.Range(0, addresses).Select(address => Order(address, present.Length).First(node => present[node]))];
+        [.. Enumerable.Range(0, addresses).Select(address => RankNodes(address, present.Length).First(node => present[node]))];
 
-    private int[] Order(int address, int nodes)
+    private int[] RankNodes(int address, int nodes)
     {
         if (!_orders.TryGetValue((address, nodes), out var order))
         {

@@ -11,7 +11,7 @@ internal sealed class PlacementBench
 {
     private static readonly (int Addresses, int Nodes)[] Sizes = [(8, 4), (10, 5), (40, 8), (250, 16), (1000, 64)];
 
-    private sealed record Row(
+    private sealed record ResultRow(
         int Addresses,
         int Nodes,
         string Contender,
@@ -27,7 +27,7 @@ internal sealed class PlacementBench
 
     public static int Run()
     {
-        List<Row> rows = [];
+        List<ResultRow> rows = [];
         foreach ((var addresses, var nodes) in Sizes)
         {
             // The first round includes JIT compilation, so only the second is reported.
@@ -37,11 +37,11 @@ internal sealed class PlacementBench
             rows.Add(Measure(new RingContender(), addresses, nodes));
         }
 
-        Report(rows);
+        PrintReport(rows);
         return 0;
     }
 
-    private static Row Measure(Contender contender, int addresses, int nodes)
+    private static ResultRow Measure(Contender contender, int addresses, int nodes)
     {
         bool[] all = [.. Enumerable.Repeat(true, nodes)];
         var rest = contender.Rebalance(all, addresses, null);
@@ -49,41 +49,41 @@ internal sealed class PlacementBench
         var owners = rest;
         for (var lost = 0; lost < nodes; lost++)
         {
-            var present = Without(all, lost);
+            var present = WithoutNode(all, lost);
             var afterFailover = contender.FailOver(present, owners);
-            loss = Math.Max(loss, Imbalance(afterFailover, present));
+            loss = Math.Max(loss, MeasureImbalance(afterFailover, present));
             var planned = contender.Rebalance(present, addresses, afterFailover);
-            lossMoves += Moves(afterFailover, planned);
+            lossMoves += CountMoves(afterFailover, planned);
             // The next node fails before the first has returned.
-            var two = Without(present, (lost + 1) % nodes);
-            twoLosses = Math.Max(twoLosses, Imbalance(contender.FailOver(two, planned), two));
+            var two = WithoutNode(present, (lost + 1) % nodes);
+            twoLosses = Math.Max(twoLosses, MeasureImbalance(contender.FailOver(two, planned), two));
             owners = contender.Rebalance(all, addresses, planned);
-            joinMoves += Moves(planned, owners);
+            joinMoves += CountMoves(planned, owners);
         }
 
         (var rollMoves, var rollSpread) = (0, 0);
         for (var node = 0; node < nodes; node++)
         {
-            foreach (var present in new[] { Without(all, node), all })
+            foreach (var present in new[] { WithoutNode(all, node), all })
             {
                 var planned = contender.Rebalance(present, addresses, owners);
-                rollMoves += Moves(owners, planned);
-                rollSpread = Math.Max(rollSpread, Imbalance(planned, present));
+                rollMoves += CountMoves(owners, planned);
+                rollSpread = Math.Max(rollSpread, MeasureImbalance(planned, present));
                 owners = planned;
             }
         }
 
         var times = contender is PlannerContender planner ? planner.Times : [];
-        return new Row(
-            addresses, nodes, contender.Name, Imbalance(rest, all), loss, twoLosses, lossMoves, joinMoves, rollMoves, rollSpread,
+        return new ResultRow(
+            addresses, nodes, contender.Name, MeasureImbalance(rest, all), loss, twoLosses, lossMoves, joinMoves, rollMoves, rollSpread,
             times.FirstOrDefault(), times.Skip(1).DefaultIfEmpty().Max());
     }
 
-    private static bool[] Without(bool[] present, int node) => [.. present.Select((here, i) => here && i != node)];
+    private static bool[] WithoutNode(bool[] present, int node) => [.. present.Select((here, i) => here && i != node)];
 
-    private static int Moves(int[] before, int[] after) => before.Zip(after).Count(pair => pair.First != pair.Second);
+    private static int CountMoves(int[] before, int[] after) => before.Zip(after).Count(pair => pair.First != pair.Second);
 
-    private static int Imbalance(int[] owners, bool[] present)
+    private static int MeasureImbalance(int[] owners, bool[] present)
     {
         var loads = new int[present.Length];
         foreach (var owner in owners)
@@ -93,7 +93,7 @@ internal sealed class PlacementBench
         return counted.Max() - counted.Min();
     }
 
-    private static void Report(List<Row> rows)
+    private static void PrintReport(List<ResultRow> rows)
     {
         var file = Path.Combine("artifacts", "bench", "placement.csv");
         StringBuilder csv = new(

@@ -21,7 +21,7 @@ internal sealed class PlannerContender : Contender
     public override int[] FailOver(bool[] present, int[] owners) =>
     [
         .. owners.Select((owner, address) =>
-            present[owner] ? owner : _plan.Rankings[Vip(address)].Nodes.Select(Node).First(node => present[node])),
+            present[owner] ? owner : _plan.Rankings[VipName(address)].Nodes.Select(ParseNodeIndex).First(node => present[node])),
     ];
 
     public override int[] Rebalance(bool[] present, int addresses, int[]? owners)
@@ -30,29 +30,29 @@ internal sealed class PlannerContender : Contender
             [
                 .. Enumerable.Range(0, present.Length)
                     .Where(node => present[node])
-                    .Select(node => new PlannerNode(Node(node), 100, false, true, [])),
+                    .Select(node => new PlannerNode(NodeName(node), 100, false, true, [])),
             ],
-            [.. Enumerable.Range(0, addresses).Select(Settings)],
+            [.. Enumerable.Range(0, addresses).Select(CreateVipSettings)],
             (owners ?? []).Select((owner, address) => (owner, address))
-                .ToImmutableDictionary(pair => Vip(pair.address), pair => Node(pair.owner)),
+                .ToImmutableDictionary(pair => VipName(pair.address), pair => NodeName(pair.owner)),
             _plan,
             Plan.None.Pins,
             "bench");
         var start = Stopwatch.GetTimestamp();
-        _plan = PlacementPlanner.Make(input);
+        _plan = PlacementPlanner.CreatePlan(input);
         Times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
-        return [.. Enumerable.Range(0, addresses).Select(address => Node(_plan.Rankings[Vip(address)].Nodes[0]))];
+        return [.. Enumerable.Range(0, addresses).Select(address => ParseNodeIndex(_plan.Rankings[VipName(address)].Nodes[0]))];
     }
 
     // Four digits, so that the order of the names is that of the numbers.
-    private static string Vip(int address) => $"v{address:0000}";
+    private static string VipName(int address) => $"v{address:0000}";
 
-    private static string Node(int node) => $"h{node:0000}";
+    private static string NodeName(int node) => $"h{node:0000}";
 
-    private static int Node(string name) => int.Parse(name.AsSpan(1));
+    private static int ParseNodeIndex(string name) => int.Parse(name.AsSpan(1));
 
-    private static VipSettings Settings(int address) => new(
-        Vip(address), 1, [new IpPrefix(new IPAddress([10, 0, (byte)(address / 256), (byte)(address % 256)]), 8)], "eth0",
+    private static VipSettings CreateVipSettings(int address) => new(
+        VipName(address), 1, [new IpPrefix(new IPAddress([10, 0, (byte)(address / 256), (byte)(address % 256)]), 8)], "eth0",
         RedundancyProtocol.Vrrp3,
         TimeSpan.FromMilliseconds(50),
         true,

@@ -52,7 +52,7 @@ internal sealed class CpuQuota : IDisposable
                 File.WriteAllText($"{_folder}/cpu.weight", $"{Version2Weight}");
             }
 
-            Move(processes, _folder);
+            MoveToCgroup(processes, _folder);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -80,7 +80,7 @@ internal sealed class CpuQuota : IDisposable
         {
             try
             {
-                Move(File.ReadLines($"{_folder}/cgroup.procs").Select(int.Parse).ToList(), _parent);
+                MoveToCgroup(File.ReadLines($"{_folder}/cgroup.procs").Select(int.Parse).ToList(), _parent);
                 Directory.Delete(_folder);
                 return;
             }
@@ -92,7 +92,7 @@ internal sealed class CpuQuota : IDisposable
         }
     }
 
-    private static void Move(IEnumerable<int> processes, string folder)
+    private static void MoveToCgroup(IEnumerable<int> processes, string folder)
     {
         foreach (var process in processes)
         {

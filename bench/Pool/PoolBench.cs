@@ -22,12 +22,12 @@ internal sealed class PoolBench(string programs)
         Tools.EnsureInstalled("wrk", "wrk");
         Tools.EnsureInstalled("haproxy", "haproxy");
         Tools.EnsureInstalled("ethtool", "ethtool");
-        Remove();
+        RemoveNetwork();
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
             // The lock is never released, so that an interrupted run does not report the failures that the cleanup causes.
             _ending.Enter();
-            Remove();
+            RemoveNetwork();
         };
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ => Environment.Exit(130));
         try
@@ -38,25 +38,25 @@ internal sealed class PoolBench(string programs)
             reporter.Require(WaitTimeout, "every address is served by its nodes", () => site.IsReady);
             // Warm up each node alone until the JIT has finished. Under a small CPU quota this would take minutes.
             foreach (var node in site.Nodes)
-                PoolSite.Requests(WarmUp, PoolSite.ProxyOf(node));
+                PoolSite.RunLoad(WarmUp, PoolSite.ProxyOf(node));
             // Sample before the quotas apply, because they cause CPU waits on purpose.
-            var share = CpuSchedulingStats.Of(site.Nodes.Select(node => node.ProcessId));
+            var share = CpuSchedulingStats.Read(site.Nodes.Select(node => node.ProcessId));
             PoolScaling.Measure(reporter, site);
-            KernelMode.Measure(reporter);
-            OwnerCost.Measure(reporter, site);
-            return reporter.End(share) ? 0 : 1;
+            KernelModeBench.Measure(reporter);
+            OwnerCostBench.Measure(reporter, site);
+            return reporter.PrintSummary(share) ? 0 : 1;
         }
         finally
         {
             lock (_ending)
             {
                 NodeLogs.Save("pool");
-                Remove();
+                RemoveNetwork();
             }
         }
     }
 
-    private static void Remove()
+    private static void RemoveNetwork()
     {
         LabNetwork.Name = "habenchpool";
         LabNetwork.Remove();

@@ -29,9 +29,9 @@ internal static class PoolScaling
         CpuQuota[] others = [];
         try
         {
-            others = PoolSite.LimitOthers(OtherShare, OtherShare);
+            others = PoolSite.LimitClientAndServerCpu(OtherShare, OtherShare);
             foreach (var node in site.Nodes)
-                nodes.Add(new CpuQuota(LabNetwork.Namespace(node.Name), NodeShare, LabNetwork.Processes(node.Name)));
+                nodes.Add(new CpuQuota(LabNetwork.NamespaceOf(node.Name), NodeShare, LabNetwork.ListProcesses(node.Name)));
             for (var count = 2; count <= site.Nodes.Count; count++)
             {
                 Compare(
@@ -52,8 +52,8 @@ internal static class PoolScaling
     {
         var (busy, exhausted) = Periods(nodes);
         var rounds = Enumerable.Range(0, Rounds).Select(_ => (
-            Alone: PoolSite.Requests(Duration, own) / Duration.TotalSeconds / own.Count,
-            Together: PoolSite.Requests(Duration, [.. own.Select(_ => shared)]) / Duration.TotalSeconds)).ToList();
+            Alone: PoolSite.RunLoad(Duration, own) / Duration.TotalSeconds / own.Count,
+            Together: PoolSite.RunLoad(Duration, [.. own.Select(_ => shared)]) / Duration.TotalSeconds)).ToList();
         var after = Periods(nodes);
         double[] ratios = [.. rounds.Select(round => round.Together / round.Alone).Order()];
         var (ratio, target) = (ProxyReport.Median(ratios), Target * own.Count);

@@ -36,7 +36,7 @@ internal sealed partial class PoolSite : IDisposable
         var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/24");
         (hosts[Client], hosts[ServerHost]) = ("10.77.0.2/24", $"{Server.Address}/24");
         LabNetwork.Create(hosts);
-        Packets = hosts.Keys.ToDictionary(host => host, host => new PacketThread(host));
+        Packets = hosts.Keys.ToDictionary(host => host, host => new NapiThreads(host));
         StartServer();
 
         var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
@@ -68,47 +68,50 @@ internal sealed partial class PoolSite : IDisposable
     public IReadOnlyList<LabNode> Nodes { get; }
 
     /// <summary>The packet processing threads of each host.</summary>
-    public IReadOnlyDictionary<string, PacketThread> Packets { get; }
+    public IReadOnlyDictionary<string, NapiThreads> Packets { get; }
 
     /// <summary>True if all nodes agree on which nodes serve each address.</summary>
     public bool IsReady =>
-        Nodes.All(node => node.Show("vip").ToDictionary(row => row["name"], row => row["slots"].Split(' ').Length) is { Count: 4 } sharers
+        Nodes.All(node => node.ShowTable("vip")
+            .ToDictionary(row => row["name"], row => row["slots"].Split(' ').Length) is { Count: 4 } sharers
             && (sharers["one"], sharers["two"], sharers["three"], sharers["by-client"]) == (1, 2, 3, 2));
 
     /// <summary>Returns the proxy endpoint on a node's own address.</summary>
     public static IPEndPoint ProxyOf(LabNode node) => new(IPAddress.Parse(node.Address), ProxyPort);
 
-    public LabNode OwnerOf(IPAddress address) => Nodes.First(node => LabNetwork.Addresses(node.Name).Contains($"{address}"));
+    public LabNode OwnerOf(IPAddress address) => Nodes.First(node => LabNetwork.ReadAddresses(node.Name).Contains($"{address}"));
 
     /// <summary>Loads all targets concurrently, with many connections each, and returns the number of completed requests.</summary>
-    public static long Requests(TimeSpan duration, params IReadOnlyList<IPEndPoint> targets)
+    public static long RunLoad(TimeSpan duration, params IReadOnlyList<IPEndPoint> targets)
     {
         var reports = new string[targets.Count];
         // A process inherits the namespace of the thread that starts it.
         var runs = targets.Select((target, i) => NamespaceThread.Start(
             Client,
-            () => reports[i] = Tools.Output("wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s", $"http://{target}/")))
+            () => reports[i] = Tools.RunAndReadOutput("wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s",
+                $"http://{target}/")))
                 .ToList();
         runs.ForEach(run => run.Join());
-        return reports.Sum(report => RequestsLine().Match(report) is { Success: true } requests && !ErrorLine().IsMatch(report)
+        return reports.Sum(report => RequestsLineRegex().Match(report) is { Success: true } requests && !ErrorLineRegex().IsMatch(report)
             ? long.Parse(requests.Groups[1].Value) : throw new BenchException($"wrk saw errors: {report}"));
     }
 
     /// <summary>Limits the CPU of the client, which is a child of this process, and of the server.</summary>
-    public static CpuQuota[] LimitOthers(double client, double server) =>
+    public static CpuQuota[] LimitClientAndServerCpu(double client, double server) =>
     [
-        new(LabNetwork.Namespace(Client), client, [Environment.ProcessId]),
-        new(LabNetwork.Namespace(ServerHost), server, LabNetwork.Processes(ServerHost)),
+        new(LabNetwork.NamespaceOf(Client), client, [Environment.ProcessId]),
+        new(LabNetwork.NamespaceOf(ServerHost), server, LabNetwork.ListProcesses(ServerHost)),
     ];
 
     /// <summary>Gives the client one more address.</summary>
     public static void AddClientAddress(IPAddress address) =>
-        Shell.Run("ip", "-n", LabNetwork.Namespace(Client), "addr", "add", $"{address}/32", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(Client), "addr", "add", $"{address}/32", "dev", "eth0");
 
     /// <summary>Selects which of its addresses the client uses as the source.</summary>
     public static void SetClientSourceAddress(IPAddress address) =>
         Shell.Run(
-            "ip", "-n", LabNetwork.Namespace(Client), "route", "replace", "10.77.0.0/24", "dev", "eth0", "proto", "kernel", "scope", "link",
+            "ip", "-n", LabNetwork.NamespaceOf(Client), "route", "replace", "10.77.0.0/24", "dev", "eth0", "proto", "kernel", "scope",
+            "link",
             "src", $"{address}");
 
     /// <summary>Runs an action while the client has an open connection.</summary>
@@ -149,7 +152,7 @@ internal sealed partial class PoolSite : IDisposable
             "ip",
             "netns",
             "exec",
-            LabNetwork.Namespace(ServerHost),
+            LabNetwork.NamespaceOf(ServerHost),
             "haproxy",
             "-db",
             "-f",
@@ -158,9 +161,9 @@ internal sealed partial class PoolSite : IDisposable
     }
 
     [GeneratedRegex(@"(\d+) requests in ")]
-    private static partial Regex RequestsLine();
+    private static partial Regex RequestsLineRegex();
 
     // Timeouts are not errors, because the machine may be busy with other work.
     [GeneratedRegex(@"Non-2xx|Socket errors: (?!connect 0, read 0, write 0)")]
-    private static partial Regex ErrorLine();
+    private static partial Regex ErrorLineRegex();
 }

@@ -2,19 +2,19 @@ namespace HaActors.Bench.Proxy;
 
 /// <summary>The runs of all contenders in one scenario, in the order of the rounds.</summary>
 /// <param name="FixedRate">Requests per second; 0 at saturation.</param>
-internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<string, List<Run>> Runs)
+internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<string, List<RunResult>> Runs)
 {
     public string Name => FixedRate == 0 ? Scenario.Name : $"{Scenario.Name} at {FixedRate}/s";
 
     /// <summary>The median of a contender's rounds; null if it did not take part.</summary>
-    public double? Median(string contender, Func<Run, double> value) =>
+    public double? Median(string contender, Func<RunResult, double> value) =>
         Runs.TryGetValue(contender, out var runs) ? ProxyReport.Median(runs.Select(value)) : null;
 
     /// <summary>The name of HAProxy or nginx, whichever has the lower median.</summary>
-    public string BetterPeer(Func<Run, double> value) =>
+    public string BestCompetitor(Func<RunResult, double> value) =>
         Median(Contender.NginxName, value) < Median(Contender.HaProxyName, value) ? Contender.NginxName : Contender.HaProxyName;
 
     /// <summary>The ratio of HaActors to another contender in each round. Consecutive runs share the same background load.</summary>
-    public double[] Ratios(string other, Func<Run, double> value) =>
+    public double[] RatiosTo(string other, Func<RunResult, double> value) =>
         [.. Runs[Contender.Ours].Zip(Runs[other], (ours, theirs) => value(ours) / value(theirs))];
 }

@@ -26,7 +26,7 @@ internal sealed class Contender : IDisposable
     private Contender(string name, int firstPort, int cores, Service[] services, params string[] command)
     {
         (Name, _firstPort, _services) = (name, firstPort, services);
-        _process = Tools.StartOn($"0-{cores - 1}", command);
+        _process = Tools.StartOnCpus($"0-{cores - 1}", command);
         // A full pipe would block the process.
         _process.OutputDataReceived += (_, line) => _output += line.Data + "\n";
         _process.ErrorDataReceived += (_, line) => _output += line.Data + "\n";
@@ -38,31 +38,31 @@ internal sealed class Contender : IDisposable
     public string Name { get; }
 
     /// <summary>Starts a complete node. It has one event loop for each of its cores.</summary>
-    public static Contender HaActors(Workspace workspace, int cores = 1)
+    public static Contender StartHaActors(Workspace workspace, int cores = 1)
     {
         var port = _nextPort += 100;
-        var file = workspace.Write("node.conf", new ContenderConfigs(workspace, port, cores).HaActors);
+        var file = workspace.WriteFile("node.conf", new ContenderConfigs(workspace, port, cores).HaActors);
         return new Contender(Ours, port, cores, Enum.GetValues<Service>(), workspace.Node, "node", "--config", file);
     }
 
-    public static Contender HaProxy(Workspace workspace, int cores = 1)
+    public static Contender StartHaProxy(Workspace workspace, int cores = 1)
     {
         var port = _nextPort += 100;
-        var file = workspace.Write("haproxy.cfg", new ContenderConfigs(workspace, port, cores).HaProxy);
+        var file = workspace.WriteFile("haproxy.cfg", new ContenderConfigs(workspace, port, cores).HaProxy);
         return new Contender(
             HaProxyName, port, cores, Enum.GetValues<Service>(), "sh", "-c", "exec haproxy -db -f \"$0\" >>\"$0.log\"", file);
     }
 
-    public static Contender Nginx(Workspace workspace)
+    public static Contender StartNginx(Workspace workspace)
     {
         var port = _nextPort += 100;
-        var file = workspace.Write("nginx.conf", new ContenderConfigs(workspace, port, 1).Nginx);
+        var file = workspace.WriteFile("nginx.conf", new ContenderConfigs(workspace, port, 1).Nginx);
         Service[] services = [.. Enum.GetValues<Service>().Where(service => service != Service.Limited)];
         return new Contender(NginxName, port, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
     }
 
     /// <summary>Starts Programs/relay.c. Its one port serves both modes, because it does not parse HTTP.</summary>
-    public static Contender Relay(Workspace workspace)
+    public static Contender StartRelay(Workspace workspace)
     {
         var (port, server) = (_nextPort += 100, Endpoints.Web[0]);
         return new Contender(RelayName, port, 1, [Service.Tcp], workspace.Relay, $"{port}", $"{server.Address}", $"{server.Port}");
@@ -71,7 +71,7 @@ internal sealed class Contender : IDisposable
     public IPEndPoint EndpointOf(Service service) => new(IPAddress.Loopback, _firstPort + (Name == RelayName ? 0 : (int)service));
 
     /// <summary>Resident memory in bytes: proc_pid_status(5), VmRSS.</summary>
-    public long Memory()
+    public long ReadResidentBytes()
     {
         var line = File.ReadLines($"/proc/{_process.Id}/status").First(each => each.StartsWith("VmRSS:", StringComparison.Ordinal));
         return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;

@@ -22,18 +22,19 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             timeout-client = 120s, timeout-server = 120s
           }
           frontends {
-            tcp { bind = "{{At(Service.Tcp)}}", mode = tcp, backend = tcp }
-            bulk { bind = "{{At(Service.Bulk)}}", mode = tcp, backend = bulk }
-            http { bind = "{{At(Service.Http)}}", {{NodeHttp}}, backend = web }
-            h2 { bind = "{{At(Service.Http2)}}", {{NodeHttp}}, backend = web }
-            close { bind = "{{At(Service.HttpClose)}}", {{NodeHttp}}, backend = close }
-            https { bind = "{{At(Service.Https)}}", {{NodeHttp}}, backend = web, tls.certificates = ["{{workspace.Certificate}}"] }
+            tcp { bind = "{{AddressOf(Service.Tcp)}}", mode = tcp, backend = tcp }
+            bulk { bind = "{{AddressOf(Service.Bulk)}}", mode = tcp, backend = bulk }
+            http { bind = "{{AddressOf(Service.Http)}}", {{NodeHttp}}, backend = web }
+            h2 { bind = "{{AddressOf(Service.Http2)}}", {{NodeHttp}}, backend = web }
+            close { bind = "{{AddressOf(Service.HttpClose)}}", {{NodeHttp}}, backend = close }
+            https { bind = "{{AddressOf(Service.Https)}}", {{NodeHttp}}, backend = web, tls.certificates = ["{{workspace.Certificate}}"] }
             limited {
-              bind = "{{At(Service.Limited)}}", {{NodeHttp}}, backend = web
+              bind = "{{AddressOf(Service.Limited)}}", {{NodeHttp}}, backend = web
               limits.requests { over = "src http-req-rate {{UnreachableLimit}}/10s", then = "deny 429" }
             }
             site {
-              bind = "{{At(Service.Site)}}", {{NodeHttp}}, tls.certificates = ["{{workspace.Certificate}}"], backend = site, log = true
+              bind = "{{AddressOf(Service.Site)}}", {{NodeHttp}}, tls.certificates = ["{{workspace.Certificate}}"], backend = site,
+              log = true
               rules = [
                 "deny 405 unless { method GET HEAD POST }"
                 "deny if { hdr-sub(User-Agent) -i badbot }"
@@ -49,11 +50,11 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             }
           }
           backends {
-            tcp { {{NodeServers()}} }
+            tcp { {{FormatNodeServers()}} }
             bulk { servers.s0.address = "{{Endpoints.Bulk}}" }
-            web { http-reuse = always, {{NodeServers()}} }
-            close { http-server-close = true, {{NodeServers()}} }
-            site { http-reuse = always, cookie.name = server, {{NodeServers(hasCookies: true)}} }
+            web { http-reuse = always, {{FormatNodeServers()}} }
+            close { http-server-close = true, {{FormatNodeServers()}} }
+            site { http-reuse = always, cookie.name = server, {{FormatNodeServers(hasCookies: true)}} }
           }
         }
 
@@ -71,10 +72,10 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             timeout client 120s
             timeout server 120s
         listen tcp
-            bind {{At(Service.Tcp)}}
-        {{HaProxyServers()}}
+            bind {{AddressOf(Service.Tcp)}}
+        {{FormatHaProxyServers()}}
         listen bulk
-            bind {{At(Service.Bulk)}}
+            bind {{AddressOf(Service.Bulk)}}
             option splice-auto
             server s0 {{Endpoints.Bulk}}
         defaults
@@ -89,23 +90,23 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             timeout http-request 10s
             timeout http-keep-alive 120s
         listen web
-            bind {{At(Service.Http)}}
-            bind {{At(Service.Http2)}} proto h2
-            bind {{At(Service.Https)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
-        {{HaProxyServers()}}
+            bind {{AddressOf(Service.Http)}}
+            bind {{AddressOf(Service.Http2)}} proto h2
+            bind {{AddressOf(Service.Https)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
+        {{FormatHaProxyServers()}}
         listen close
-            bind {{At(Service.HttpClose)}}
+            bind {{AddressOf(Service.HttpClose)}}
             option http-server-close
             http-reuse never
-        {{HaProxyServers()}}
+        {{FormatHaProxyServers()}}
         listen limited
-            bind {{At(Service.Limited)}}
+            bind {{AddressOf(Service.Limited)}}
             stick-table type ip size 64k expire 10s store http_req_rate(10s)
             http-request track-sc0 src
             http-request deny deny_status 429 if { sc_http_req_rate(0) gt {{UnreachableLimit}} }
-        {{HaProxyServers()}}
+        {{FormatHaProxyServers()}}
         listen site
-            bind {{At(Service.Site)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
+            bind {{AddressOf(Service.Site)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
             log stdout format raw local0
             option httplog
             http-request deny deny_status 405 unless { method GET HEAD POST }
@@ -119,9 +120,9 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             use_backend other if { path_beg /static/ }
             use_backend other if { path_end .php }
             cookie server insert
-        {{HaProxyServers(hasCookies: true)}}
+        {{FormatHaProxyServers(hasCookies: true)}}
         backend other
-        {{HaProxyServers()}}
+        {{FormatHaProxyServers()}}
 
         """;
 
@@ -140,8 +141,8 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
         events { worker_connections {{Tools.MaxConnections()}}; }
         stream {
             upstream tcp { {{NginxServers}} }
-            server { listen {{At(Service.Tcp)}}; proxy_pass tcp; }
-            server { listen {{At(Service.Bulk)}}; proxy_buffer_size 256k; proxy_pass {{Endpoints.Bulk}}; }
+            server { listen {{AddressOf(Service.Tcp)}}; proxy_pass tcp; }
+            server { listen {{AddressOf(Service.Bulk)}}; proxy_buffer_size 256k; proxy_pass {{Endpoints.Bulk}}; }
         }
         http {
             access_log off;
@@ -159,14 +160,14 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             upstream site { hash $cookie_server; {{NginxServers}} keepalive 2048; keepalive_requests 100000000; }
             upstream close { {{NginxServers}} }
             server {
-                listen {{At(Service.Http)}};
-                listen {{At(Service.Http2)}} http2;
-                listen {{At(Service.Https)}} ssl http2;
+                listen {{AddressOf(Service.Http)}};
+                listen {{AddressOf(Service.Http2)}} http2;
+                listen {{AddressOf(Service.Https)}} ssl http2;
                 location / { proxy_pass http://web; }
             }
-            server { listen {{At(Service.HttpClose)}}; location / { proxy_pass http://close; } }
+            server { listen {{AddressOf(Service.HttpClose)}}; location / { proxy_pass http://close; } }
             server {
-                listen {{At(Service.Site)}} ssl http2;
+                listen {{AddressOf(Service.Site)}} ssl http2;
                 access_log {{workspace.Folder}}/nginx.log combined buffer=64k flush=1s;
                 if ($request_method !~ ^(GET|HEAD|POST)$) { return 405; }
                 if ($http_user_agent ~* badbot) { return 403; }
@@ -179,8 +180,8 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
                 location ~ \.php$ { proxy_pass http://web; }
                 location / { proxy_pass http://site; }
             }
-            server { listen {{At(Service.Site)}}; server_name www.bench.test; return 301 https://bench.test$request_uri; }
-            server { listen {{At(Service.Site)}}; server_name api.bench.test; location / { proxy_pass http://web; } }
+            server { listen {{AddressOf(Service.Site)}}; server_name www.bench.test; return 301 https://bench.test$request_uri; }
+            server { listen {{AddressOf(Service.Site)}}; server_name api.bench.test; location / { proxy_pass http://web; } }
         }
 
         """;
@@ -192,11 +193,11 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
 
     private static string NginxServers => string.Join(' ', Endpoints.Web.Select(server => $"server {server};"));
 
-    private static string NodeServers(bool hasCookies = false) => string.Join(
+    private static string FormatNodeServers(bool hasCookies = false) => string.Join(
         ", ", Endpoints.Web.Select((server, i) => $"servers.s{i} {{ address = \"{server}\"{(hasCookies ? $", cookie = s{i}" : "")} }}"));
 
-    private static string HaProxyServers(bool hasCookies = false) =>
+    private static string FormatHaProxyServers(bool hasCookies = false) =>
         string.Join('\n', Endpoints.Web.Select((server, i) => $"    server s{i} {server}{(hasCookies ? $" cookie s{i}" : "")}"));
 
-    private string At(Service service) => $"127.0.0.1:{firstPort + (int)service}";
+    private string AddressOf(Service service) => $"127.0.0.1:{firstPort + (int)service}";
 }

@@ -38,7 +38,7 @@ internal static class Endpoints
     /// <summary>The server that sends an endless stream.</summary>
     public static IPEndPoint Bulk { get; } = new(IPAddress.Loopback, 8001);
 
-    public static IPEndPoint FreeLocal()
+    public static IPEndPoint FindFreeEndpoint()
     {
         using var probe = new TcpListener(IPAddress.Any, 0);
         probe.Start();

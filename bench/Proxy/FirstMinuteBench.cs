@@ -12,12 +12,12 @@ internal static class FirstMinuteBench
     {
         using var workspace = new Workspace(programs);
         using var origin = new Origin(workspace.Folder);
-        using var node = Contender.HaActors(workspace);
+        using var node = Contender.StartHaActors(workspace);
         var site = Scenario.All.Single(scenario => scenario.Service == Service.Site);
         Console.WriteLine($"{site.Name}, {Rate} requests/s");
         Console.WriteLine($"{"until s",8}{"CPU %",8}{"compiler %",12}{"p50 ms",10}{"p99 ms",10}{"p99.9 ms",10}");
         var seconds = 0;
-        foreach (var (run, compiler) in new Load(workspace).RunClient(site, node, IntervalSeconds, Intervals, Rate))
+        foreach (var (run, compiler) in new LoadGenerator(workspace).RunClient(site, node, IntervalSeconds, Intervals, Rate))
         {
             seconds += IntervalSeconds;
             Console.WriteLine(

@@ -45,9 +45,9 @@ internal static class IdleConnections
         {
             // The first connections trigger the one-time allocations.
             Open(clients, target, count / 20, request);
-            var before = proxy.Memory();
+            var before = proxy.ReadResidentBytes();
             Open(clients, target, count, request);
-            return (double)(proxy.Memory() - before) / (count - (count / 20));
+            return (double)(proxy.ReadResidentBytes() - before) / (count - (count / 20));
         }
         catch (SocketException e)
         {

@@ -31,7 +31,7 @@ internal sealed record LimitCost(string Contender, IReadOnlyList<double> Unlimit
         }
     }
 
-    public static LimitCost Measure(Load load, Contender proxy, ProxyBenchOptions options)
+    public static LimitCost Measure(LoadGenerator load, Contender proxy, ProxyBenchOptions options)
     {
         var (unlimited, limited) = (new Scenario("http without a limit", Service.Http), new Scenario(Name, Service.Limited));
         var costs = new Dictionary<Scenario, List<double>> { [unlimited] = [], [limited] = [] };

@@ -22,7 +22,7 @@ internal sealed class Origin : IDisposable
     /// <summary>Starts a program on all processors but the first, which belongs to the contenders.</summary>
     public static Process StartOnOtherCpus(params string[] command) =>
         Environment.ProcessorCount > 1
-            ? Tools.StartOn($"1-{Environment.ProcessorCount - 1}", command)
+            ? Tools.StartOnCpus($"1-{Environment.ProcessorCount - 1}", command)
             : Tools.Start(command[0], command[1..]);
 
     public void Dispose()

@@ -20,15 +20,15 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     {
         using var workspace = new Workspace(programs);
         using var origin = new Origin(workspace.Folder);
-        var (load, report) = (new Load(workspace), new ProxyReport());
+        var (load, report) = (new LoadGenerator(workspace), new ProxyReport());
         report.Notes.Add($"{workspace.Versions}; load average at the start: {ProxyReport.LoadAverage}");
         var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
         foreach (var group in selected.GroupBy(each => each.Cores).Where(group => group.Key <= Environment.ProcessorCount))
         {
-            using var haproxy = Contender.HaProxy(workspace, group.Key);
-            using var nginx = group.Key == 1 ? Contender.Nginx(workspace) : null;
-            using var relay = Contender.Relay(workspace);
-            using var ours = Contender.HaActors(workspace, group.Key);
+            using var haproxy = Contender.StartHaProxy(workspace, group.Key);
+            using var nginx = group.Key == 1 ? Contender.StartNginx(workspace) : null;
+            using var relay = Contender.StartRelay(workspace);
+            using var ours = Contender.StartHaActors(workspace, group.Key);
             // Run all code once, so that it is recompiled in one go.
             foreach (var scenario in group)
                 load.Saturate(scenario, ours, 1);
@@ -43,8 +43,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         report.Notes.AddRange(load.Negotiated.Select(each => $"{each.Key} negotiated {each.Value}"));
         if (options.IsSelected(LimitCost.Name, isOptional: true))
         {
-            using var haproxy = Contender.HaProxy(workspace);
-            using var ours = Contender.HaActors(workspace);
+            using var haproxy = Contender.StartHaProxy(workspace);
+            using var ours = Contender.StartHaActors(workspace);
             report.Notes.AddRange([LimitCost.Measure(load, haproxy, options).Text, LimitCost.Measure(load, ours, options).Text]);
         }
 
@@ -57,7 +57,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     }
 
     /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>
-    public static void WarmUp(Load load, Scenario scenario, Contender proxy, int quietSeconds = QuietWarmUpSeconds)
+    public static void WarmUp(LoadGenerator load, Scenario scenario, Contender proxy, int quietSeconds = QuietWarmUpSeconds)
     {
         for (var (seconds, quiet) = (0, 0); seconds < MaxWarmUpSeconds && quiet < quietSeconds; seconds++)
         {
@@ -67,24 +67,24 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         }
     }
 
-    private IEnumerable<Comparison> Compare(Load load, Scenario scenario, Contender[] contenders)
+    private IEnumerable<Comparison> Compare(LoadGenerator load, Scenario scenario, Contender[] contenders)
     {
         foreach (var proxy in contenders)
             WarmUp(load, scenario, proxy, quietSeconds: 1);
-        var saturated = new Comparison(scenario, 0, Rounds(contenders, proxy => load.Saturate(scenario, proxy, options.Seconds)));
-        Console.Error.WriteLine($"bench: {ProxyReport.CostLine(saturated)}");
+        var saturated = new Comparison(scenario, 0, RunRounds(contenders, proxy => load.Saturate(scenario, proxy, options.Seconds)));
+        Console.Error.WriteLine($"bench: {ProxyReport.FormatCostRow(saturated)}");
         yield return saturated;
         if (!scenario.HasFixedRate)
             yield break;
-        var capacity = saturated.Median(saturated.BetterPeer(run => -run.Rate), run => run.Rate)!.Value;
+        var capacity = saturated.Median(saturated.BestCompetitor(run => -run.Rate), run => run.Rate)!.Value;
         var rate = Math.Max(1, (int)(PartialLoad * capacity / 10)) * 10;
         yield return new Comparison(
-            scenario, rate, Rounds(contenders, proxy => load.RunClient(scenario, proxy, 2 * options.Seconds, 1, rate).Single().Run));
+            scenario, rate, RunRounds(contenders, proxy => load.RunClient(scenario, proxy, 2 * options.Seconds, 1, rate).Single().Run));
     }
 
-    private Dictionary<string, List<Run>> Rounds(Contender[] contenders, Func<Contender, Run> measure)
+    private Dictionary<string, List<RunResult>> RunRounds(Contender[] contenders, Func<Contender, RunResult> measure)
     {
-        var runs = contenders.ToDictionary(proxy => proxy.Name, _ => new List<Run>());
+        var runs = contenders.ToDictionary(proxy => proxy.Name, _ => new List<RunResult>());
         for (var round = 0; round < options.Rounds; round++)
         {
             // Alternate the order, so that a drift of the machine favours no contender.
@@ -100,8 +100,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     {
         var (count, isHttp2) = (IdleConnections.Count, service == Service.Http2);
         var target = isHttp2 ? IdleConnections.Http2TargetBytes : IdleConnections.TargetBytes;
-        var (haproxy, nginx) = (Bytes(Contender.HaProxy(workspace)), Bytes(Contender.Nginx(workspace)));
-        var ours = Bytes(Contender.HaActors(workspace));
+        var (haproxy, nginx) = (Bytes(Contender.StartHaProxy(workspace)), Bytes(Contender.StartNginx(workspace)));
+        var ours = Bytes(Contender.StartHaActors(workspace));
         return $"{count} idle connections, {service}: bytes each: haproxy {haproxy:0}, nginx {nginx:0}, haactors {ours:0}  "
             + $"{(ours <= target ? "met" : "missed")} (at most {target})";
 

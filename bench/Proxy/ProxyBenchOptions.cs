@@ -22,10 +22,10 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
             switch (options[i])
             {
                 case "--rounds":
-                    parsed = parsed with { Rounds = Number(options[i++], value, 100) };
+                    parsed = parsed with { Rounds = ParseNumber(options[i++], value, 100) };
                     break;
                 case "--seconds":
-                    parsed = parsed with { Seconds = Number(options[i++], value, 60) };
+                    parsed = parsed with { Seconds = ParseNumber(options[i++], value, 60) };
                     break;
                 case ['-', ..]:
                     throw new BenchException($"proxy: unknown option {options[i]}");
@@ -46,7 +46,7 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
     private static IEnumerable<string> Names =>
         [.. Scenario.All.Select(each => each.Name), LimitCost.Name, "idle memory", SteadyLoad.Name];
 
-    private static int Number(string option, string value, int max) =>
+    private static int ParseNumber(string option, string value, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max
             ? number
             : throw new BenchException($"proxy: {option} = {value}: must be 1-{max}");

@@ -16,20 +16,23 @@ internal static class ProxyChart
 
     public static string Draw(IReadOnlyList<Comparison> rows)
     {
-        List<string> parts = [Text(10, 22, "CPU time per request in µs; bars are relative to the cheaper of HAProxy and nginx", 14)];
+        List<string> parts = [DrawText(10, 22, "CPU time per request in µs; bars are relative to the cheaper of HAProxy and nginx", 14)];
         foreach (var (i, series) in Series.Index())
-            parts.AddRange([Bar(Left + (i * 110), 36, BarHeight, series.Colour), Text(Left + (i * 110) + 15, 45, series.Label, 12)]);
+        {
+            parts.AddRange(
+                [DrawBar(Left + (i * 110), 36, BarHeight, series.Colour), DrawText(Left + (i * 110) + 15, 45, series.Label, 12)]);
+        }
         var y = Top;
         foreach (var row in rows)
         {
-            var unit = row.Median(row.BetterPeer(run => run.Cost), run => run.Cost)!.Value;
-            parts.Add(Text(10, y + (row.Runs.Count * BarHeight / 2) + 4, row.Name, 12));
+            var unit = row.Median(row.BestCompetitor(run => run.Cost), run => run.Cost)!.Value;
+            parts.Add(DrawText(10, y + (row.Runs.Count * BarHeight / 2) + 4, row.Name, 12));
             foreach (var (contender, _, colour) in Series)
             {
                 if (row.Median(contender, run => run.Cost) is not { } cost)
                     continue;
                 var length = (int)(Math.Min(cost / unit, MaxRatio) * PixelsPerUnit);
-                parts.AddRange([Bar(Left, y, length, colour), Text(Left + length + 4, y + BarHeight - 2, $"{cost:0.0}", 9)]);
+                parts.AddRange([DrawBar(Left, y, length, colour), DrawText(Left + length + 4, y + BarHeight - 2, $"{cost:0.0}", 9)]);
                 y += BarHeight;
             }
 
@@ -40,15 +43,15 @@ internal static class ProxyChart
             <svg xmlns="http://www.w3.org/2000/svg" width="{Width}" height="{y}" font-family="sans-serif">
             <rect width="100%" height="100%" fill="white"/>
             <path d="M{Left + PixelsPerUnit} {Top - 6}V{y}" stroke="#bbbbbb"/>
-            {Text(Left + PixelsPerUnit - 8, Top - 10, "1.0", 11)}
+            {DrawText(Left + PixelsPerUnit - 8, Top - 10, "1.0", 11)}
             {string.Join('\n', parts)}
             </svg>
 
             """;
     }
 
-    private static string Text(int x, int y, string text, int size) => $"""<text x="{x}" y="{y}" font-size="{size}">{text}</text>""";
+    private static string DrawText(int x, int y, string text, int size) => $"""<text x="{x}" y="{y}" font-size="{size}">{text}</text>""";
 
-    private static string Bar(int x, int y, int length, string colour) =>
+    private static string DrawBar(int x, int y, int length, string colour) =>
         $"""<rect x="{x}" y="{y}" width="{length}" height="{BarHeight - 1}" fill="{colour}"/>""";
 }

@@ -22,26 +22,28 @@ internal sealed class ProxyReport
     }
 
     /// <summary>One row of the table of CPU times.</summary>
-    public static string CostLine(Comparison row)
+    public static string FormatCostRow(Comparison row)
     {
-        var toRelay = row.Runs.ContainsKey(Contender.RelayName) ? $"{Median(row.Ratios(Contender.RelayName, run => run.Cost)):0.00}" : "-";
-        return $"{Line(row, run => run.Cost, row.Scenario.Target)}{toRelay,10}"
+        var toRelay = row.Runs.ContainsKey(Contender.RelayName)
+            ? $"{Median(row.RatiosTo(Contender.RelayName, run => run.Cost)):0.00}"
+            : "-";
+        return $"{FormatRow(row, run => run.Cost, row.Scenario.Target)}{toRelay,10}"
             + $"{row.Median(Contender.Ours, run => run.Cost * run.Rate / 10_000),8:0}";
     }
 
     public void Print()
     {
-        PrintTable("µs CPU per request", Comparisons, CostLine, $"{"to relay",10}{"CPU %",8}");
+        PrintTable("µs CPU per request", Comparisons, FormatCostRow, $"{"to relay",10}{"CPU %",8}");
         var atFixedRate = Comparisons.FindAll(row => row.FixedRate > 0);
-        PrintTable("p50 latency, µs", atFixedRate, row => Line(row, run => run.Latencies[0], null));
-        PrintTable("p99 latency, µs", atFixedRate, row => Line(row, run => run.Latencies[1], LatencyTarget));
-        PrintTable("p99.9 latency, µs", atFixedRate, row => Line(row, run => run.Latencies[2], null));
+        PrintTable("p50 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[0], null));
+        PrintTable("p99 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[1], LatencyTarget));
+        PrintTable("p99.9 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[2], null));
         Notes.ForEach(Console.WriteLine);
         Console.WriteLine($"load average at the end: {LoadAverage}");
         if (Comparisons.Count == 0)
             return;
         var folder = Directory.CreateDirectory(Path.Combine("artifacts", "bench")).FullName;
-        File.WriteAllLines(Path.Combine(folder, "proxy.csv"), Csv());
+        File.WriteAllLines(Path.Combine(folder, "proxy.csv"), FormatCsv());
         File.WriteAllText(Path.Combine(folder, "proxy.svg"), ProxyChart.Draw(Comparisons));
         Console.WriteLine("Medians; the ratio is to the better of haproxy and nginx. Runs and chart: artifacts/bench/proxy.csv, proxy.svg");
     }
@@ -57,16 +59,16 @@ internal sealed class ProxyReport
         Console.WriteLine();
     }
 
-    private static string Line(Comparison row, Func<Run, double> value, double? target)
+    private static string FormatRow(Comparison row, Func<RunResult, double> value, double? target)
     {
-        var ratios = row.Ratios(row.BetterPeer(value), value);
+        var ratios = row.RatiosTo(row.BestCompetitor(value), value);
         var ratio = Median(ratios);
         var outcome = target is null ? "-" : $"{target:0.00} {(ratio <= target ? "met" : "missed")}";
         var medians = Columns.Select(name => row.Median(name, value) is { } median ? $"{median,10:0.0}" : $"{"-",10}");
         return $"{row.Name,-30}{string.Concat(medians)}{ratio,7:0.00}{$"{ratios.Min():0.00}-{ratios.Max():0.00}",12}{outcome,13}";
     }
 
-    private IEnumerable<string> Csv() =>
+    private IEnumerable<string> FormatCsv() =>
     [
         "scenario,fixed_rate,contender,round,cpu_us,requests_per_second,p50_us,p99_us,p999_us",
         .. from row in Comparisons

@@ -4,7 +4,7 @@ namespace HaActors.Bench.Proxy;
 /// <param name="Cost">The CPU time in µs per request, or per MB for <see cref="Service.Bulk"/>.</param>
 /// <param name="Rate">Requests or MB per second.</param>
 /// <param name="Latencies">The 50th, 99th and 99.9th percentiles in µs; empty unless the rate was fixed.</param>
-internal sealed record Run(double Cost, double Rate, double[] Latencies);
+internal sealed record RunResult(double Cost, double Rate, double[] Latencies);
 
 /// <summary>A workload that all contenders run.</summary>
 internal sealed record Scenario(string Name, Service Service, string Path = "/100")

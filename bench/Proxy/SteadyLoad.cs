@@ -21,27 +21,27 @@ internal static class SteadyLoad
     {
         using var log = new SessionLog(new StreamSink(File.Create(Path.Combine(workspace.Folder, "steady.log"))));
         using var plane = new DataPlane(1, log);
-        var (http, tcp) = (Open(plane, "http", new HttpSettings { ForwardedFor = true }), Open(plane, "tcp", null));
+        var (http, tcp) = (OpenFrontend(plane, "http", new HttpSettings { ForwardedFor = true }), OpenFrontend(plane, "tcp", null));
         SendRequests(WarmUpSeconds);
-        var before = Collections();
+        var before = ReadGcCounts();
         SendRequests(Seconds);
-        int[] counts = [.. Collections().Zip(before, (now, then) => now - then)];
+        int[] counts = [.. ReadGcCounts().Zip(before, (now, then) => now - then)];
         return $"{Seconds} s of steady load: {counts[0]} collections of generation 0, {counts[1]} of 1, {counts[2]} of 2  "
             + $"{(counts[1] + counts[2] == 0 ? "met" : "missed")} (none of 1 and 2)";
 
         void SendRequests(int seconds)
         {
-            Tools.Output("wrk", "-t1", "-c64", $"-d{seconds / 3}s", $"http://{http}/100");
-            Tools.Output("wrk", "-t1", "-c64", $"-d{seconds / 3}s", "-H", "Connection: close", $"http://{http}/100k");
-            Tools.Output("wrk", "-t1", "-c64", $"-d{seconds / 3}s", $"http://{tcp}/100");
+            Tools.RunAndReadOutput("wrk", "-t1", "-c64", $"-d{seconds / 3}s", $"http://{http}/100");
+            Tools.RunAndReadOutput("wrk", "-t1", "-c64", $"-d{seconds / 3}s", "-H", "Connection: close", $"http://{http}/100k");
+            Tools.RunAndReadOutput("wrk", "-t1", "-c64", $"-d{seconds / 3}s", $"http://{tcp}/100");
         }
     }
 
-    private static int[] Collections() => [.. Enumerable.Range(0, GC.MaxGeneration + 1).Select(GC.CollectionCount)];
+    private static int[] ReadGcCounts() => [.. Enumerable.Range(0, GC.MaxGeneration + 1).Select(GC.CollectionCount)];
 
-    private static IPEndPoint Open(DataPlane plane, string name, HttpSettings? http)
+    private static IPEndPoint OpenFrontend(DataPlane plane, string name, HttpSettings? http)
     {
-        var local = Endpoints.FreeLocal();
+        var local = Endpoints.FindFreeEndpoint();
         var timeouts = new TrafficTimeouts(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(120), TimeSpan.FromSeconds(120));
         ImmutableArray<PoolServer> servers = [.. Endpoints.Web.Select((server, i) => new PoolServer($"s{i}", server, 100))];
         plane.ReplacePool(

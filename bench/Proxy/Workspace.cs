@@ -41,11 +41,11 @@ internal sealed class Workspace : IDisposable
             Tools.EnsureInstalled(file, package);
         _network = new LoopbackNamespace($"habench-proxy-{Environment.ProcessId}");
         Node = Path.Combine(programs, "haactors");
-        Environment.SetEnvironmentVariable("OPENSSL_CONF", Write("openssl.cnf", OpenSslConfig));
+        Environment.SetEnvironmentVariable("OPENSSL_CONF", WriteFile("openssl.cnf", OpenSslConfig));
         using var authority = new TestCa();
         var issued = authority.Issue("bench.test");
         string[] parts = [issued.Certificate, authority.CaFile, issued.Key];
-        Certificate = Write("bench.pem", string.Join('\n', parts.Select(File.ReadAllText)));
+        Certificate = WriteFile("bench.pem", string.Join('\n', parts.Select(File.ReadAllText)));
         Relay = Compile("relay");
         Client = Compile("client", "-lssl", "-lcrypto", "-lm");
     }
@@ -64,13 +64,13 @@ internal sealed class Workspace : IDisposable
     /// <summary>The versions of the contenders and of their common TLS library.</summary>
     public string Versions => string.Join(
         ", ",
-        FirstWords(2, Node, "--version"),
-        FirstWords(3, "haproxy", "-v"),
-        FirstWords(3, "sh", "-c", "nginx -v 2>&1"),
-        FirstWords(2, "openssl", "version"));
+        ReadFirstOutputWords(2, Node, "--version"),
+        ReadFirstOutputWords(3, "haproxy", "-v"),
+        ReadFirstOutputWords(3, "sh", "-c", "nginx -v 2>&1"),
+        ReadFirstOutputWords(2, "openssl", "version"));
 
     /// <summary>Writes a file into the folder and returns its path.</summary>
-    public string Write(string name, string text)
+    public string WriteFile(string name, string text)
     {
         var file = Path.Combine(Folder, name);
         File.WriteAllText(file, text);
@@ -83,13 +83,15 @@ internal sealed class Workspace : IDisposable
         Directory.Delete(Folder, recursive: true);
     }
 
-    private static string FirstWords(int count, string program, params string[] arguments) =>
-        string.Join(' ', Tools.Output(program, arguments).Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(count));
+    private static string ReadFirstOutputWords(int count, string program, params string[] arguments) =>
+        string.Join(
+            ' ', Tools.RunAndReadOutput(program, arguments).Split((char[])[' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(count));
 
     private string Compile(string name, params string[] libraries)
     {
         var program = Path.Combine(Folder, name);
-        Tools.Output("cc", ["-O2", "-o", program, Path.Combine(AppContext.BaseDirectory, "Proxy", "Programs", $"{name}.c"), .. libraries]);
+        Tools.RunAndReadOutput(
+            "cc", ["-O2", "-o", program, Path.Combine(AppContext.BaseDirectory, "Proxy", "Programs", $"{name}.c"), .. libraries]);
         return program;
     }
 }

@@ -31,9 +31,9 @@ internal sealed class BigSite : IDisposable
         var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/16");
         (hosts[Client], hosts[ServerHost]) = ("10.77.0.2/16", $"{ServerAddress}/16");
         LabNetwork.Create(hosts);
-        Shell.Run("ip", "-n", LabNetwork.Namespace(ServerHost), "route", "add", "local", "10.80.0.0/16", "dev", "lo");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(ServerHost), "route", "add", "local", "10.80.0.0/16", "dev", "lo");
         foreach (var node in Nodes)
-            Shell.Run("ip", "-n", LabNetwork.Namespace(node.Name), "route", "add", "10.80.0.0/16", "via", ServerAddress);
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf(node.Name), "route", "add", "10.80.0.0/16", "via", ServerAddress);
 
         _servers = PageServer.Start(ServerHost, ServerPort);
         SetWeight(100);
@@ -89,7 +89,7 @@ internal sealed class BigSite : IDisposable
             || (line.Split(" uses ") is [_, var servers] && servers.Split(' ').Length == Servers / Backends)) >= Backends);
 
     /// <summary>Returns the log lines in which a node became the owner of an address.</summary>
-    public string[] Takeovers() => [.. Nodes.SelectMany(node => File.ReadLines(node.Log)
+    public string[] ReadTakeoverLogLines() => [.. Nodes.SelectMany(node => File.ReadLines(node.Log)
         .Where(line => line.Contains(" to master: ", StringComparison.Ordinal)).Select(line => $"{node.Name}: {line}"))];
 
     public void Dispose()

@@ -30,14 +30,14 @@ internal sealed class SiteBench(string programs)
         try
         {
             using var site = new BigSite(programs);
-            Start(site);
-            Idle(site, "idle");
-            Reload(site);
-            Move(site);
-            Idle(site, "idle after planned moves");
+            MeasureStartup(site);
+            MeasureIdle(site, "idle");
+            MeasureReload(site);
+            MeasureVipMoves(site);
+            MeasureIdle(site, "idle after planned moves");
             // Three nodes of this size always compete for the CPUs, so their CPU wait time is not reported as a sign of an overloaded
             // machine.
-            return _reporter.End(share: default) ? 0 : 1;
+            return _reporter.PrintSummary(share: default) ? 0 : 1;
         }
         finally
         {
@@ -46,7 +46,7 @@ internal sealed class SiteBench(string programs)
         }
     }
 
-    private void Start(BigSite site)
+    private void MeasureStartup(BigSite site)
     {
         _reporter.Step("start");
         // Warm up the polling code, so that its JIT compilation does not take a CPU from the nodes.
@@ -58,21 +58,21 @@ internal sealed class SiteBench(string programs)
             node.Start();
         var took = _reporter.Require(WaitTimeout, $"every one of {BigSite.Vips} addresses has an owner", () =>
             !site.Nodes.All(node => node.IsRunning) || (site.HasOwners() && site.AddressesPerNode().Sum() == BigSite.Vips));
-        CheckDuration("the nodes", took, site.Nodes.Sum(Cpu) / Environment.ProcessorCount, MaxStartTime);
+        CheckDuration("the nodes", took, site.Nodes.Sum(ReadCpuSeconds) / Environment.ProcessorCount, MaxStartTime);
         _reporter.Await(
             WaitTimeout,
             "the nodes share them evenly",
             () => site.AddressesPerNode() is var spread && spread.Sum() == BigSite.Vips && spread.Max() - spread.Min() <= 1);
         _reporter.Await(WaitTimeout, $"each node has checked all {BigSite.Servers} servers", site.UsesAllServers);
         _reporter.Log(string.Create(CultureInfo.InvariantCulture, $"that was {sinceStart.Elapsed.TotalSeconds:0.0} s after the start"));
-        Report(site, "start");
+        LogResourceUsage(site, "start");
     }
 
-    private void Idle(BigSite site, string name)
+    private void MeasureIdle(BigSite site, string name)
     {
         Thread.Sleep(SettleTime);
         _reporter.Step(name);
-        var owners = site.Takeovers().Length;
+        var owners = site.ReadTakeoverLogLines().Length;
         var before = site.Nodes.Select(node => node.Resources().CpuSeconds).ToArray();
         var clock = Stopwatch.StartNew();
         Thread.Sleep(MeasureTime);
@@ -83,26 +83,27 @@ internal sealed class SiteBench(string programs)
                 $"{site.Nodes[i].Name} uses {percent:0.0} % of a core, at most {MaxIdleCpu}"));
         }
 
-        _reporter.Check(site.Takeovers().Length == owners, $"{site.Takeovers().Length - owners} addresses changed their owner");
+        _reporter.Check(
+            site.ReadTakeoverLogLines().Length == owners, $"{site.ReadTakeoverLogLines().Length - owners} addresses changed their owner");
     }
 
-    private void Reload(BigSite site)
+    private void MeasureReload(BigSite site)
     {
         _reporter.Step("reload of one changed server");
         site.SetWeight(50);
         foreach (var node in site.Nodes)
         {
-            var before = Cpu(node);
+            var before = ReadCpuSeconds(node);
             LabNative.Signal(node.ProcessId, LabNative.SigHangUp);
             var took = _reporter.Await(
                 WaitTimeout,
                 $"{node.Name} has applied the new configuration",
                 () => File.ReadLines(node.Log).Any(line => line.Contains("revision 2 is active", StringComparison.Ordinal)));
-            CheckDuration(node.Name, took, Cpu(node) - before, MaxReloadTime);
+            CheckDuration(node.Name, took, ReadCpuSeconds(node) - before, MaxReloadTime);
         }
     }
 
-    private static double Cpu(LabNode node) => node.Resources().CpuSeconds;
+    private static double ReadCpuSeconds(LabNode node) => node.Resources().CpuSeconds;
 
     /// <param name="cpuSeconds">
     /// The CPU seconds, divided by the CPU count for several nodes. A value far below the elapsed time means that the nodes were waiting or
@@ -113,12 +114,12 @@ internal sealed class SiteBench(string programs)
             CultureInfo.InvariantCulture,
                 $"{subject} took {took.TotalSeconds:0.0} s, and {cpuSeconds:0.0} s of CPU time; at most {limit.TotalSeconds:0} s"));
 
-    private void Move(BigSite site)
+    private void MeasureVipMoves(BigSite site)
     {
         _reporter.Step("planned moves");
         var load = ConnectionLoad.Start(BigSite.Client, BigSite.Addresses, BigSite.Port, BigSite.Vips, null);
         _reporter.Await(WaitTimeout, $"{BigSite.Vips} connections are open", () => load.Opened >= BigSite.Vips);
-        var before = site.Takeovers().ToHashSet();
+        var before = site.ReadTakeoverLogLines().ToHashSet();
         var moves = site.AddressesPerNode()[0];
         site.Nodes[0].Pbm("node", "drain", "-node", site.Nodes[0].Name);
         _reporter.Await(
@@ -134,14 +135,15 @@ internal sealed class SiteBench(string programs)
         foreach (var error in result.Errors.Take(10))
             _reporter.Log(error);
         var unplanned =
-            site.Takeovers().Where(line => !before.Contains(line) && !line.Contains(": plan ", StringComparison.Ordinal)).ToArray();
+            site.ReadTakeoverLogLines().Where(line => !before.Contains(line) && !line.Contains(": plan ", StringComparison.Ordinal))
+                .ToArray();
         _reporter.Check(unplanned.Length == 0, $"{unplanned.Length} unplanned owner changes");
         foreach (var line in unplanned.Take(10))
             _reporter.Log(line);
-        Report(site, "moves");
+        LogResourceUsage(site, "moves");
     }
 
-    private void Report(BigSite site, string after)
+    private void LogResourceUsage(BigSite site, string after)
     {
         foreach (var node in site.Nodes)
         {

@@ -10,9 +10,11 @@ internal sealed class ExploreCommand : Command
     private const int ExitInconclusive = 3;
     private const int MaxSeed = 999_999_999;
 
-    private readonly Option<int?> _seed = Number("--seed", 0, MaxSeed, "the first seed (default: a random one)");
-    private readonly Option<int?> _minutes = Number("--minutes", 1, 7 * 24 * 60, "continue with the following seeds for this long");
-    private readonly Option<int?> _rounds = Number("--rounds", 1, 1000, $"rounds per seed (default: {ScheduleGenerator.DefaultRounds})");
+    private readonly Option<int?> _seed = CreateNumberOption("--seed", 0, MaxSeed, "the first seed (default: a random one)");
+    private readonly Option<int?> _minutes =
+        CreateNumberOption("--minutes", 1, 7 * 24 * 60, "continue with the following seeds for this long");
+    private readonly Option<int?> _rounds =
+        CreateNumberOption("--rounds", 1, 1000, $"rounds per seed (default: {ScheduleGenerator.DefaultRounds})");
     private readonly Option<string> _schedule = new("--schedule") { Description = "run a named schedule instead of a seed" };
     private readonly Option<bool> _provider = new("--provider") { Description = "route the addresses through a provider's API" };
     private readonly Option<bool> _print = new("--print") { Description = "print the schedule and do not run it" };
@@ -38,7 +40,7 @@ internal sealed class ExploreCommand : Command
     /// <returns>The exit status: 1 if a round failed, 3 if no round was conclusive, otherwise 0.</returns>
     public int Run(ParseResult parsed, string artifacts)
     {
-        var schedules = Schedules(parsed).Select(schedule => parsed.GetValue(_provider) ? schedule.WithProvider() : schedule);
+        var schedules = SelectSchedules(parsed).Select(schedule => parsed.GetValue(_provider) ? schedule.WithProvider() : schedule);
         if (parsed.GetValue(_print))
         {
             Console.WriteLine(schedules.First());
@@ -65,12 +67,12 @@ internal sealed class ExploreCommand : Command
         return rounds.Contains(Outcome.Failed) ? ExitFailed : rounds.Contains(Outcome.Passed) ? 0 : ExitInconclusive;
     }
 
-    private IEnumerable<Schedule> Schedules(ParseResult parsed) => parsed.GetValue(_schedule) is { } name
+    private IEnumerable<Schedule> SelectSchedules(ParseResult parsed) => parsed.GetValue(_schedule) is { } name
         ? [NamedSchedules.All[name]]
         : Enumerable.Range(parsed.GetValue(_seed) ?? Random.Shared.Next(MaxSeed), MaxSeed)
             .Select(seed => ScheduleGenerator.Generate(seed, parsed.GetValue(_rounds) ?? ScheduleGenerator.DefaultRounds));
 
-    private static Option<int?> Number(string name, int min, int max, string description) => new(name)
+    private static Option<int?> CreateNumberOption(string name, int min, int max, string description) => new(name)
     {
         Description = description,
         CustomParser = result =>

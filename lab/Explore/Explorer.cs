@@ -24,7 +24,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
         List<string> report = [schedule.ToString()];
         try
         {
-            using (var site = new ExploreSite(programs, schedule.Nodes, schedule.UsesApply, schedule.HasProvider))
+            using (var site = new ExplorerSite(programs, schedule.Nodes, schedule.UsesApply, schedule.HasProvider))
             using (var probes = new SiteProbes(site))
             {
                 try
@@ -33,8 +33,8 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
                 }
                 catch (LabException e)
                 {
-                    var result = RoundResult.OfAbort(e.Message, probes.Stalls.Stalls.Drain(), Clock.Now);
-                    Report("aborted", result, report);
+                    var result = RoundResult.FromAbort(e.Message, probes.Stalls.Stalls.Drain(), Clock.Now);
+                    ReportRound("aborted", result, report);
                     outcomes.Add(result.Outcome);
                 }
             }
@@ -42,7 +42,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
             if (outcomes.Contains(Outcome.Failed))
                 output.WriteLine($"FAILED {schedule}\nTo repeat it: ./ha lab explore {schedule.Name}");
             if (outcomes.Any(outcome => outcome != Outcome.Passed))
-                output.WriteLine($"Timeline and logs: {KeepEvidence(schedule, report)}");
+                output.WriteLine($"Timeline and logs: {SaveEvidence(schedule, report)}");
             return outcomes;
         }
         finally
@@ -73,14 +73,14 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
 
         void Judge(string title, RoundRecord judged, IEnumerable<Invariant> invariants)
         {
-            var result = RoundResult.Of(judged, invariants);
+            var result = RoundResult.Evaluate(judged, invariants);
             outcomes.Add(result.Outcome);
-            Report(title, result, report, Summary(judged));
-            report.AddRange(Timeline.Of(judged));
+            ReportRound(title, result, report, Summarize(judged));
+            report.AddRange(Timeline.FormatRound(judged));
         }
     }
 
-    private void Report(string title, RoundResult result, List<string> report, string summary = "")
+    private void ReportRound(string title, RoundResult result, List<string> report, string summary = "")
     {
         string[] lines =
             [$"  {title}: {result.Outcome.ToString().ToLowerInvariant()}{summary}", .. result.Details.Select(line => $"    {line}")];
@@ -88,13 +88,13 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
         report.AddRange(["", .. lines]);
     }
 
-    private static string Summary(RoundRecord round) =>
+    private static string Summarize(RoundRecord round) =>
         $" ({round.Requests.Count(request => request.Error is not null)} of {round.Requests.Count} requests failed, "
         + $"{round.Losses.Count} connections lost, "
         + $"{round.Settings.Count} settings checked, {(round.End - round.Healed).TotalSeconds:0} s after healing, "
-        + $"{round.StalledBetween(DateTime.MinValue, round.End).TotalSeconds:0.0} s of machine stalls)";
+        + $"{round.StallTimeBetween(DateTime.MinValue, round.End).TotalSeconds:0.0} s of machine stalls)";
 
-    private string KeepEvidence(Schedule schedule, List<string> report)
+    private string SaveEvidence(Schedule schedule, List<string> report)
     {
         var name = $"{schedule.Name.Replace("--", "").Replace(' ', '-')}-{Clock.Now:yyyyMMdd-HHmmss}-{LabNetwork.Name}";
         var folder = Directory.CreateDirectory(Path.Combine(evidenceFolder, name)).FullName;

@@ -14,56 +14,56 @@ internal static class NamedSchedules
     public static IReadOnlyDictionary<string, Schedule> All { get; } = new[]
     {
         // After the power cut, the commands survive only in the nodes' state folders.
-        Named("power-cut", 3, new Round(
-            Command("h1", new Drain("h3"), "yes", 0),
-            Command("h2", new Pin("v1"), "h2", 0),
-            Command("h3", new ServerState("app", "s2"), "maint", 0),
-            Command("h1", new ServerWeight("app", "s3"), "7", 0.5),
-            Command("h2", SiteLayout.SpareFrontend, "drain", 0.5),
-            Command("h3", new Ban(), "yes", 0.5)),
+        CreateSchedule("power-cut", 3, new Round(
+            CreateCommandStep("h1", new Drain("h3"), "yes", 0),
+            CreateCommandStep("h2", new Pin("v1"), "h2", 0),
+            CreateCommandStep("h3", new ServerState("app", "s2"), "maint", 0),
+            CreateCommandStep("h1", new ServerWeight("app", "s3"), "7", 0.5),
+            CreateCommandStep("h2", SiteLayout.SpareFrontend, "drain", 0.5),
+            CreateCommandStep("h3", new Ban(), "yes", 0.5)),
             new Round(new Step(new PowerCut(Three), 0, 0.5))),
 
         // The majority removes h1, which still serves its addresses. Later no node has a majority.
-        Named("blocked-port", 3,
+        CreateSchedule("blocked-port", 3,
             new Round(new Step(new BlockedClusterPort(["h1"], ["h2", "h3"]), 0, 10)),
             new Round(new Step(new BlockedClusterPort(Three, Three), 0, 8))),
 
         // Each half of a pair continues as a cluster and accepts commands, two of them for different fields of one server.
-        Named("split-pair", 2, new Round(
+        CreateSchedule("split-pair", 2, new Round(
             new Step(new BlockedClusterPort(["h1"], ["h2"]), 0, 13),
-            Command("h1", new Pin("v1"), "h1", 9),
-            Command("h2", new Pin("v2"), "h2", 9),
-            Command("h1", new ServerState("app", "s2"), "maint", 9.5),
-            Command("h2", new ServerWeight("app", "s2"), "50", 10.5),
-            Command("h1", new Ban(), "yes", 10.5))),
+            CreateCommandStep("h1", new Pin("v1"), "h1", 9),
+            CreateCommandStep("h2", new Pin("v2"), "h2", 9),
+            CreateCommandStep("h1", new ServerState("app", "s2"), "maint", 9.5),
+            CreateCommandStep("h2", new ServerWeight("app", "s2"), "50", 10.5),
+            CreateCommandStep("h1", new Ban(), "yes", 10.5))),
 
         // A node starts while its switch port does not forward yet, as with spanning tree, and makes a plan of its own.
-        Named("late-switch-port", 3, new Round(
-            Command("h2", new Drain("h2"), "yes", 0),
-            Command("h3", new Pin("v1"), "h3", 0),
+        CreateSchedule("late-switch-port", 3, new Round(
+            CreateCommandStep("h2", new Drain("h2"), "yes", 0),
+            CreateCommandStep("h3", new Pin("v1"), "h3", 0),
             new Step(new Restart("h1"), 2, 5),
             new Step(new Partition(["h1"]), 6, 13))),
 
         // h1 and h2 cannot reach each other, so each can consider itself the leader of a cluster with h3.
-        Named("two-leaders", 3,
-            new Round(Command("h2", new Drain("h3"), "yes", 0), new Step(new BlockedClusterPort(["h1"], ["h2"]), 2, 8)),
+        CreateSchedule("two-leaders", 3,
+            new Round(CreateCommandStep("h2", new Drain("h3"), "yes", 0), new Step(new BlockedClusterPort(["h1"], ["h2"]), 2, 8)),
             new Round(new Step(new Restart("h1"), 0, 4), new Step(new BlockedClusterPort(["h1"], ["h2"]), 3.5, 13))),
 
         // The last running node is cut off, and h2 starts alone on the side of the clients.
-        Named("last-node-cut-off", 3, new Round(
+        CreateSchedule("last-node-cut-off", 3, new Round(
             new Step(new Restart("h2"), 0, 3),
             new Step(new Restart("h1"), 1, 15),
             new Step(new Partition(["h3"]), 2.5, 13))),
 
         // h2 owns every address and keeps advertising, but receives nothing.
-        Named("deaf-owner", 2, new Round(
-            Command("h2", new Drain("h1"), "yes", 0),
+        CreateSchedule("deaf-owner", 2, new Round(
+            CreateCommandStep("h2", new Drain("h1"), "yes", 0),
             new Step(new OneWayPartition(["h2"], Direction.Inbound), 3, 4))),
     }.ToDictionary();
 
-    private static KeyValuePair<string, Schedule> Named(string name, int nodes, params Round[] rounds) =>
+    private static KeyValuePair<string, Schedule> CreateSchedule(string name, int nodes, params Round[] rounds) =>
         new(name, new Schedule($"--schedule {name}", nodes, rounds));
 
-    private static Step Command(string via, Setting setting, string value, double start) =>
+    private static Step CreateCommandStep(string via, Setting setting, string value, double start) =>
         new(new OperatorCommand(via, setting, value), start);
 }

@@ -16,7 +16,8 @@ internal static class ProviderSchedule
         Round AddFault(Round round)
         {
             var kind = random.Pick([ApiFault.None, ApiFault.None, .. Enum.GetValues<ApiFault>()]);
-            var fault = new Step(new ProviderFault(kind, SiteLayout.NodeNames(schedule.Nodes)), random.Seconds(0, 8), random.Seconds(1, 8));
+            var fault =
+                new Step(new ProviderFault(kind, SiteLayout.NodeNames(schedule.Nodes)), random.NextSeconds(0, 8), random.NextSeconds(1, 8));
             return kind == ApiFault.None ? round : new Round([.. round.Steps.Append(fault).OrderBy(step => step.Start)]);
         }
     }

@@ -32,7 +32,7 @@ internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateT
     public bool IsQuiet(DateTime from, DateTime to) => !Disturbances.Any(each => each.Overlaps(from, to));
 
     /// <summary>How much of the interval was covered by stalls. Overlapping stalls count once.</summary>
-    public TimeSpan StalledBetween(DateTime from, DateTime to)
+    public TimeSpan StallTimeBetween(DateTime from, DateTime to)
     {
         var total = TimeSpan.Zero;
         foreach (var stall in Stalls.OrderBy(stall => stall.From))

@@ -30,11 +30,11 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
     /// <summary>Limits the report, because one fault can break a hundred connections. The timeline still lists them all.</summary>
     private const int MaxDetailsPerInvariant = 4;
 
-    public static RoundResult Of(RoundRecord round, IEnumerable<Invariant> invariants)
+    public static RoundResult Evaluate(RoundRecord round, IEnumerable<Invariant> invariants)
     {
         var judged = invariants.SelectMany(invariant => invariant.Check(round)).Select(violation => Judge(round, violation)).ToList();
         var blind = round.Stalls.Where(stall => stall.OfProbes && stall.To - stall.From >= MaxBlindTime)
-            .Select(stall => $"the probes stalled for {Milliseconds(stall.To - stall.From)} at {Clock.Format(stall.From)}").ToList();
+            .Select(stall => $"the probes stalled for {FormatMilliseconds(stall.To - stall.From)} at {Clock.Format(stall.From)}").ToList();
         var details = judged.OrderByDescending(each => each.Outcome).GroupBy(each => (each.Outcome, each.Invariant), each => each.Text)
             .SelectMany(texts => texts.Count() <= MaxDetailsPerInvariant
                 ? texts
@@ -44,22 +44,22 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
     }
 
     /// <summary>A step could not be completed, for example because a node or a command did not finish within a minute.</summary>
-    public static RoundResult OfAbort(string reason, IReadOnlyList<MachineStall> stalls, DateTime now)
+    public static RoundResult FromAbort(string reason, IReadOnlyList<MachineStall> stalls, DateTime now)
     {
-        var stalled = new RoundRecord([], Steps: 0, now, now) { Stalls = stalls }.StalledBetween(now - StepTimeout, now);
+        var stalled = new RoundRecord([], Steps: 0, now, now) { Stalls = stalls }.StallTimeBetween(now - StepTimeout, now);
         return stalled >= StepTimeout / 2
-            ? new RoundResult(Outcome.Inconclusive, [$"inconclusive, the machine stalled for {Milliseconds(stalled)}: {reason}"])
+            ? new RoundResult(Outcome.Inconclusive, [$"inconclusive, the machine stalled for {FormatMilliseconds(stalled)}: {reason}"])
             : new RoundResult(Outcome.Failed, [reason]);
     }
 
     private static (Outcome Outcome, string Invariant, string Text) Judge(RoundRecord round, Violation violation)
     {
         var text = $"{violation.Invariant}: {violation.Evidence}";
-        var stalled = round.StalledBetween(violation.From - Aftermath, violation.To);
+        var stalled = round.StallTimeBetween(violation.From - Aftermath, violation.To);
         return stalled > TimeSpan.Zero && stalled >= violation.Margin
-            ? (Outcome.Inconclusive, violation.Invariant, $"inconclusive, the machine stalled for {Milliseconds(stalled)}: {text}")
+            ? (Outcome.Inconclusive, violation.Invariant, $"inconclusive, the machine stalled for {FormatMilliseconds(stalled)}: {text}")
             : (Outcome.Failed, violation.Invariant, $"violated: {text}");
     }
 
-    private static string Milliseconds(TimeSpan time) => $"{time.TotalMilliseconds:0} ms";
+    private static string FormatMilliseconds(TimeSpan time) => $"{time.TotalMilliseconds:0} ms";
 }

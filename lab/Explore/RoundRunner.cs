@@ -5,7 +5,7 @@ using HaActors.Lab.Explore.Probes;
 namespace HaActors.Lab.Explore;
 
 /// <summary>Carries out rounds on a site, waits for its recovery, and collects what the probes saw.</summary>
-internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
+internal sealed class RoundRunner(ExplorerSite site, SiteProbes probes)
 {
     /// <summary>Time for the settings to converge after the status has become good. An abandoned rollout lasts 15 s more.</summary>
     private TimeSpan SettingsTimeout => TimeSpan.FromSeconds(site.UsesApply ? 25 : 10);
@@ -20,34 +20,34 @@ internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
     {
         Concurrently.ForEach(_nodes, site.Start);
         onStarted?.Invoke();
-        return Recover(steps: 0);
+        return AwaitRecovery(steps: 0);
     }
 
     public RoundRecord Run(Round round)
     {
         var start = Clock.Now;
         Concurrently.ForEach(round.Steps, step => Run(step, start));
-        return Recover(round.Steps.Count);
+        return AwaitRecovery(round.Steps.Count);
     }
 
     private void Run(Step step, DateTime roundStart)
     {
         Clock.SleepUntil(roundStart.AddSeconds(step.Start));
         var injected = Clock.Now;
-        site.Note($"begin: {step.Fault.Description}");
+        site.AddToTimeline($"begin: {step.Fault.Description}");
         step.Fault.Inject(site);
         if (step.Duration == 0)
             return;
 
         Clock.SleepUntil(injected.AddSeconds(step.Duration));
-        site.Note($"healing: {step.Fault.Description}");
+        site.AddToTimeline($"healing: {step.Fault.Description}");
         step.Fault.Heal(site);
-        site.Note($"healed: {step.Fault.Description}");
+        site.AddToTimeline($"healed: {step.Fault.Description}");
         foreach (var node in step.Fault.Disturbs)
             _disturbances.Add(new Disturbance(node, injected, Clock.Now + site.RoutingDelay));
     }
 
-    private RoundRecord Recover(int steps)
+    private RoundRecord AwaitRecovery(int steps)
     {
         var healed = Clock.Now + site.RoutingDelay;
         List<SettingReading> settings = [];
@@ -62,7 +62,7 @@ internal sealed class RoundRunner(ExploreSite site, SiteProbes probes)
         WaitUntil(healed + Recovery.Timeout, () => IsStatusGood() && probes.Clients.VerifiedUntil > healed + Disturbance.Grace);
         WaitUntil(Clock.Now + SettingsTimeout, () => (settings = site.Ledger.Read(site.Nodes)).All(reading => reading.Holds));
         WaitUntil(healed + Recovery.Timeout, IsStatusGood);
-        site.Ledger.Settle(settings);
+        site.Ledger.AdoptReadings(settings);
         probes.Status.Samples.Drain();
         probes.ThrowIfFailed();
         return new RoundRecord(_nodes, steps, healed, Clock.Now)

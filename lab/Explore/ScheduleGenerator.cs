@@ -13,15 +13,15 @@ internal sealed class ScheduleGenerator
     /// <summary>Every kind of fault with its relative frequency. A change here gives every seed another schedule.</summary>
     private static readonly (int Weight, Func<ScheduleGenerator, Fault> Create)[] Kinds =
     [
-        (3, g => new Kill(g.AnyNode())),
-        (3, g => new Restart(g.AnyNode())),
-        (2, g => new Freeze(g.AnyNode())),
+        (3, g => new Kill(g.RandomNode())),
+        (3, g => new Restart(g.RandomNode())),
+        (2, g => new Freeze(g.RandomNode())),
         (1, g => new PowerCut(g._nodes)),
-        (3, g => new Partition(g.Minority())),
-        (2, g => new OneWayPartition(g.Minority(), g._random.Pick([Direction.Inbound, Direction.Outbound]))),
-        (1, g => new PulledCable(g.AnyNode())),
-        (4, g => g.AnyPortBlock()),
-        (2, g => g.AnyLoss()),
+        (3, g => new Partition(g.RandomMinority())),
+        (2, g => new OneWayPartition(g.RandomMinority(), g._random.Pick([Direction.Inbound, Direction.Outbound]))),
+        (1, g => new PulledCable(g.RandomNode())),
+        (4, g => g.RandomPortBlock()),
+        (2, g => g.RandomPacketLoss()),
     ];
 
     private readonly SeededRandom _random;
@@ -34,7 +34,7 @@ internal sealed class ScheduleGenerator
     {
         _random = new SeededRandom(seed);
         _nodes = SiteLayout.NodeNames(Sizes[seed % Sizes.Length]);
-        _settings = SiteLayout.Settings(_nodes);
+        _settings = SiteLayout.CreateSettings(_nodes);
     }
 
     /// <summary>Generates the schedule for a seed. With fewer rounds the result is a prefix of the same schedule.</summary>
@@ -44,14 +44,14 @@ internal sealed class ScheduleGenerator
         var generator = new ScheduleGenerator(seed);
         var name = rounds == DefaultRounds ? $"--seed {seed}" : $"--seed {seed} --rounds {rounds}";
         var schedule = new Schedule(name, generator._nodes.Count, [.. Enumerable.Range(0, rounds).Select(_ => generator.NextRound())]);
-        return seed % 4 == 1 ? generator.WithApplies(schedule, new SeededRandom(~seed)) : schedule;
+        return seed % 4 == 1 ? generator.WithConfigApplies(schedule, new SeededRandom(~seed)) : schedule;
     }
 
     /// <summary>Adds <c>config apply</c> to each round. It has its own random numbers, so it does not affect the seed's faults.</summary>
-    private Schedule WithApplies(Schedule schedule, SeededRandom random)
+    private Schedule WithConfigApplies(Schedule schedule, SeededRandom random)
     {
         var setting = new AppliedConfig();
-        var values = setting.Values(_nodes);
+        var values = setting.PossibleValues(_nodes);
         return schedule with { UsesApply = true, Rounds = [.. schedule.Rounds.Select(WithApply)] };
 
         Round WithApply(Round round, int index)
@@ -59,7 +59,7 @@ internal sealed class ScheduleGenerator
             var apply = new OperatorCommand(random.Pick(_nodes), setting, values[index % values.Count]);
             var end = round.Steps.Max(step => step.Start + step.Duration);
             // Start the apply before the faults (so that they interrupt it), during them, or while the cluster recovers.
-            var start = random.Pick([0, random.Seconds(0, end), end + random.Seconds(3, 10)]);
+            var start = random.Pick([0, random.NextSeconds(0, end), end + random.NextSeconds(3, 10)]);
             return new Round([.. round.Steps.Append(new Step(apply, start)).OrderBy(step => step.Start)]);
         }
     }
@@ -73,7 +73,7 @@ internal sealed class ScheduleGenerator
             // The cluster removes an unreachable member after 5.5 s. Pick a fault duration well below that time, close to it, or well above
             // it.
             var (min, max) = _random.Pick([(0.3, 2.0), (4.0, 7.0), (8.0, 14.0)]);
-            var step = new Step(fault, _random.Seconds(1, 5), _random.Seconds(min, max));
+            var step = new Step(fault, _random.NextSeconds(1, 5), _random.NextSeconds(min, max));
             if (!steps.Any(other => other.Fault.ConflictsWith(fault)))
                 steps.Add(step);
         }
@@ -81,35 +81,35 @@ internal sealed class ScheduleGenerator
         var end = steps.Max(step => step.Start + step.Duration);
         // Use each setting at most once per round: if two commands ran on different sides of a partition, either could win.
         foreach (var setting in _random.Pick(_settings, _random.Next(0, 3)))
-            steps.Add(AnyCommand(setting, _random.Seconds(0, end), steps));
+            steps.Add(RandomCommand(setting, _random.NextSeconds(0, end), steps));
         if (_random.Next(1, 4) == 1)
-            steps.Add(new Step(new Reload(++_revision), _random.Seconds(0, end)));
+            steps.Add(new Step(new Reload(++_revision), _random.NextSeconds(0, end)));
         return new Round([.. steps.OrderBy(step => step.Start)]);
     }
 
-    private Step AnyCommand(Setting setting, double start, List<Step> steps)
+    private Step RandomCommand(Setting setting, double start, List<Step> steps)
     {
         var down = steps.Where(step => step.Fault is ProcessFault && step.IsActiveAt(start)).SelectMany(step => step.Fault.Disturbs);
         var via = _random.Pick(_nodes.Except(down).ToList() is { Count: > 0 } running ? running : _nodes);
         var current = _values.GetValueOrDefault(setting, setting.Default);
-        var value = _values[setting] = _random.Pick([.. setting.Values(_nodes).Where(other => other != current)]);
+        var value = _values[setting] = _random.Pick([.. setting.PossibleValues(_nodes).Where(other => other != current)]);
         return new Step(new OperatorCommand(via, setting, value), start);
     }
 
-    private string AnyNode() => _random.Pick(_nodes);
+    private string RandomNode() => _random.Pick(_nodes);
 
     /// <summary>Picks a random set of at most half of the nodes.</summary>
-    private List<string> Minority() => _random.Pick(_nodes, _random.Next(1, _nodes.Count / 2));
+    private List<string> RandomMinority() => _random.Pick(_nodes, _random.Next(1, _nodes.Count / 2));
 
-    private PacketLoss AnyLoss()
+    private PacketLoss RandomPacketLoss()
     {
-        var node = AnyNode();
+        var node = RandomNode();
         return new PacketLoss(node, [.. _nodes.Except([node])], _random.Pick([2, 10, 30]));
     }
 
-    private BlockedClusterPort AnyPortBlock()
+    private BlockedClusterPort RandomPortBlock()
     {
-        var some = Minority();
+        var some = RandomMinority();
         List<string> others = [.. _nodes.Except(some)];
         return _random.Pick<BlockedClusterPort>([new(some, others), new([some[0]], [_random.Pick(others)]), new(_nodes, _nodes)]);
     }

@@ -15,7 +15,7 @@ internal sealed class SeededRandom(int seed)
     }
 
     /// <summary>Seconds in steps of 0.1.</summary>
-    public double Seconds(double min, double max) => Next((int)(min * 10), (int)(max * 10)) / 10.0;
+    public double NextSeconds(double min, double max) => Next((int)(min * 10), (int)(max * 10)) / 10.0;
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Next(0, items.Count - 1)];
 

@@ -20,12 +20,12 @@ internal static class SiteLayout
     public static string AddressOf(string node) => $"10.77.0.{10 + int.Parse(node[1..])}";
 
     /// <summary>Returns one VIP more than there are nodes, so that the VIPs cannot be distributed evenly.</summary>
-    public static List<string> Vips(int nodes) => [.. Enumerable.Range(101, nodes + 1).Select(number => $"10.77.0.{number}")];
+    public static List<string> VipAddresses(int nodes) => [.. Enumerable.Range(101, nodes + 1).Select(number => $"10.77.0.{number}")];
 
     /// <summary>
     /// The settings that random commands may change. Server s1 is excluded, so that no combination of values stops the service.
     /// </summary>
-    public static List<Setting> Settings(IReadOnlyList<string> nodes) =>
+    public static List<Setting> CreateSettings(IReadOnlyList<string> nodes) =>
     [
         new Drain(nodes[0]), new Drain(nodes[^1]), new Pin("v1"), new Pin("v2"),
         new ServerState("app", "s2"), new ServerWeight("app", "s2"), new ServerWeight("app", "s3"), SpareFrontend, new Ban(),
@@ -33,9 +33,9 @@ internal static class SiteLayout
 
     /// <summary>The file that all nodes share. Every second VIP requires the backend.</summary>
     /// <param name="revision">Each revision replaces a server and a frontend.</param>
-    public static string Config(IReadOnlyList<string> nodes, int revision)
+    public static string BuildConfig(IReadOnlyList<string> nodes, int revision)
     {
-        var vips = Vips(nodes.Count).Select((address, i) =>
+        var vips = VipAddresses(nodes.Count).Select((address, i) =>
             $$"""v{{i + 1}} { id = {{51 + i}}, addresses = ["{{address}}/24"], requires = [{{(i % 2 == 0 ? "app" : "")}}] }""");
         var servers = new[] { "s1", "s2", "s3", $"r{revision}" }.Select(name => $"{name}.address = \"{ServerAddress}:{ServerPort}\"");
         return $$"""

@@ -5,15 +5,16 @@ namespace HaActors.Lab.Explore;
 /// <summary>Renders a round as the changes that the explorer made and saw, to be read beside the nodes' logs.</summary>
 internal static class Timeline
 {
-    public static IEnumerable<string> Of(RoundRecord round) => round.Actions
+    public static IEnumerable<string> FormatRound(RoundRecord round) => round.Actions
         .Concat(
-            Changes(round.Owners, sample => sample.Address, sample => new(sample.Time, $"owner of {sample.Address}: {sample.OwnerNames}")))
+            FindChanges(
+                round.Owners, sample => sample.Address, sample => new(sample.Time, $"owner of {sample.Address}: {sample.OwnerNames}")))
         .Concat(
-            Changes(
+            FindChanges(
                 round.Requests,
                 sample => sample.Address,
                 sample => new(sample.Time, $"requests to {sample.Address}: {sample.Error ?? "served"}")))
-        .Concat(Changes(round.Status, sample => sample.Node, sample => new(sample.Received, $"status of {sample.Node}: {sample.Text}")))
+        .Concat(FindChanges(round.Status, sample => sample.Node, sample => new(sample.Received, $"status of {sample.Node}: {sample.Text}")))
         .Concat(
             round.Losses.Select(loss =>
                 new TimelineEntry(loss.Lost, $"lost a connection to {loss.Address} through {loss.Node}: {loss.Error}")))
@@ -23,7 +24,7 @@ internal static class Timeline
         .OrderBy(entry => entry.Time)
         .Select(entry => $"{Clock.Format(entry.Time)} {entry.Text}");
 
-    private static IEnumerable<TimelineEntry> Changes<T>(
+    private static IEnumerable<TimelineEntry> FindChanges<T>(
         IEnumerable<T> samples, Func<T, string> subject, Func<T, TimelineEntry> describe) =>
         from series in samples.GroupBy(subject, describe)
         let entries = series.OrderBy(entry => entry.Time).ToList()

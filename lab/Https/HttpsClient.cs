@@ -14,10 +14,10 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
     private const int TimeoutMs = 20_000;
 
     /// <summary>The serial number of the certificate at an address; null unless it is valid.</summary>
-    public string? SerialAt(string address, int port = 443)
+    public string? FetchSerialNumber(string address, int port = 443)
     {
         string? serial = null;
-        NamespaceThread.Start(host, () => Try(() =>
+        NamespaceThread.Start(host, () => CatchNetworkError(() =>
         {
             using var connection = Connect(address, port);
             serial = connection.RemoteCertificate!.GetSerialNumberString();
@@ -36,8 +36,8 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
             for (var isLast = false; !isLast; requests += 2 * addresses.Count)
             {
                 isLast = done.Wait(50);
-                failures.AddRange(lasting.Select(connection => Try(() => Get(connection))).OfType<string>());
-                failures.AddRange(addresses.Select(address => Try(() => GetOnce(address))).OfType<string>());
+                failures.AddRange(lasting.Select(connection => CatchNetworkError(() => Get(connection))).OfType<string>());
+                failures.AddRange(addresses.Select(address => CatchNetworkError(() => GetOnce(address))).OfType<string>());
             }
 
             lasting.ForEach(connection => connection.Dispose());
@@ -55,7 +55,7 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
         return (requests, failures);
     }
 
-    private static string? Try(Action action)
+    private static string? CatchNetworkError(Action action)
     {
         try
         {

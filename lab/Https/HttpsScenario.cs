@@ -37,10 +37,10 @@ internal sealed class HttpsScenario
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromSeconds(150));
-        scenario.Obtain();
+        scenario.ObtainFirstCertificate();
         scenario.ReplaceUnderLoad("The certificate is renewed while clients run", () => { });
-        scenario.KillOrderer();
-        scenario.Partition();
+        scenario.KillOrderingNode();
+        scenario.RenewDuringPartition();
         scenario.StopAll();
     }
 
@@ -48,7 +48,7 @@ internal sealed class HttpsScenario
     public static void RunShort(ScenarioReporter reporter, LabSite site)
     {
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromDays(6));
-        scenario.Obtain();
+        scenario.ObtainFirstCertificate();
         scenario.ReplaceUnderLoad("A name is added while clients run", () =>
         {
             scenario.Configure($"{Name}, lab.test, shop.lab.test");
@@ -67,7 +67,7 @@ internal sealed class HttpsScenario
         ha.frontends.secure { bind = ["*:443"], mode = http, backend = app, tls.acme { names = [{{names}}], email = "ops@lab.test" } }
         """);
 
-    private void Obtain()
+    private void ObtainFirstCertificate()
     {
         _reporter.Step("Three nodes start without a certificate");
         Configure($"{Name}, lab.test");
@@ -76,9 +76,9 @@ internal sealed class HttpsScenario
         _reporter.Check((_ca.Accounts, _ca.Certificates) == (1, 1), $"accounts: {_ca.Accounts}, certificates: {_ca.Certificates}");
         CheckOrders(max: 2);
         _reporter.Require(WaitTimeout, "every node shows it as valid, with its next renewal", () => _site.Nodes.All(node =>
-            node.Show("certificate") is [var row] && row["state"] == "valid" && row["renews"].Length > 0));
+            node.ShowTable("certificate") is [var row] && row["state"] == "valid" && row["renews"].Length > 0));
         _reporter.Require(
-            WaitTimeout, "the servers are up", () => _site.Nodes.All(node => node.Show("lb").Any(row => row["state"] == "up")));
+            WaitTimeout, "the servers are up", () => _site.Nodes.All(node => node.ShowTable("lb").Any(row => row["state"] == "up")));
     }
 
     private void ReplaceUnderLoad(string step, Action cause)
@@ -94,7 +94,7 @@ internal sealed class HttpsScenario
         CheckOrders(max: 2);
     }
 
-    private void KillOrderer()
+    private void KillOrderingNode()
     {
         _reporter.Step("The ordering node is killed in the middle of the next order");
         var (validations, begun) = (_ca.Validations, _site.Nodes.ToDictionary(node => node, OrdersBegun));
@@ -113,7 +113,7 @@ internal sealed class HttpsScenario
         static int OrdersBegun(LabNode node) => File.ReadLines(node.Log).Count(line => line.Contains("Ordering a certificate"));
     }
 
-    private void Partition()
+    private void RenewDuringPartition()
     {
         _reporter.Step("h1 is cut off from the cluster during the next renewal");
         LabNode[] alone = [_site.Nodes[0]], others = [.. _site.Nodes.Skip(1)];
@@ -148,17 +148,17 @@ internal sealed class HttpsScenario
         var previous = _serial;
         var names = string.Join(", ", nodes.Select(node => node.Name));
         _reporter.Require(
-            WaitTimeout, $"{names} serve one new, valid certificate", () => ((_serial = SerialOf(nodes)) ?? previous) != previous);
+            WaitTimeout, $"{names} serve one new, valid certificate", () => ((_serial = FetchCommonSerial(nodes)) ?? previous) != previous);
     }
 
     private void AwaitSameCertificate(string description) =>
-        _reporter.Require(WaitTimeout, description, () => SerialOf(_site.Nodes) == _serial);
+        _reporter.Require(WaitTimeout, description, () => FetchCommonSerial(_site.Nodes) == _serial);
 
-    private string? SerialOf(IEnumerable<LabNode> nodes)
+    private string? FetchCommonSerial(IEnumerable<LabNode> nodes)
     {
         // Pause between attempts, because continuous handshakes would take CPU time from a node that is starting.
         Thread.Sleep(TimeSpan.FromMilliseconds(500));
-        return nodes.Select(node => _client.SerialAt(node.Address)).Distinct().ToList() is [var only] ? only : null;
+        return nodes.Select(node => _client.FetchSerialNumber(node.Address)).Distinct().ToList() is [var only] ? only : null;
     }
 
     private void CheckOrders(int max)

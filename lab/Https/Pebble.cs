@@ -35,15 +35,15 @@ internal sealed class Pebble
                 externalAccountMACKeys = new Dictionary<string, string> { [EabKeyId] = EabSecret },
             },
         }));
-        Shell.Start(PathOf("dns.log"), "ip", InHost(
+        Shell.Start(PathOf("dns.log"), "ip", BuildNetnsArguments(
             "pebble-challtestsrv", "-dns01=127.0.0.1:8053", $"-management={address}:8055", "-http01=", "-https01=", "-tlsalpn01=",
             $"-defaultIPv4={target}", "-defaultIPv6=")).Dispose();
-        Shell.Start(Log, "ip", InHost(
+        Shell.Start(Log, "ip", BuildNetnsArguments(
             "env", "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=10", "PEBBLE_AUTHZREUSE=0",
             "pebble", "-config", PathOf("json"), "-dnsserver", "127.0.0.1:8053")).Dispose();
         foreach (var url in new[] { DnsUrl, DirectoryUrl, $"https://{address}:15000/roots/0" })
         {
-            Shell.Run("ip", InHost(
+            Shell.Run("ip", BuildNetnsArguments(
                 "curl", "-sS", "--noproxy", "*", "--retry", "55", "--retry-delay", "1", "--retry-connrefused",
                 "--cacert", CaFile, "-o", RootFile, url));
         }
@@ -65,27 +65,27 @@ internal sealed class Pebble
     /// <summary>The configuration that makes all frontends use this CA.</summary>
     public string Config => $"ha.frontend-defaults.tls.acme {{ directory = \"{DirectoryUrl}\", ca-file = \"{CaFile}\" }}";
 
-    public int Orders => Count("orders in the db");
+    public int Orders => CountLogLines("orders in the db");
 
-    public int Accounts => Count("accounts in memory");
+    public int Accounts => CountLogLines("accounts in memory");
 
-    public int Validations => Count("Pulled a task from the Tasks queue");
+    public int Validations => CountLogLines("Pulled a task from the Tasks queue");
 
-    public int Certificates => Count("Issued certificate serial");
+    public int Certificates => CountLogLines("Issued certificate serial");
 
     private string Log => PathOf("log");
 
     /// <summary>Delays the CA's connections to port 80, which keeps an order open for a few seconds.</summary>
-    public void HoldValidations() => Shell.Run("ip", InHost(
+    public void HoldValidations() => Shell.Run("ip", BuildNetnsArguments(
         "nft", "add table ip hold; add chain ip hold in { type filter hook input priority 0; }; add rule ip hold in tcp sport 80 drop"));
 
-    public void ReleaseValidations() => Shell.Run("ip", InHost("nft", "delete table ip hold"));
+    public void ReleaseValidations() => Shell.Run("ip", BuildNetnsArguments("nft", "delete table ip hold"));
 
-    private int Count(string text) => File.ReadLines(Log).Count(line => line.Contains(text, StringComparison.Ordinal));
+    private int CountLogLines(string text) => File.ReadLines(Log).Count(line => line.Contains(text, StringComparison.Ordinal));
 
     private string PathOf(string extension) => Path.Combine(_folder, $"pebble.{extension}");
 
-    private string[] InHost(params string[] command) => ["netns", "exec", LabNetwork.Namespace(_host), .. command];
+    private string[] BuildNetnsArguments(params string[] command) => ["netns", "exec", LabNetwork.NamespaceOf(_host), .. command];
 
     private void WriteServerCertificate()
     {

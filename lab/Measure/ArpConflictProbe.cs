@@ -56,7 +56,7 @@ public sealed class ArpConflictProbe
         while (!_stop)
         {
             foreach (var address in _addresses)
-                socket.Send(Request(hardware, _own, IPAddress.Parse(address)));
+                socket.Send(BuildArpRequest(hardware, _own, IPAddress.Parse(address)));
 
             var end = Stopwatch.GetTimestamp() + (long)(Interval.TotalSeconds * Stopwatch.Frequency);
             while (Stopwatch.GetTimestamp() < end)
@@ -95,7 +95,7 @@ public sealed class ArpConflictProbe
     }
 
     /// <summary>A broadcast ARP request.</summary>
-    internal static byte[] Request(byte[] mac, IPAddress own, IPAddress target)
+    internal static byte[] BuildArpRequest(byte[] mac, IPAddress own, IPAddress target)
     {
         var frame = new byte[FrameLength];
         frame.AsSpan(0, 6).Fill(0xff);

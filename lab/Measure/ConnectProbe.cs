@@ -49,7 +49,7 @@ public sealed class ConnectProbe
     {
         _stop = true;
         _thread.Join();
-        return (_connects.Result(), _requests.Result());
+        return (_connects.GetResult(), _requests.GetResult());
     }
 
     /// <summary>Sends one request from inside a namespace. Returns the response body, or null.</summary>
@@ -58,7 +58,7 @@ public sealed class ConnectProbe
     {
         string? body = null;
         NamespaceThread.Start(host, () =>
-            Attempt(new IPEndPoint(IPAddress.Parse(address), port), timeout ?? TimeSpan.FromSeconds(2), 0, out body)).Join();
+            TryFetch(new IPEndPoint(IPAddress.Parse(address), port), timeout ?? TimeSpan.FromSeconds(2), 0, out body)).Join();
         return body;
     }
 
@@ -67,7 +67,7 @@ public sealed class ConnectProbe
         while (!_stop)
         {
             var start = Stopwatch.GetTimestamp();
-            var connected = Attempt(_target, _timeout, _localPort, out var body);
+            var connected = TryFetch(_target, _timeout, _localPort, out var body);
             _connects.Record(start, connected);
             _requests.Record(start, body is not null);
             // Skip the pause after a connect timeout, which has already taken at least as long.
@@ -76,7 +76,7 @@ public sealed class ConnectProbe
         }
     }
 
-    private static bool Attempt(IPEndPoint target, TimeSpan timeout, int localPort, out string? body)
+    private static bool TryFetch(IPEndPoint target, TimeSpan timeout, int localPort, out string? body)
     {
         body = null;
         var connected = false;

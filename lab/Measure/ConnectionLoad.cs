@@ -81,7 +81,7 @@ public sealed class ConnectionLoad
         {
             for (var i = 0; i < held.Length && !_stop; i++)
             {
-                Try(held[i].Connection is null ? "new long" : "long", targets[i], () =>
+                RunAndRecord(held[i].Connection is null ? "new long" : "long", targets[i], () =>
                 {
                     if (held[i].Connection is null)
                     {
@@ -111,7 +111,7 @@ public sealed class ConnectionLoad
         for (var i = 0; !_stop; i = (i + 1) % targets.Length)
         {
             LoadConnection? connection = null;
-            Try("short", targets[i], () =>
+            RunAndRecord("short", targets[i], () =>
             {
                 connection = new LoadConnection(targets[i], _tls);
                 connection.RequestPage();
@@ -122,7 +122,7 @@ public sealed class ConnectionLoad
         }
     }
 
-    private void Try(string kind, IPEndPoint target, Action action, Action undo)
+    private void RunAndRecord(string kind, IPEndPoint target, Action action, Action undo)
     {
         var start = Stopwatch.GetTimestamp();
         try

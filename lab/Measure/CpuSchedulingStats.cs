@@ -10,7 +10,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
 
     /// <summary>Returns the totals since the threads started. Processes that have exited are ignored.</summary>
     /// <param name="names">The names of the threads to include; empty for all.</param>
-    public static CpuSchedulingStats Of(IEnumerable<int> processes, params string[] names)
+    public static CpuSchedulingStats Read(IEnumerable<int> processes, params string[] names)
     {
         var shares = ByThread(processes, names).Select(pair => pair.Share).ToList();
         return new CpuSchedulingStats(
@@ -21,7 +21,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
     public static List<(string Thread, CpuSchedulingStats Share)> ByThread(IEnumerable<int> processes, params string[] names)
     {
         List<(string, CpuSchedulingStats)> shares = [];
-        foreach (var thread in processes.SelectMany(Threads))
+        foreach (var thread in processes.SelectMany(ListThreads))
         {
             try
             {
@@ -30,7 +30,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
 
                 // Nanoseconds on a CPU, nanoseconds in the run queue, time slices: Documentation/scheduler/sched-stats.rst.
                 var words = File.ReadAllText($"{thread}/schedstat").Split(' ');
-                shares.Add((thread, new CpuSchedulingStats(Nanoseconds(words[0]), Nanoseconds(words[1]))));
+                shares.Add((thread, new CpuSchedulingStats(ParseNanoseconds(words[0]), ParseNanoseconds(words[1]))));
             }
             catch (IOException)
             {
@@ -41,9 +41,10 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
         return shares;
     }
 
-    private static TimeSpan Nanoseconds(string text) => new(long.Parse(text, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
+    private static TimeSpan ParseNanoseconds(string text) =>
+        new(long.Parse(text, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
 
-    private static string[] Threads(int process)
+    private static string[] ListThreads(int process)
     {
         try
         {

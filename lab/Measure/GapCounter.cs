@@ -23,17 +23,17 @@ internal sealed class GapCounter(string address)
             return;
         }
 
-        Measure(start);
+        UpdateLongestGap(start);
         (_lastSuccessAt, _lostSince) = (start, false);
     }
 
-    public Gap Result()
+    public Gap GetResult()
     {
-        Measure(Stopwatch.GetTimestamp());
+        UpdateLongestGap(Stopwatch.GetTimestamp());
         return new Gap(address, _sent, _lost, _longest) { IsOngoing = _lostSince };
     }
 
-    private void Measure(long end)
+    private void UpdateLongestGap(long end)
     {
         var gap = Stopwatch.GetElapsedTime(_lastSuccessAt, end);
         _longest = _lostSince && gap > _longest ? gap : _longest;

@@ -24,7 +24,7 @@ public sealed class IdleClients : IDisposable
         {
             while (idleClients._clients.Count < clients)
             {
-                idleClients.Add(target);
+                idleClients.AddClient(target);
                 if (idleClients._clients.Count % Batch == 0)
                     Thread.Sleep(10);
             }
@@ -35,7 +35,7 @@ public sealed class IdleClients : IDisposable
     /// <summary>Closes all connections.</summary>
     public void Dispose() => _clients.ForEach(client => client.Dispose());
 
-    private void Add(IPEndPoint target)
+    private void AddClient(IPEndPoint target)
     {
         var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
         _clients.Add(client);

@@ -39,7 +39,7 @@ public sealed class PingProbe
     {
         _stop = true;
         _thread.Join();
-        return _logs.Select(track => track.Result()).ToList();
+        return _logs.Select(track => track.GetResult()).ToList();
     }
 
     private void Run()
@@ -54,7 +54,7 @@ public sealed class PingProbe
         {
             for (var i = 0; i < _logs.Length; i++)
             {
-                Write(packet, identifier: (ushort)(i + 1), sequence: _logs[i].Begin());
+                WriteEchoRequest(packet, identifier: (ushort)(i + 1), sequence: _logs[i].RecordRequest());
                 try
                 {
                     socket.SendTo(packet, SocketFlags.None, _logs[i].Target);
@@ -107,7 +107,7 @@ public sealed class PingProbe
             LabNative.SetRealTimePriority();
     }
 
-    private static void Write(Span<byte> packet, ushort identifier, ushort sequence)
+    private static void WriteEchoRequest(Span<byte> packet, ushort identifier, ushort sequence)
     {
         packet.Clear();
         packet[0] = EchoRequest;
@@ -134,7 +134,7 @@ public sealed class PingProbe
             }
         }
 
-        public ushort Begin()
+        public ushort RecordRequest()
         {
             lock (_sent)
             {
@@ -154,7 +154,7 @@ public sealed class PingProbe
             }
         }
 
-        public Gap Result()
+        public Gap GetResult()
         {
             var answered = Enumerable.Range(0, Math.Min(_sent.Count, _answered.Length)).Where(i => _answered[i]).ToList();
             var longest = answered.Zip(answered.Skip(1))

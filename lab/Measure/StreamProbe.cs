@@ -66,7 +66,7 @@ public sealed class StreamProbe
                     opened = Stopwatch.GetTimestamp();
                 }
 
-                if (socket is not null && Exchange(socket))
+                if (socket is not null && TryExchangeRequest(socket))
                 {
                     RecordResponse();
                     if (Stopwatch.GetElapsedTime(opened) > _lifetime)
@@ -128,7 +128,7 @@ public sealed class StreamProbe
     }
 
     /// <returns>True if the response arrived before the probe was stopped.</returns>
-    private bool Exchange(Socket socket)
+    private bool TryExchangeRequest(Socket socket)
     {
         socket.Send(Request);
         for (var length = 0; !_stop;)

@@ -26,7 +26,7 @@ internal sealed class ArpReplyTracker(
     public void OnReply(int address, int host) => _replies[address] |= 1u << host;
 
     /// <summary>Records that a host sent an advert.</summary>
-    /// <param name="rank">See <see cref="Network.Rough.AdvertView"/>.</param>
+    /// <param name="rank">See <see cref="Network.Rough.ParsedAdvert"/>.</param>
     public void OnAdvertSent(byte id, int from, long rank, long now)
     {
         _ranks[(id, from)] = rank;
@@ -92,9 +92,9 @@ internal sealed class ArpReplyTracker(
     /// <summary>
     /// Returns all conflicts, including ongoing ones, and resets the tracker. The current round began earlier and is discarded.
     /// </summary>
-    public List<ArpConflict> TakeConflicts()
+    public List<ArpConflict> DrainConflicts()
     {
-        List<ArpConflict> all = [.. _closed, .. _open.Select(pair => Close(pair.Key, pair.Value))];
+        List<ArpConflict> all = [.. _closed, .. _open.Select(pair => CloseConflict(pair.Key, pair.Value))];
         _closed.Clear();
         _open.Clear();
         Rounds = default;
@@ -119,11 +119,11 @@ internal sealed class ArpReplyTracker(
         }
         else if (_open.Remove(key, out var ended))
         {
-            _closed.Add(Close(key, ended));
+            _closed.Add(CloseConflict(key, ended));
         }
     }
 
-    private ArpConflict Close((int Address, int A, int B) key, OpenConflict open) => new(
+    private ArpConflict CloseConflict((int Address, int A, int B) key, OpenConflict open) => new(
         addresses[key.Address].Address, (hosts[key.A], hosts[key.B]), Stopwatch.GetElapsedTime(open.First, open.Last), open.Lost,
         open.Lost == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(open.First, open.LastLost), open.Late)
     { ExternalRouterSilence = Stopwatch.GetElapsedTime(0, open.ExternalRouterSilence) };

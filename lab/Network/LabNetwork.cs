@@ -34,7 +34,7 @@ public static class LabNetwork
     private static string Switch => Prefix + "switch";
 
     /// <summary>Full namespace name of a host of the lab.</summary>
-    public static string Namespace(string host) => Prefix + host;
+    public static string NamespaceOf(string host) => Prefix + host;
 
     /// <exception cref="LabException">The process does not run as root.</exception>
     public static void EnsureRoot()
@@ -47,7 +47,7 @@ public static class LabNetwork
     public static void EnsureNoLabExists()
     {
         ValidateName();
-        if (Namespaces().Count > 0)
+        if (ListNamespaces().Count > 0)
             throw new LabException("a lab already exists: remove it with ./ha lab down");
     }
 
@@ -61,7 +61,7 @@ public static class LabNetwork
         AddSwitch(BridgeOf(FirstInterface));
         foreach (var (host, address) in addressByHost)
         {
-            AddNamespace(Namespace(host));
+            AddNamespace(NamespaceOf(host));
             Connect(host, FirstInterface, address);
         }
     }
@@ -72,10 +72,10 @@ public static class LabNetwork
     public static void Connect(string host, string networkInterface, string address, string? network = null)
     {
         var port = PortOf(host, networkInterface);
-        Ip("-n", Switch, "link", "add", "name", port, "type", "veth", "peer", "name", networkInterface, "netns", Namespace(host));
-        Ip("-n", Switch, "link", "set", "dev", port, "master", BridgeOf(network ?? networkInterface), "up");
-        Ip("-n", Namespace(host), "addr", "add", address, "dev", networkInterface);
-        Ip("-n", Namespace(host), "link", "set", networkInterface, "up");
+        RunIp("-n", Switch, "link", "add", "name", port, "type", "veth", "peer", "name", networkInterface, "netns", NamespaceOf(host));
+        RunIp("-n", Switch, "link", "set", "dev", port, "master", BridgeOf(network ?? networkInterface), "up");
+        RunIp("-n", NamespaceOf(host), "addr", "add", address, "dev", networkInterface);
+        RunIp("-n", NamespaceOf(host), "link", "set", networkInterface, "up");
     }
 
     /// <summary>Gives hosts a second interface, <c>eth1</c>, on a switch of its own.</summary>
@@ -87,17 +87,17 @@ public static class LabNetwork
     }
 
     /// <summary>Moves an interface of some hosts to an isolated switch, or back.</summary>
-    public static void Split(IEnumerable<string> hosts, bool apart, string networkInterface = FirstInterface)
+    public static void SetPartitioned(IEnumerable<string> hosts, bool apart, string networkInterface = FirstInterface)
     {
         var split = $"{BridgeOf(networkInterface)}-split";
         if (apart)
             AddSwitch(split);
 
         foreach (var host in hosts)
-            Ip("-n", Switch, "link", "set", "dev", PortOf(host, networkInterface), "master", apart ? split : BridgeOf(networkInterface));
+            RunIp("-n", Switch, "link", "set", "dev", PortOf(host, networkInterface), "master", apart ? split : BridgeOf(networkInterface));
 
         if (!apart)
-            Ip("-n", Switch, "link", "del", "dev", split);
+            RunIp("-n", Switch, "link", "del", "dev", split);
     }
 
     /// <summary>
@@ -106,7 +106,7 @@ public static class LabNetwork
     public static void Remove()
     {
         ValidateName();
-        var namespaces = Namespaces();
+        var namespaces = ListNamespaces();
         foreach (var process in namespaces.SelectMany(ProcessesIn))
             LabNative.Signal(process, LabNative.SigKill);
 
@@ -125,18 +125,18 @@ public static class LabNetwork
     }
 
     /// <summary>Runs nftables commands on the switch.</summary>
-    public static void FilterSwitch(string commands) => Ip("netns", "exec", Switch, "nft", commands);
+    public static void RunSwitchNft(string commands) => RunIp("netns", "exec", Switch, "nft", commands);
 
     /// <summary>Unplugs or plugs in a host's cable at the switch, so that the host loses or regains carrier.</summary>
     public static void SetCable(string host, bool plugged) =>
-        Ip("-n", Switch, "link", "set", "dev", host, plugged ? "up" : "down");
+        RunIp("-n", Switch, "link", "set", "dev", host, plugged ? "up" : "down");
 
     /// <summary>
     /// Returns the current addresses of one family on a host's interface and its virtual MAC links; empty if the interface does not exist.
     /// </summary>
-    public static IReadOnlySet<string> Addresses(string host, bool v6 = false, string networkInterface = FirstInterface)
+    public static IReadOnlySet<string> ReadAddresses(string host, bool v6 = false, string networkInterface = FirstInterface)
     {
-        var (status, output, _) = Shell.Try("ip", "-n", Namespace(host), v6 ? "-6" : "-4", "-json", "addr", "show");
+        var (status, output, _) = Shell.Try("ip", "-n", NamespaceOf(host), v6 ? "-6" : "-4", "-json", "addr", "show");
         if (status != 0)
             return new HashSet<string>();
 
@@ -158,20 +158,20 @@ public static class LabNetwork
     /// Returns the state that a planned move could leave on a host: rules, routes, loopback addresses, interface filters and the ARP
     /// settings of eth0. Excludes the addresses of eth0, the routes derived from them, and the state that a node keeps while it runs.
     /// </summary>
-    public static string HandoverState(string host) => string.Join(
+    public static string DumpHandoverState(string host) => string.Join(
         '\n',
-        Shell.Run("ip", "-n", Namespace(host), "rule"),
-        Shell.Run("ip", "-n", Namespace(host), "-6", "rule"),
-        Shell.Run("ip", "-n", Namespace(host), "route", "show", "table", "all", "dev", "lo"),
-        Shell.Run("ip", "-n", Namespace(host), "-6", "route", "show", "table", "all", "dev", "lo"),
-        Shell.Run("ip", "-n", Namespace(host), "route", "show"),
-        Shell.Run("ip", "-n", Namespace(host), "-o", "addr", "show", "dev", "lo"),
-        Shell.Try("ip", "netns", "exec", Namespace(host), "nft", "list", "ruleset", "netdev").Output,
+        Shell.Run("ip", "-n", NamespaceOf(host), "rule"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-6", "rule"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "route", "show", "table", "all", "dev", "lo"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-6", "route", "show", "table", "all", "dev", "lo"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "route", "show"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-o", "addr", "show", "dev", "lo"),
+        Shell.Try("ip", "netns", "exec", NamespaceOf(host), "nft", "list", "ruleset", "netdev").Output,
         Shell.Run(
             "ip",
             "netns",
             "exec",
-            Namespace(host),
+            NamespaceOf(host),
             "cat",
             "/proc/sys/net/ipv4/conf/eth0/arp_ignore",
             "/proc/sys/net/ipv4/conf/eth0/arp_announce"));
@@ -179,23 +179,24 @@ public static class LabNetwork
     /// <summary>
     /// Returns all rules, routes, addresses and packet filters of a host. They must be the same before a node starts and after it stops.
     /// </summary>
-    public static string State(string host) => string.Join(
+    public static string DumpNetworkState(string host) => string.Join(
         '\n',
-        Shell.Run("ip", "-n", Namespace(host), "rule"),
-        Shell.Run("ip", "-n", Namespace(host), "-6", "rule"),
-        Shell.Run("ip", "-n", Namespace(host), "route", "show", "table", "all"),
-        Shell.Run("ip", "-n", Namespace(host), "-o", "-4", "addr"),
-        Shell.Run("ip", "-n", Namespace(host), "-o", "-6", "addr"),
-        Shell.Try("ip", "netns", "exec", Namespace(host), "nft", "list", "ruleset").Output,
-        HandoverState(host));
+        Shell.Run("ip", "-n", NamespaceOf(host), "rule"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-6", "rule"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "route", "show", "table", "all"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-o", "-4", "addr"),
+        Shell.Run("ip", "-n", NamespaceOf(host), "-o", "-6", "addr"),
+        Shell.Try("ip", "netns", "exec", NamespaceOf(host), "nft", "list", "ruleset").Output,
+        DumpHandoverState(host));
 
     /// <summary>True if duplicate address detection (RFC 4862) is still running for an IPv6 address of the host.</summary>
-    public static bool HasTentative(string host) => Shell.Run("ip", "-n", Namespace(host), "-6", "addr", "show", "tentative").Length > 0;
+    public static bool HasTentativeAddress(string host) =>
+        Shell.Run("ip", "-n", NamespaceOf(host), "-6", "addr", "show", "tentative").Length > 0;
 
     /// <summary>Returns a host's neighbour table: MAC addresses by IP address.</summary>
-    public static IReadOnlyDictionary<string, string> Neighbours(string host)
+    public static IReadOnlyDictionary<string, string> ReadNeighbours(string host)
     {
-        using var json = JsonDocument.Parse(Shell.Run("ip", "-n", Namespace(host), "-4", "-json", "neigh", "show", "dev", "eth0"));
+        using var json = JsonDocument.Parse(Shell.Run("ip", "-n", NamespaceOf(host), "-4", "-json", "neigh", "show", "dev", "eth0"));
         return json.RootElement.EnumerateArray()
             .Where(neighbour => neighbour.TryGetProperty("lladdr", out _))
             .ToDictionary(
@@ -204,10 +205,10 @@ public static class LabNetwork
 
     /// <summary>Hardware address of a host's <c>eth0</c>.</summary>
     public static string HardwareAddress(string host) =>
-        Shell.Run("ip", "netns", "exec", Namespace(host), "cat", "/sys/class/net/eth0/address").Trim();
+        Shell.Run("ip", "netns", "exec", NamespaceOf(host), "cat", "/sys/class/net/eth0/address").Trim();
 
     /// <summary>Ids of the processes that run inside a host now.</summary>
-    public static IEnumerable<int> Processes(string host) => ProcessesIn(Namespace(host));
+    public static IEnumerable<int> ListProcesses(string host) => ProcessesIn(NamespaceOf(host));
 
     private static string BridgeOf(string networkInterface) => $"br-{networkInterface}";
 
@@ -228,17 +229,17 @@ public static class LabNetwork
 
     private static void AddSwitch(string name)
     {
-        Ip("-n", Switch, "link", "add", "name", name, "type", "bridge", "stp_state", "0", "forward_delay", "0");
-        Ip("-n", Switch, "link", "set", "dev", name, "up");
+        RunIp("-n", Switch, "link", "add", "name", name, "type", "bridge", "stp_state", "0", "forward_delay", "0");
+        RunIp("-n", Switch, "link", "set", "dev", name, "up");
     }
 
     private static void AddNamespace(string name)
     {
-        Ip("netns", "add", name);
-        Ip("-n", name, "link", "set", "lo", "up");
+        RunIp("netns", "add", name);
+        RunIp("-n", name, "link", "set", "lo", "up");
     }
 
-    private static List<string> Namespaces() =>
+    private static List<string> ListNamespaces() =>
         Shell.Run("ip", "netns", "list")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(' ')[0])
@@ -250,5 +251,5 @@ public static class LabNetwork
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(int.Parse);
 
-    private static void Ip(params string[] arguments) => Shell.Run("ip", arguments);
+    private static void RunIp(params string[] arguments) => Shell.Run("ip", arguments);
 }

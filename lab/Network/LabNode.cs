@@ -66,7 +66,8 @@ public sealed class LabNode(string name, string address, string programs, string
             Log,
             "ip",
             [
-                "netns", "exec", LabNetwork.Namespace(name), .. wrapper, "env", "--default-signal=HUP", .. UnitEnvironment, .. Environment,
+                "netns", "exec", LabNetwork.NamespaceOf(name), .. wrapper, "env", "--default-signal=HUP", .. UnitEnvironment,
+                .. Environment,
                 Path.Combine(Programs, "haactors"), "node", "--config", Config,
             ]);
         File.WriteAllText(Path.Combine(LabNetwork.StateFolder, $"{name}.pid"), $"{_process.Id}\n");
@@ -105,7 +106,7 @@ public sealed class LabNode(string name, string address, string programs, string
     {
         var process = Running.Id;
         var (status, _, error) = Shell.Try(
-            "ip", "netns", "exec", LabNetwork.Namespace(name), Path.Combine(programs, "haactors"), "hand-over", "--config", Config,
+            "ip", "netns", "exec", LabNetwork.NamespaceOf(name), Path.Combine(programs, "haactors"), "hand-over", "--config", Config,
             "--", "sh", "-c", $"kill {process}; while kill -0 {process} 2>/dev/null; do sleep 0.1; done");
         return status == 0 && Running.WaitForExit(TimeSpan.FromSeconds(1))
             ? Running.ExitCode
@@ -127,7 +128,7 @@ public sealed class LabNode(string name, string address, string programs, string
     /// Returns the rows that <c>pbm … show -o json</c> would print; empty while the node does not respond. Uses the status pages, because
     /// callers poll and each pbm run costs as much CPU as several seconds of a node.
     /// </summary>
-    public IReadOnlyList<IReadOnlyDictionary<string, string>> Show(string palette)
+    public IReadOnlyList<IReadOnlyDictionary<string, string>> ShowTable(string palette)
     {
         if (PageReader.Read(name, PagesPort, $"/{palette}.json", Login) is not { } page)
             return [];
@@ -141,12 +142,12 @@ public sealed class LabNode(string name, string address, string programs, string
 
     /// <summary>Runs the management client in the node's namespace.</summary>
     public (int Status, string Output, string Error) Pbm(params string[] arguments) =>
-        Shell.Try("ip", ["netns", "exec", LabNetwork.Namespace(name), Path.Combine(Programs, "pbm"), "127.0.0.1:9110", .. arguments]);
+        Shell.Try("ip", ["netns", "exec", LabNetwork.NamespaceOf(name), Path.Combine(Programs, "pbm"), "127.0.0.1:9110", .. arguments]);
 
     /// <summary>The arguments of <c>ip</c> that run the management client on the node's socket file.</summary>
-    public string[] PbmOnSocket(params string[] arguments) =>
+    public string[] BuildPbmArguments(params string[] arguments) =>
     [
-        "netns", "exec", LabNetwork.Namespace(name), Path.Combine(Programs, "pbm"), Path.Combine(LabNetwork.StateFolder, $"{name}.pbm"),
+        "netns", "exec", LabNetwork.NamespaceOf(name), Path.Combine(Programs, "pbm"), Path.Combine(LabNetwork.StateFolder, $"{name}.pbm"),
         .. arguments,
     ];
 

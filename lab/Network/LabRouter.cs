@@ -20,7 +20,7 @@ public sealed class LabRouter : IDisposable
     internal static LabRouter Start(string host, params string[] command)
     {
         var log = Path.Combine(LabNetwork.StateFolder, $"{host}-{command[0]}.log");
-        return new LabRouter(Shell.Start(log, "ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]), log);
+        return new LabRouter(Shell.Start(log, "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]), log);
     }
 
     /// <summary>Sends SIGTERM, so that the program releases its address normally.</summary>

@@ -12,7 +12,7 @@ internal sealed class NamespaceThread
         {
             try
             {
-                LabNative.EnterNamespace(LabNetwork.Namespace(host));
+                LabNative.EnterNamespace(LabNetwork.NamespaceOf(host));
                 body();
             }
             catch (Exception e)

@@ -17,17 +17,17 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
     {
         Start();
         reporter.Step("planned move");
-        var next = site.After(AwaitSessions());
+        var next = site.NextNodeAfter(AwaitBgpSessions());
         CheckNoLoss(reporter, lifetime: null, () =>
         {
-            site.Move(reporter, next);
+            site.MoveVip(reporter, next);
             site.AwaitService(reporter);
         });
         next.Pbm("vip", "release", "-vip", "web");
 
-        Unhealthy();
+        FailTrackedService();
         for (var trial = 1; trial <= (isShort ? 1 : 5); trial++)
-            HostLoss(trial);
+            RunHostLossTrial(trial);
     }
 
     private void Start()
@@ -36,7 +36,7 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         var sessions = site.Nodes.Select(node => $"protocol bgp {node.Name} from nodes {{ neighbor {node.Address} as 64513; }}");
         // The blackhole route simulates the aggregate route of a real router. Without it the router would send ICMP errors while no node
         // announces the VIP.
-        RoutedSite.Run(Router, "ip route add blackhole 203.0.113.0/24");
+        RoutedSite.RunScript(Router, "ip route add blackhole 203.0.113.0/24");
         StartBird(Router, $$"""
             router id {{RouterAddress}};
             protocol device {}
@@ -53,27 +53,27 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         var recipe = reader.ReadToEnd();
         foreach (var node in site.Nodes)
         {
-            RoutedSite.Run(node.Name, "ip link add service0 up type veth peer name service1; ip link set service1 up");
+            RoutedSite.RunScript(node.Name, "ip link add service0 up type veth peer name service1; ip link set service1 up");
             StartBird(node.Name, recipe.Replace("10.77.0.11", node.Address));
             node.Start();
         }
     }
 
-    private void Unhealthy()
+    private void FailTrackedService()
     {
         reporter.Step("the tracked service fails");
-        var owner = AwaitSessions();
-        SetService([owner], "down");
+        var owner = AwaitBgpSessions();
+        SetServiceState([owner], "down");
         reporter.Require(MaxWait, "the router uses a healthy node", () => site.NextHop is { } hop && hop != owner);
-        SetService(site.Nodes, "down");
+        SetServiceState(site.Nodes, "down");
         reporter.Require(MaxWait, "without a healthy node the route is withdrawn", () => site.NextHop is null);
-        SetService(site.Nodes, "up");
+        SetServiceState(site.Nodes, "up");
     }
 
-    private void HostLoss(int trial)
+    private void RunHostLossTrial(int trial)
     {
         reporter.Step($"host loss {trial}");
-        var owner = AwaitSessions();
+        var owner = AwaitBgpSessions();
         var pings = PingProbe.Start(LabSite.Client, [Vip], realTime: !isShort);
         Thread.Sleep(MaxOutage);
         LabNetwork.SetCable(owner.Name, plugged: false);
@@ -86,29 +86,29 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         LabNetwork.SetCable(owner.Name, plugged: true);
     }
 
-    private LabNode AwaitSessions()
+    private LabNode AwaitBgpSessions()
     {
         reporter.Require(MaxWait, "all BGP and BFD sessions are up", () => All("protocols", "Established") && All("bfd sessions", " Up "));
         return site.AwaitService(reporter);
 
         bool All(string table, string state) =>
-            Shell.Try("birdc", "-s", $"{FileOf(Router)}.sock", $"show {table}").Output.AsSpan().Count(state) == site.Nodes.Count;
+            Shell.Try("birdc", "-s", $"{BirdPathOf(Router)}.sock", $"show {table}").Output.AsSpan().Count(state) == site.Nodes.Count;
     }
 
-    private static void SetService(IEnumerable<LabNode> nodes, string state)
+    private static void SetServiceState(IEnumerable<LabNode> nodes, string state)
     {
         foreach (var node in nodes)
-            RoutedSite.Run(node.Name, $"ip link set service0 {state}");
+            RoutedSite.RunScript(node.Name, $"ip link set service0 {state}");
     }
 
     private static void StartBird(string host, string config)
     {
-        var file = FileOf(host);
+        var file = BirdPathOf(host);
         File.WriteAllText($"{file}.conf", config);
         Shell.Run("bird", "-p", "-c", $"{file}.conf");
         string[] command = ["bird", "-d", "-c", $"{file}.conf", "-s", $"{file}.sock"];
-        Shell.Start($"{file}.log", "ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]).Dispose();
+        Shell.Start($"{file}.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]).Dispose();
     }
 
-    private static string FileOf(string host) => Path.Combine(LabNetwork.StateFolder, $"{host}-bird");
+    private static string BirdPathOf(string host) => Path.Combine(LabNetwork.StateFolder, $"{host}-bird");
 }

@@ -44,7 +44,7 @@ internal sealed class HosterApi : IDisposable
     /// <param name="router">The lab host whose routes it changes.</param>
     public HosterApi(string host, string hostAddress, string router, IReadOnlyList<LabNode> nodes, IReadOnlyList<string> addresses)
     {
-        (_router, _nodes, _addresses) = (LabNetwork.Namespace(router), nodes, addresses);
+        (_router, _nodes, _addresses) = (LabNetwork.NamespaceOf(router), nodes, addresses);
         var tokenFile = Path.Combine(LabNetwork.StateFolder, "provider.token");
         File.WriteAllText(tokenFile, $"{Token}\n");
         Config = $$"""
@@ -100,11 +100,11 @@ internal sealed class HosterApi : IDisposable
             _ when Fault == ApiFault.Outage => Error(503, "unavailable"),
             _ when Fault == ApiFault.RateLimit => Error(429, "rate_limit_exceeded"),
             ("POST", _) when Fault == ApiFault.Locked => Error(423, "locked"),
-            ("GET", ["floating_ips"]) => (200, new { floating_ips = Enumerable.Range(1, _addresses.Count).Select(FloatingIp) }),
-            ("GET", ["floating_ips", var id]) => (200, new { floating_ip = FloatingIp(int.Parse(id)) }),
-            ("GET", ["actions", var id]) => (200, Action(int.Parse(id))),
+            ("GET", ["floating_ips"]) => (200, new { floating_ips = Enumerable.Range(1, _addresses.Count).Select(BuildFloatingIpJson) }),
+            ("GET", ["floating_ips", var id]) => (200, new { floating_ip = BuildFloatingIpJson(int.Parse(id)) }),
+            ("GET", ["actions", var id]) => (200, BuildActionJson(int.Parse(id))),
             ("POST", ["floating_ips", var id, "actions", "assign"]) =>
-                (201, Assign(int.Parse(id), (int)(await JsonNode.ParseAsync(request.Body))!["server"]!)),
+                (201, AssignAddress(int.Parse(id), (int)(await JsonNode.ParseAsync(request.Body))!["server"]!)),
             _ => Error(404, "not_found"),
         };
         await context.Response.WriteAsJsonAsync(body);
@@ -113,17 +113,17 @@ internal sealed class HosterApi : IDisposable
     private static (int, object) Error(int status, string code) =>
         (status, new { error = new { code, message = $"request with {Token}" } });
 
-    private object FloatingIp(int id) =>
+    private object BuildFloatingIpJson(int id) =>
         new { id, ip = _addresses[id - 1], server = _serverByAddress.TryGetValue(id, out var to) ? to : (int?)null, blocked = IsBlocked };
 
-    private object Action(int id) => new { action = new { id, status = _actions[id].IsCompleted ? "success" : "running" } };
+    private object BuildActionJson(int id) => new { action = new { id, status = _actions[id].IsCompleted ? "success" : "running" } };
 
-    private object Assign(int address, int server)
+    private object AssignAddress(int address, int server)
     {
         var action = RouteAsync(address, server);
         var id = Interlocked.Increment(ref _claims);
         _actions[id] = action;
-        return Action(id);
+        return BuildActionJson(id);
     }
 
     private async Task RouteAsync(int address, int server)

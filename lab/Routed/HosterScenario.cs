@@ -24,24 +24,24 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
             node.Start();
         site.AwaitService(reporter);
 
-        PlannedMoves();
+        RunPlannedMoves();
         foreach (var seconds in isShort ? [0] : (int[])[1, 4, 8])
-            Partition(TimeSpan.FromSeconds(seconds));
+            RunPartition(TimeSpan.FromSeconds(seconds));
         if (!isShort)
         {
-            LateClaim();
-            MoveBack();
+            RunLateClaim();
+            ReversePlannedMove();
             foreach (var fault in Enum.GetValues<ApiFault>())
-                Crash(fault);
+                CrashOwner(fault);
         }
 
         MoveDuringOutage();
-        GracefulStop();
-        Blocked();
+        StopOwnerGracefully();
+        BlockAddress();
         reporter.Check(site.Nodes.All(node => !File.ReadAllText(node.Log).Contains(HosterApi.Token)), "no log shows the token");
     }
 
-    private void PlannedMoves()
+    private void RunPlannedMoves()
     {
         reporter.Step("planned moves through all nodes and back");
         api.Delay = _ => Task.Delay(isShort ? RoundTrip / 3 : RoundTrip);
@@ -50,7 +50,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         {
             foreach (var _ in site.Nodes)
             {
-                site.Move(reporter, site.After(owner));
+                site.MoveVip(reporter, site.NextNodeAfter(owner));
                 owner = site.AwaitService(reporter);
             }
         });
@@ -58,7 +58,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
-    private void Partition(TimeSpan length)
+    private void RunPartition(TimeSpan length)
     {
         reporter.Step($"partition of {length.TotalSeconds} s after a competing claim");
         CutOffOwner();
@@ -67,11 +67,11 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         AwaitAgreement();
     }
 
-    private void LateClaim()
+    private void RunLateClaim()
     {
         reporter.Step("a competing claim finishes after the partition");
         var (delay, finish, owner) = (api.Delay, new TaskCompletionSource(), site.AwaitService(reporter));
-        site.Move(reporter, owner);
+        site.MoveVip(reporter, owner);
         api.Delay = node => node == owner ? delay(node) : finish.Task;
         CutOffOwner();
         Heal();
@@ -83,16 +83,16 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
-    private void MoveBack()
+    private void ReversePlannedMove()
     {
         reporter.Step("a planned move is reversed before the provider has switched");
         var (delay, finish, owner) = (api.Delay, new TaskCompletionSource(), site.AwaitService(reporter));
         api.Delay = node => node == owner ? delay(node) : finish.Task;
         CheckNoLoss(reporter, lifetime: null, () =>
         {
-            site.Move(reporter, site.After(owner));
+            site.MoveVip(reporter, site.NextNodeAfter(owner));
             reporter.Require(MaxWait, "the new owner claims the address", () => !api.IsIdle);
-            site.Move(reporter, owner);
+            site.MoveVip(reporter, owner);
             site.AwaitService(reporter);
             Thread.Sleep(RoundTrip);
             finish.SetResult();
@@ -105,14 +105,14 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
-    private void Crash(ApiFault fault)
+    private void CrashOwner(ApiFault fault)
     {
         reporter.Step($"the owner is killed, API fault: {fault}");
         var owner = site.AwaitService(reporter);
         api.Fault = fault;
         owner.Kill();
         if (fault != ApiFault.None)
-            AwaitUnserved(site.After(owner), "provider hoster has not confirmed");
+            AwaitUnserved(site.NextNodeAfter(owner), "provider hoster has not confirmed");
         Thread.Sleep(fault == ApiFault.None ? TimeSpan.Zero : RoundTrip);
         api.Fault = ApiFault.None;
         AwaitAgreement(killed: owner);
@@ -123,9 +123,9 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
     {
         reporter.Step("planned move and reload during an API outage");
         var from = site.AwaitService(reporter);
-        var to = site.After(from);
+        var to = site.NextNodeAfter(from);
         api.Fault = ApiFault.Outage;
-        site.Move(reporter, to);
+        site.MoveVip(reporter, to);
         AwaitUnserved(from, "HTTP 503");
         reporter.Check(from.Pbm("vip", "explain", "-vip", "web").Output.Contains("has not confirmed"), "vip explain names the cause");
         Reload("ha.vips.web.garp-repeat = 4");
@@ -138,14 +138,14 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsOnLoopback));
     }
 
-    private void GracefulStop()
+    private void StopOwnerGracefully()
     {
         reporter.Step("the owner stops");
         var owner = site.AwaitService(reporter);
         CheckNoLoss(reporter, TimeSpan.FromSeconds(1), () => reporter.Check(owner.Stop() == 0, "it exits with status 0"));
     }
 
-    private void Blocked()
+    private void BlockAddress()
     {
         reporter.Step("the provider blocks the address");
         api.IsBlocked = true;
@@ -171,7 +171,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
     }
 
     private void AwaitUnserved(LabNode node, string cause) => reporter.Require(MaxWait, $"status and metrics show: {cause}", () =>
-        node.Show("status").Select(row => row["text"]).ToList() is var status
+        node.ShowTable("status").Select(row => row["text"]).ToList() is var status
         && status.Exists(text => text.StartsWith("0 of 1 ", StringComparison.Ordinal)) && status.Exists(text => text.Contains(cause))
         && PageReader.Read(node.Name, LabNode.PagesPort, "/metrics")?.Contains("haactors_vip_routed{vip=\"web\"} 0") == true);
 

@@ -22,8 +22,10 @@ internal sealed class RoutedCommand(string name, string description, int nodes, 
         {
             using var site = new RoutedSite(Path.Combine(artifacts, "bin"), nodes);
             var reporter = new ScenarioReporter();
-            Console.Write(Play(reporter, site, isShort: false));
-            return reporter.End(CpuSchedulingStats.Of(site.Nodes.SelectMany(node => LabNetwork.Processes(node.Name)))) ? 0 : 1;
+            Console.Write(RunScenario(reporter, site, isShort: false));
+            return reporter.PrintSummary(CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name))))
+                ? 0
+                : 1;
         }
         finally
         {
@@ -32,7 +34,7 @@ internal sealed class RoutedCommand(string name, string description, int nodes, 
     }
 
     /// <returns>The ends of the nodes' logs and the failed checks; empty if all checks passed.</returns>
-    public string Play(ScenarioReporter reporter, RoutedSite site, bool isShort)
+    public string RunScenario(ScenarioReporter reporter, RoutedSite site, bool isShort)
     {
         try
         {

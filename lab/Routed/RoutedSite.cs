@@ -24,13 +24,13 @@ internal sealed class RoutedSite : IDisposable
         Nodes = [.. Enumerable.Range(1, nodes).Select(number => new LabNode($"h{number}", $"10.77.0.{10 + number}", programs))];
         var hosts = Nodes.Select(node => (node.Name, node.Address)).Append((Name: LabSite.Client, Address: "10.77.0.1")).ToList();
         LabNetwork.Create(hosts.Select(host => (host.Name, $"{host.Address}/32")).Append((Router, $"{RouterAddress}/24")).ToDictionary());
-        LabNetwork.FilterSwitch("add table bridge isolation; add chain bridge isolation frames { type filter hook forward priority 0; };"
+        LabNetwork.RunSwitchNft("add table bridge isolation; add chain bridge isolation frames { type filter hook forward priority 0; };"
             + $"add rule bridge isolation frames iifname != {Router} oifname != {Router} drop");
-        Run(Router, "cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 | tee conf/*/send_redirects conf/*/rp_filter");
+        RunScript(Router, "cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 | tee conf/*/send_redirects conf/*/rp_filter");
         foreach (var (host, address) in hosts)
         {
-            Run(host, $"ip -4 addr flush dev eth0; ip addr add {address} peer {RouterAddress} dev eth0");
-            Run(host, $"ip route add default via {RouterAddress}");
+            RunScript(host, $"ip -4 addr flush dev eth0; ip addr add {address} peer {RouterAddress} dev eth0");
+            RunScript(host, $"ip route add default via {RouterAddress}");
         }
 
         foreach (var node in Nodes)
@@ -42,24 +42,24 @@ internal sealed class RoutedSite : IDisposable
     public IReadOnlyList<LabNode> Nodes { get; }
 
     /// <summary>Null unless exactly one node has the VIP on its interface.</summary>
-    public LabNode? Owner => Nodes.Where(Holds).ToArray() is [var only] ? only : null;
+    public LabNode? Owner => Nodes.Where(HoldsVip).ToArray() is [var only] ? only : null;
 
     /// <summary>The node to which the router's kernel sends the VIP.</summary>
     public LabNode? NextHop
     {
         get
         {
-            var route = Shell.Run("ip", "-n", LabNetwork.Namespace(Router), "route", "show", Vip);
+            var route = Shell.Run("ip", "-n", LabNetwork.NamespaceOf(Router), "route", "show", Vip);
             return Nodes.FirstOrDefault(node => route.Contains($"via {node.Address} ", StringComparison.Ordinal));
         }
     }
 
-    public static bool Holds(LabNode node) => LabSite.InterfaceAddresses(node).Contains(Vip);
+    public static bool HoldsVip(LabNode node) => LabSite.InterfaceAddresses(node).Contains(Vip);
 
-    public static bool IsOnLoopback(LabNode node) => LabNetwork.Addresses(node.Name, networkInterface: "lo").Contains(Vip);
+    public static bool IsOnLoopback(LabNode node) => LabNetwork.ReadAddresses(node.Name, networkInterface: "lo").Contains(Vip);
 
-    public static string Run(string host, string script) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "sh", "-ec", script);
+    public static string RunScript(string host, string script) =>
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-ec", script);
 
     /// <summary>Writes the configuration of all nodes, with additional settings.</summary>
     public void Configure(string settings)
@@ -84,18 +84,18 @@ internal sealed class RoutedSite : IDisposable
             node.WriteConfig(shared);
     }
 
-    public LabNode After(LabNode node) => Nodes.Concat(Nodes).SkipWhile(other => other != node).ElementAt(1);
+    public LabNode NextNodeAfter(LabNode node) => Nodes.Concat(Nodes).SkipWhile(other => other != node).ElementAt(1);
 
     /// <summary>Drops the packets between a node and its peers. All nodes still reach the router and the client.</summary>
     public void Partition(LabNode node)
     {
         var peers = $"{{ {string.Join(", ", Nodes.Select(peer => peer.Address))} }}";
-        Run(Router, "nft 'add table ip cut; add chain ip cut peers { type filter hook forward priority 0; };"
+        RunScript(Router, "nft 'add table ip cut; add chain ip cut peers { type filter hook forward priority 0; };"
             + $"add rule ip cut peers ip saddr {node.Address} ip daddr {peers} drop;"
             + $"add rule ip cut peers ip daddr {node.Address} ip saddr {peers} drop'");
     }
 
-    public static void Heal() => Run(Router, "nft delete table ip cut");
+    public static void Heal() => RunScript(Router, "nft delete table ip cut");
 
     /// <summary>Waits for a complete cluster that serves the client, and returns the owner.</summary>
     public LabNode AwaitService(ScenarioReporter reporter)
@@ -103,14 +103,14 @@ internal sealed class RoutedSite : IDisposable
         LabNode? owner = null;
         reporter.Require(MaxWait, "the cluster is complete and the owner serves the client", () =>
             LabSite.IsOneCluster(Nodes) && (owner = Owner) is not null && NextHop == owner
-            && Nodes.All(node => node.Show("vip") is [var vip] && vip["route"] != "unconfirmed"
+            && Nodes.All(node => node.ShowTable("vip") is [var vip] && vip["route"] != "unconfirmed"
                 && vip["ranking"].Split(' ') is var ranking && ranking.Length == Nodes.Count && ranking[0] == owner.Name)
             && LabSite.Fetch(Vip) is not null);
         return owner!;
     }
 
     /// <summary>Pins the VIP to a node and waits until that node holds it. The route may not have followed yet.</summary>
-    public void Move(ScenarioReporter reporter, LabNode to)
+    public void MoveVip(ScenarioReporter reporter, LabNode to)
     {
         reporter.Require(MaxWait, $"vip move to {to.Name}", () => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0);
         reporter.Require(MaxWait, $"{to.Name} is the owner", () => Owner == to);
@@ -146,13 +146,13 @@ internal sealed class RoutedSite : IDisposable
 
     private void AddHandoverLink(LabNode node)
     {
-        Run(node.Name, $"""
+        RunScript(node.Name, $"""
             ip link add peer0 mtu 1500 type vxlan id 1 local {node.Address} dstport 4789
             ip addr add 192.168.255.{node.Name[1..]}/24 dev peer0
             echo 2 >/proc/sys/net/ipv4/conf/peer0/rp_filter
             ip link set peer0 up
             """);
         foreach (var peer in Nodes.Where(peer => peer != node))
-            Run(node.Name, $"bridge fdb append 00:00:00:00:00:00 dev peer0 dst {peer.Address}");
+            RunScript(node.Name, $"bridge fdb append 00:00:00:00:00:00 dev peer0 dst {peer.Address}");
     }
 }

@@ -31,12 +31,12 @@ internal static class Chaos
             [.. site.Addresses.Select((address, i) => (address, (byte)(51 + i)))],
             seed,
             externalRouter: KeepalivedHost);
-        var clocks = SteppedClock.Library is null ? [] : site.Nodes.Select(SteppedClock.Of).ToList();
+        var clocks = SteppedClock.Library is null ? [] : site.Nodes.Select(SteppedClock.AttachTo).ToList();
         site.Configure(ChaosVip.Lines);
         ThreeNodes.Start(reporter, site);
         network.TakeConflicts();
 
-        var run = new ChaosRun(network, ChaosVip.IntervalsOf(site.Addresses), new NodeStallMonitor(site.Nodes));
+        var run = new ChaosRun(network, ChaosVip.CreateIntervalLookup(site.Addresses), new NodeStallMonitor(site.Nodes));
         StepClocks(reporter, site, run, clocks);
         RunRounds(reporter, site, run, names, network);
         if (TryStartKeepalived(reporter, site) is { } keepalived)
@@ -49,9 +49,9 @@ internal static class Chaos
         }
 
         reporter.Step("Summary");
-        reporter.Log($"{run.Summary()}; node stalls account for at most {run.LongestStall.TotalMilliseconds:0} ms");
+        reporter.Log($"{run.Summarize()}; node stalls account for at most {run.LongestStall.TotalMilliseconds:0} ms");
         foreach (var (vip, i) in ChaosVip.All.Select((vip, i) => (vip, i)))
-            reporter.Log($"{site.Addresses[i]}, {vip.Description}: {run.Summary(address: site.Addresses[i])}");
+            reporter.Log($"{site.Addresses[i]}, {vip.Description}: {run.Summarize(address: site.Addresses[i])}");
     }
 
     private static void RunRounds(ScenarioReporter reporter, LabSite site, ChaosRun run, List<string> members, FaultInjectingSwitch network)
@@ -66,7 +66,8 @@ internal static class Chaos
 
         network.SetFaults(ChaosStep.NoFaults.Fault);
         reporter.Await(
-            TimeSpan.FromMinutes(3), "the nodes form one balanced cluster again", () => site.Nodes.All(node => node.Show("node") is var rows
+            TimeSpan.FromMinutes(3), "the nodes form one balanced cluster again",
+            () => site.Nodes.All(node => node.ShowTable("node") is var rows
                 && rows.Count == site.Nodes.Count && rows.All(row => row["status"] == "up")));
     }
 
@@ -78,7 +79,7 @@ internal static class Chaos
             return;
         }
 
-        var holders = site.Holders();
+        var holders = site.ReadHolders();
         RunStep(reporter, run, new ChaosStep("wall clock steps", ChaosStep.NoFaults.Fault), () =>
         {
             for (var i = 0; i < ClockOffsets.Length * clocks.Count; i++)
@@ -87,7 +88,7 @@ internal static class Chaos
                 run.Inject(ChaosStep.NoFaults, SteppedClock.Delay);
             }
         });
-        reporter.Check(holders.OrderBy(pair => pair.Key).SequenceEqual(site.Holders().OrderBy(pair => pair.Key)), "no address moved");
+        reporter.Check(holders.OrderBy(pair => pair.Key).SequenceEqual(site.ReadHolders().OrderBy(pair => pair.Key)), "no address moved");
     }
 
     private static void RunStep(ScenarioReporter reporter, ChaosRun run, ChaosStep step, Action play)
@@ -96,7 +97,7 @@ internal static class Chaos
         var before = run.Violations.Count;
         play();
         reporter.Check(run.Heal(step, WaitTimeout), "then every address has one owner");
-        reporter.Log($"meanwhile {run.Summary(step.Name)}; afterwards {run.Summary($"after {step.Name}")}");
+        reporter.Log($"meanwhile {run.Summarize(step.Name)}; afterwards {run.Summarize($"after {step.Name}")}");
         foreach (var broken in run.Violations.Skip(before))
             reporter.Check(false, broken);
 

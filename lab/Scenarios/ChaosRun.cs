@@ -25,7 +25,7 @@ public sealed class ChaosRun(FaultInjectingSwitch network, Func<string, TimeSpan
     /// <summary>Describes the number of conflicts, the longest one, and the one closest to its bound.</summary>
     /// <param name="step">Filters by step.</param>
     /// <param name="address">Filters by address.</param>
-    public string Summary(string? step = null, string? address = null)
+    public string Summarize(string? step = null, string? address = null)
     {
         var seen = _conflicts.Where(one => step is null || one.Step == step)
             .Select(one => one.Seen)

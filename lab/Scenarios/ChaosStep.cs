@@ -31,11 +31,11 @@ public sealed record ChaosStep(string Name, Func<string, string, LinkFault> Faul
         new($"{host} receives nothing", (_, to) => CutIf(to == host)),
         new($"all frames from {host} are dropped", (from, _) => CutIf(from == host)),
         new($"{host} receives nothing from {other}", (from, to) => CutIf(from == other && to == host)),
-        Alone(host),
+        Isolate(host),
     ];
 
     /// <summary>Isolates one host from all others.</summary>
-    public static ChaosStep Alone(string host) => new($"{host} alone", (from, to) => CutIf(from == host || to == host));
+    public static ChaosStep Isolate(string host) => new($"{host} alone", (from, to) => CutIf(from == host || to == host));
 
     private static LinkFault CutIf(bool cut) => cut ? Network.Rough.LinkFault.Cut : Network.Rough.LinkFault.None;
 }

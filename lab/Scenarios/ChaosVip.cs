@@ -24,6 +24,6 @@ public sealed record ChaosVip(string Description, string Settings, TimeSpan Inte
 
     /// <summary>Returns a lookup of the advert interval by address.</summary>
     /// <param name="addresses">All lab addresses, in order.</param>
-    public static Func<string, TimeSpan> IntervalsOf(IReadOnlyList<string> addresses) =>
+    public static Func<string, TimeSpan> CreateIntervalLookup(IReadOnlyList<string> addresses) =>
         address => All[addresses.ToList().IndexOf(address)].Interval;
 }

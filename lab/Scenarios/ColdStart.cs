@@ -43,7 +43,7 @@ internal static class ColdStart
             $"worst: owned after {results.Max(result => result.Owned).TotalSeconds:0.0} s, "
             + $"one cluster {results.Max(result => result.Cluster).TotalSeconds:0.0} s after the last start");
         foreach (var first in new[] { 1, 2 })
-            Merge(reporter, site, [.. site.Nodes.Take(first)], [.. site.Nodes.Skip(first)]);
+            StartPartitionedAndMerge(reporter, site, [.. site.Nodes.Take(first)], [.. site.Nodes.Skip(first)]);
     }
 
     /// <param name="starts">Nodes in order, each with the pause before it.</param>
@@ -53,7 +53,7 @@ internal static class ColdStart
         List<LabNode> nodes = [.. starts.Select(start => start.Node)];
         var first = Stopwatch.GetTimestamp();
         TimeSpan? owned = null;
-        void PollOwnership() => owned ??= site.HoldAll(nodes) ? Stopwatch.GetElapsedTime(first) : null;
+        void PollOwnership() => owned ??= site.HoldAllVips(nodes) ? Stopwatch.GetElapsedTime(first) : null;
         foreach (var (node, pause) in starts)
         {
             for (var since = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(since) < pause; Thread.Sleep(20))
@@ -80,14 +80,14 @@ internal static class ColdStart
             owned <= MaxTimeToOwn && cluster <= MaxTimeToCluster,
             $"{names}: owned after {owned?.TotalSeconds ?? double.PositiveInfinity:0.0} s, "
             + $"one cluster {cluster.TotalSeconds:0.0} s after the last start");
-        if (!site.IsEven(nodes))
-            reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsEven(nodes));
+        if (!site.IsBalanced(nodes))
+            reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsBalanced(nodes));
 
         KillAll(site, nodes);
         return (owned ?? WaitTimeout, cluster);
     }
 
-    private static void Merge(ScenarioReporter reporter, LabSite site, List<LabNode> some, List<LabNode> others)
+    private static void StartPartitionedAndMerge(ScenarioReporter reporter, LabSite site, List<LabNode> some, List<LabNode> others)
     {
         reporter.Step($"{some.Count} and {others.Count} nodes that start in separate partitions");
         LabSite.BlockClusterPort(some, others);
@@ -95,10 +95,10 @@ internal static class ColdStart
             node.Start();
 
         reporter.Require(WaitTimeout, "two clusters", () => LabSite.IsOneCluster(some) && LabSite.IsOneCluster(others));
-        reporter.Await(WaitTimeout, "one owner per address", () => site.Holders().Count == site.Addresses.Count);
+        reporter.Await(WaitTimeout, "one owner per address", () => site.ReadHolders().Count == site.Addresses.Count);
         LabSite.UnblockClusterPort(some);
         reporter.Require(WaitTimeout, "the clusters merge after the partition heals", () => LabSite.IsOneCluster(site.Nodes));
-        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsEven(site.Nodes));
+        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsBalanced(site.Nodes));
         KillAll(site, [.. site.Nodes]);
     }
 

@@ -47,12 +47,13 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         reporter.Await(Timeout, $"{Connections} connections are open", () => load.Opened >= Connections);
         var file = WriteChange(LabSite.AddTls());
         reporter.Check(Coordinator.Pbm("config", "apply", "-file", file).Status == 1, "the TCP port refuses the command");
-        Expect(0, "Applied cluster revision 1", Coordinator, "apply", Path.GetRelativePath(".", file));
+        ExpectCommandResult(0, "Applied cluster revision 1", Coordinator, "apply", Path.GetRelativePath(".", file));
         RequireWeight(site.Nodes, _weight);
 
         reporter.Step("A change that h3 cannot run, because its web server has the port");
         var taken = $"{site.Nodes[2].Address}:{ClusterConfig.FirstServerPort}";
-        Expect(1, "h3: ", Coordinator, "apply", "-file", WriteChange($"ha.frontends.clash {{ bind = [\"{taken}\"], backend = app }}"));
+        ExpectCommandResult(
+            1, "h3: ", Coordinator, "apply", "-file", WriteChange($"ha.frontends.clash {{ bind = [\"{taken}\"], backend = app }}"));
         RequireWeight(site.Nodes, --_weight);
         var result = load.Stop();
         var summary = $"{result.Errors.Count} of {result.Exchanges + result.ShortConnections} requests failed";
@@ -63,7 +64,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("A dry run predicts the owner of a new address");
         var file = WriteChange($"{LabSite.AddTls()}\nha.vips.v9 {{ id = 99, addresses = [\"10.77.0.109/24\"], eligible = [h3] }}");
-        Expect(0, "v9: (new) -> h3", Coordinator, "apply", "-file", file, "-dry-run", "yes");
+        ExpectCommandResult(0, "v9: (new) -> h3", Coordinator, "apply", "-file", file, "-dry-run", "yes");
         RequireWeight(site.Nodes, --_weight);
     }
 
@@ -71,7 +72,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("A change that kills the backend");
         var file = WriteChange($"{LabSite.AddTls()}\nha.backends.app.check.port = 1");
-        Expect(1, "Rolled back to cluster revision 1", Coordinator, "apply", "-file", file);
+        ExpectCommandResult(1, "Rolled back to cluster revision 1", Coordinator, "apply", "-file", file);
         RequireWeight(site.Nodes, --_weight);
         RequireService(site.Nodes);
     }
@@ -80,7 +81,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step($"The coordinator is killed at \"{step}\"");
         var (output, survivors) = (Path.Combine(LabNetwork.StateFolder, $"apply-{_weight}.log"), site.Nodes.Skip(1).ToList());
-        using (Shell.Start(output, "ip", Coordinator.PbmOnSocket("config", "apply", "-file", WriteChange(LabSite.AddTls()))))
+        using (Shell.Start(output, "ip", Coordinator.BuildPbmArguments("config", "apply", "-file", WriteChange(LabSite.AddTls()))))
         {
             reporter.Require(Timeout, "the step is reached", () => File.Exists(output) && File.ReadAllText(output).Contains(step));
             Coordinator.Kill();
@@ -95,14 +96,14 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
             return Config(survivors[0], "diff", "-file", file).Status == 0;
         });
         reporter.Require(Timeout, "the survivors run one revision", () =>
-            survivors.Select(node => (WeightOn(node), Config(node, "history").Text)).Distinct().Count() == 1);
+            survivors.Select(node => (ReadWeight(node), Config(node, "history").Text)).Distinct().Count() == 1);
 
-        Expect(0, "Applied cluster revision", survivors[0], "apply", "-file", file, "-watch", "no");
+        ExpectCommandResult(0, "Applied cluster revision", survivors[0], "apply", "-file", file, "-watch", "no");
         // The returning node must get the certificate from its peers.
         File.Delete(Path.Combine(LabNetwork.StateFolder, "lab.pem"));
         Coordinator.Start();
         string? first = null;
-        reporter.Require(Timeout, "h1 is back", () => (first = WeightOn(Coordinator)) is not null);
+        reporter.Require(Timeout, "h1 is back", () => (first = ReadWeight(Coordinator)) is not null);
         reporter.Check(first == $"{_weight}", "h1 starts with the revision that it missed");
         RequireService(site.Nodes);
     }
@@ -110,9 +111,9 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     private void ReloadAll()
     {
         reporter.Step("Back to the nodes' own files, then a reload of all nodes");
-        Expect(0, "Applied cluster revision", Coordinator, "rollback", "-to", "0", "-watch", "no");
+        ExpectCommandResult(0, "Applied cluster revision", Coordinator, "rollback", "-to", "0", "-watch", "no");
         LabSite.AppendSharedConfig($"ha.backends.app.servers.s1a.weight = {++_weight}");
-        Expect(0, "Reloaded h1, h2, h3", Coordinator, "reload", "-node", "all");
+        ExpectCommandResult(0, "Reloaded h1, h2, h3", Coordinator, "reload", "-node", "all");
         RequireWeight(site.Nodes, _weight);
     }
 
@@ -125,12 +126,13 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     }
 
     private void RequireService(IReadOnlyList<LabNode> nodes) => reporter.Require(Timeout, $"{nodes.Count} nodes serve all addresses", () =>
-        LabSite.IsOneCluster(nodes) && site.Holders().Count == Addresses
-        && nodes.All(node => node.Show("lb") is { Count: > 0 } servers && servers.All(server => server["state"] == "up"))
+        LabSite.IsOneCluster(nodes) && site.ReadHolders().Count == Addresses
+        && nodes.All(node => node.ShowTable("lb") is { Count: > 0 } servers && servers.All(server => server["state"] == "up"))
         && site.Addresses.All(address => LabSite.Fetch(address) is not null));
 
     private void RequireWeight(IReadOnlyList<LabNode> nodes, int weight) =>
-        reporter.Require(Timeout, $"all nodes run the change with weight {weight}", () => nodes.All(node => WeightOn(node) == $"{weight}"));
+        reporter.Require(
+            Timeout, $"all nodes run the change with weight {weight}", () => nodes.All(node => ReadWeight(node) == $"{weight}"));
 
     /// <summary>
     /// Writes a changed configuration. Each change sets a different weight, which reveals the configuration that a node is running.
@@ -142,7 +144,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         return file;
     }
 
-    private void Expect(int status, string text, LabNode node, params string[] command)
+    private void ExpectCommandResult(int status, string text, LabNode node, params string[] command)
     {
         var result = Config(node, command);
         if (result.Status != status || !result.Text.Contains(text, StringComparison.Ordinal))
@@ -151,11 +153,11 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
             reporter.Log(line);
     }
 
-    private static string? WeightOn(LabNode node) => node.Show("lb").FirstOrDefault(row => row["server"] == "s1a")?["weight"];
+    private static string? ReadWeight(LabNode node) => node.ShowTable("lb").FirstOrDefault(row => row["server"] == "s1a")?["weight"];
 
     private static (int Status, string Text) Config(LabNode node, params string[] command)
     {
-        var (status, output, error) = Shell.Try("ip", node.PbmOnSocket(["config", .. command]));
+        var (status, output, error) = Shell.Try("ip", node.BuildPbmArguments(["config", .. command]));
         return (status, output + error);
     }
 }

@@ -21,7 +21,7 @@ internal static class CrashDuringMove
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var handoverState = site.HandoverState();
+        var handoverState = site.DumpHandoverState();
         // Turn flap detection off, because this many crashes within minutes would mark a node as flapping.
         site.Configure("ha.placement.flap-threshold = 0");
         ThreeNodes.Start(reporter, site);
@@ -32,11 +32,12 @@ internal static class CrashDuringMove
         reporter.Step($"A crash during a planned move; HA_LAB_SEED={seed} repeats the timing");
         for (var trial = 0; trial < Trials; trial++)
         {
-            var owner = site.Node(site.Holders()[site.Addresses[0]]);
+            var owner = site.GetNode(site.ReadHolders()[site.Addresses[0]]);
             var newOwner = site.Nodes.Where(node => node != owner).ElementAt(random.Next(site.Nodes.Count - 1));
             RunTrial(reporter, site, owner, newOwner, random.Next(2) == 0 ? owner : newOwner, MaxKillDelay * random.NextDouble());
             reporter.Await(
-                WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.HandoverState() == handoverState);
+                WaitTimeout, "no rule, route, loopback address, filter or setting is left", () =>
+                    site.DumpHandoverState() == handoverState);
         }
     }
 
@@ -56,7 +57,7 @@ internal static class CrashDuringMove
             $"{victim.Name}, the {(victim == owner ? "old" : "new")} owner, killed after {delay.TotalMilliseconds:0} ms: "
             + "the others have every address",
             () =>
-                site.VipsOn(victim).Count == 0 && site.Holders().Count == site.Addresses.Count);
+                site.VipsOn(victim).Count == 0 && site.ReadHolders().Count == site.Addresses.Count);
         reporter.Await(WaitTimeout, "v1 is served", () => LabSite.Fetch(site.Addresses[0]) is not null);
         moveCommand.Wait();
         var result = load.Stop();

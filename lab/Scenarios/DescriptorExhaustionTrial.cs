@@ -50,7 +50,7 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
         node.Start("prlimit", $"--nofile={descriptors / 2}:{hardLimit}");
         Await(() => Fetch() is not null, "the node serves its address");
 
-        var since = node.Show("vip").Single()["since"];
+        var since = node.ShowTable("vip").Single()["since"];
         using (IdleClients.Start(Client, Vip, Port, clients))
         {
             Await(
@@ -59,9 +59,12 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
                     || File.ReadAllText(node.Log).Contains($"limited to {hardLimit} file descriptors", StringComparison.Ordinal),
                 "the log reports waiting clients");
             Thread.Sleep(duration);
-            if (!node.IsRunning || node.Show("vip").SingleOrDefault() is not { } vip || vip["state"] != "master" || vip["since"] != since)
+            if (!node.IsRunning || node.ShowTable("vip").SingleOrDefault() is not { } vip || vip["state"] != "master"
+                || vip["since"] != since)
+            {
                 throw new LabException($"the node did not keep its address; its log: {node.Log}");
-            if (node.Show("lb").Single()["state"] != "up")
+            }
+            if (node.ShowTable("lb").Single()["state"] != "up")
                 throw new LabException($"the node could not check its server any more; its log: {node.Log}");
         }
 
@@ -75,11 +78,11 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
 
     private static void Await(Func<bool> condition, string what)
     {
-        if (!SpinWait.SpinUntil(() => condition() || Pause(), WaitTimeout))
+        if (!SpinWait.SpinUntil(() => condition() || SleepBetweenPolls(), WaitTimeout))
             throw new LabException($"not within {WaitTimeout.TotalSeconds:0} s: {what}");
     }
 
-    private static bool Pause()
+    private static bool SleepBetweenPolls()
     {
         Thread.Sleep(20);
         return false;

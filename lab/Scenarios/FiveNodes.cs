@@ -16,26 +16,26 @@ internal static class FiveNodes
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var handoverState = site.HandoverState();
+        var handoverState = site.DumpHandoverState();
         ThreeNodes.Start(reporter, site);
         reporter.Await(
             WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
         MoveVipThroughNodes(reporter, site);
-        var gone = Crash(reporter, site, site.Nodes.Skip(2).ToList());
+        var gone = CrashNodes(reporter, site, site.Nodes.Skip(2).ToList());
         Rejoin(reporter, site, gone);
         RestartAll(reporter, site);
         reporter.Step("Cleanup");
         reporter.Await(
             WaitTimeout,
             "rules, routes, loopback addresses and settings of every node are as before the start",
-            () => site.HandoverState() == handoverState);
+            () => site.DumpHandoverState() == handoverState);
     }
 
     /// <summary>Moves one address through several nodes while its connections stay on their original node.</summary>
     private static void MoveVipThroughNodes(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("An address is moved from node to node, and back, with its connections");
-        var start = site.Nodes.First(node => node.Name == site.Holders()[site.Addresses[0]]);
+        var start = site.Nodes.First(node => node.Name == site.ReadHolders()[site.Addresses[0]]);
         var route = site.Nodes.Where(node => node != start).Take(3).Append(start).ToList();
         // The addresses are evenly distributed, so each move makes the planner move another address in the opposite direction.
         NoDisruptionCheck.Run(reporter, site, lifetime: null, moves: route.Count * 2, () =>
@@ -47,14 +47,14 @@ internal static class FiveNodes
                 reporter.Await(
                     WaitTimeout,
                     $"{node.Name} has {site.Addresses[0]}",
-                    () => site.Holders().GetValueOrDefault(site.Addresses[0]) == node.Name);
+                    () => site.ReadHolders().GetValueOrDefault(site.Addresses[0]) == node.Name);
             }
         });
         reporter.Check(site.Nodes[0].Pbm("vip", "release", "-vip", "v1").Status == 0, "vip release");
-        reporter.Require(WaitTimeout, "the addresses are evenly distributed", () => site.IsEven(site.Nodes));
+        reporter.Require(WaitTimeout, "the addresses are evenly distributed", () => site.IsBalanced(site.Nodes));
     }
 
-    private static List<LabNode> Crash(ScenarioReporter reporter, LabSite site, List<LabNode> victims)
+    private static List<LabNode> CrashNodes(ScenarioReporter reporter, LabSite site, List<LabNode> victims)
     {
         var living = site.Nodes.ToList();
         foreach (var victim in victims)
@@ -66,13 +66,13 @@ internal static class FiveNodes
             reporter.Require(
                 TimeSpan.FromSeconds(5),
                 "the others hold every address",
-                () => site.Holders().Count == site.Addresses.Count && site.VipsOn(victim).Count == 0);
-            reporter.Check(site.IsEven(living), $"balanced immediately: {site.DescribeDistribution(living)}");
+                () => site.ReadHolders().Count == site.Addresses.Count && site.VipsOn(victim).Count == 0);
+            reporter.Check(site.IsBalanced(living), $"balanced immediately: {site.DescribeDistribution(living)}");
             reporter.Await(
                 WaitTimeout,
                 "the cluster has removed the killed node",
-                () => living.All(node => LabSite.Members(node).Count == living.Count));
-            reporter.Await(WaitTimeout, "still balanced", () => site.IsEven(living));
+                () => living.All(node => LabSite.ReadLiveMembers(node).Count == living.Count));
+            reporter.Await(WaitTimeout, "still balanced", () => site.IsBalanced(living));
         }
 
         return victims;
@@ -100,6 +100,6 @@ internal static class FiveNodes
     private static void RestartAll(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("Every node is restarted, one after the other");
-        RollingRestart.ByStop(reporter, site);
+        RollingRestart.RestartWithSigterm(reporter, site);
     }
 }

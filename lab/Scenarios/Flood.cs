@@ -42,7 +42,7 @@ internal static class Flood
 
     private static void MeasureUnderFlood(ScenarioReporter reporter, LabSite site, LabNode node)
     {
-        var target = new IPEndPoint(IPAddress.Parse(site.Holders().Single(held => held.Value == node.Name).Key), 80);
+        var target = new IPEndPoint(IPAddress.Parse(site.ReadHolders().Single(held => held.Value == node.Name).Key), 80);
         reporter.Step($"One minute of normal load on {node.Name}");
         var baseline = LatencyClients.Measure(LabSite.Client, target, Clients, Minute);
         reporter.RecordMeasurement($"{baseline.Answers} responses, 99 % of them within {baseline.P99:0.0} ms");
@@ -59,7 +59,7 @@ internal static class Flood
             + $"times as long as before: {busy.P99:0.0} ms, previously {baseline.P99:0.0} ms");
         reporter.Await(WaitTimeout, "the kernel drops the flooding client's packets", () =>
             Shell.Try(
-                "ip", "netns", "exec", LabNetwork.Namespace(node.Name), "nft", "list", "set", "inet", "haactors_bans",
+                "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "nft", "list", "set", "inet", "haactors_bans",
                 "clients4").Output.Contains($"{FlooderAddress} "));
         reporter.Await(WaitTimeout, "every node has banned that client, and no other", () =>
             site.Nodes.All(each =>

@@ -24,11 +24,11 @@ internal static class Migration
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly LegacyRouter Vrrp2 =
-        new("keepalived, version 2", "protocol = vrrp2, advert-interval = 1s", MaxHandoverGap, Keepalived(2));
+        new("keepalived, version 2", "protocol = vrrp2, advert-interval = 1s", MaxHandoverGap, CreateKeepalivedStarter(2));
     private static readonly LegacyRouter Vrrp3 =
-        new("keepalived, version 3", "protocol = vrrp3, advert-interval = 1s", MaxHandoverGap, Keepalived(3));
+        new("keepalived, version 3", "protocol = vrrp3, advert-interval = 1s", MaxHandoverGap, CreateKeepalivedStarter(3));
     private static readonly LegacyRouter Carp =
-        new("ucarp", "protocol = carp, advert-interval = 1s, password = lab", MaxScriptDelay, Ucarp);
+        new("ucarp", "protocol = carp, advert-interval = 1s, password = lab", MaxScriptDelay, StartUcarp);
     private static readonly LegacyRouter Defaults = Vrrp3 with { Settings = "protocol = vrrp3" };
 
     public static void Run(ScenarioReporter reporter, LabSite site)
@@ -53,7 +53,7 @@ internal static class Migration
         reporter.Step($"{legacy.Name} on both machines");
         site.Configure(legacy.Lines);
         using var owner = legacy.Start(site, first, true);
-        reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
+        reporter.Require(WaitTimeout, $"{first.Name} has the address", () => HoldsVip(site, first));
         using var backup = legacy.Start(site, second, false);
         Thread.Sleep(TimeSpan.FromSeconds(1));
 
@@ -62,22 +62,22 @@ internal static class Migration
         {
             backup.Dispose();
             second.Start();
-            reporter.Require(WaitTimeout, $"{second.Name} has the address", () => Holds(site, second));
+            reporter.Require(WaitTimeout, $"{second.Name} has the address", () => HoldsVip(site, second));
         });
 
         reporter.Step($"{second.Name} is drained: {first.Name} has the address back");
         RunAndCheckGap(reporter, site, legacy, MaxHandoverGap, () =>
         {
             RunNodeCommand(reporter, second, "drain");
-            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
+            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => HoldsVip(site, first));
         });
         reporter.Await(
-            WaitTimeout, "vip show names it as the owner", () => second.Show("vip") is [var row] && row["owner"] == first.Address);
-        reporter.Log(string.Join("; ", second.Show("vip").Select(row => $"owner {row["owner"]}, {row["cause"]}")));
+            WaitTimeout, "vip show names it as the owner", () => second.ShowTable("vip") is [var row] && row["owner"] == first.Address);
+        reporter.Log(string.Join("; ", second.ShowTable("vip").Select(row => $"owner {row["owner"]}, {row["cause"]}")));
         RunAndCheckGap(reporter, site, legacy, TimeSpan.Zero, () =>
         {
             RunNodeCommand(reporter, second, "undrain");
-            reporter.Require(WaitTimeout, $"{second.Name} owns the address again", () => Holds(site, second));
+            reporter.Require(WaitTimeout, $"{second.Name} owns the address again", () => HoldsVip(site, second));
         });
 
         reporter.Step($"{first.Name} becomes a node, too");
@@ -101,13 +101,13 @@ internal static class Migration
             Thread.Sleep(TimeSpan.FromSeconds(5));
         });
         using var owner = backup!;
-        reporter.Check(Holds(site, second), $"{second.Name} has the address");
+        reporter.Check(HoldsVip(site, second), $"{second.Name} has the address");
 
         reporter.Step($"{second.Name} is drained and stopped, and goes back, too");
         RunAndCheckGap(reporter, site, legacy, MaxHandoverGap, () =>
         {
             RunNodeCommand(reporter, second, "drain");
-            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => Holds(site, first));
+            reporter.Require(WaitTimeout, $"{first.Name} has the address", () => HoldsVip(site, first));
             reporter.Check(second.Stop() == 0, $"{second.Name} ended with exit status 0");
         });
         using var other = legacy.Start(site, second, false);
@@ -137,23 +137,24 @@ internal static class Migration
                 Thread.Sleep(TimeSpan.FromSeconds(5));
             }
         });
-        reporter.Await(WaitTimeout, "the address has one owner", () => site.Holders().Count == 1);
+        reporter.Await(WaitTimeout, "the address has one owner", () => site.ReadHolders().Count == 1);
     }
 
-    private static bool Holds(LabSite site, LabNode node) => site.Holders().GetValueOrDefault(site.Addresses[0]) == node.Name;
+    private static bool HoldsVip(LabSite site, LabNode node) => site.ReadHolders().GetValueOrDefault(site.Addresses[0]) == node.Name;
 
-    private static Func<LabSite, LabNode, bool, IDisposable> Keepalived(int version) => (site, node, isFirst) => LabKeepalived.Start(
+    private static Func<LabSite, LabNode, bool,
+    IDisposable> CreateKeepalivedStarter(int version) => (site, node, isFirst) => LabKeepalived.Start(
         node.Name,
         version,
         $"virtual_router_id 51\npriority {(isFirst ? 150 : 100)}\nadvert_int 1\nvirtual_ipaddress {{\n{site.Addresses[0]}/24\n}}");
 
-    private static LabRouter Ucarp(LabSite site, LabNode node, bool isFirst) =>
+    private static LabRouter StartUcarp(LabSite site, LabNode node, bool isFirst) =>
         LabUcarp.Start(node.Name, node.Address, site.Addresses[0], "--vhid=51", "--pass=lab", $"--advskew={(isFirst ? 50 : 100)}");
 
     private static void RunAndCheckGap(ScenarioReporter reporter, LabSite site, LegacyRouter legacy, TimeSpan maxGap, Action action)
     {
         var arp = ArpConflictProbe.Start(LabSite.Watcher, "10.77.0.2", site.Addresses);
-        var pings = LabSite.Ping(site.Addresses);
+        var pings = LabSite.StartPing(site.Addresses);
         Thread.Sleep(TimeSpan.FromMilliseconds(300));
         action();
         Thread.Sleep(TimeSpan.FromMilliseconds(700));

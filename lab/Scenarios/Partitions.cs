@@ -21,9 +21,9 @@ internal static class Partitions
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        reporter.Require(WaitTimeout, "the network is stable", () => site.Nodes.All(node => !LabNetwork.HasTentative(node.Name)));
-        var state = State(site);
-        var handoverState = site.HandoverState();
+        reporter.Require(WaitTimeout, "the network is stable", () => site.Nodes.All(node => !LabNetwork.HasTentativeAddress(node.Name)));
+        var state = DumpNetworkState(site);
+        var handoverState = site.DumpHandoverState();
         ThreeNodes.Start(reporter, site);
         reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
         reporter.Await(
@@ -32,23 +32,23 @@ internal static class Partitions
         List<string> cut = [.. minority.Select(node => node.Name)];
 
         reporter.Step("Both networks are cut, two nodes and a client on one side, three and a client on the other");
-        LabNetwork.Split([.. cut, LabSite.Watcher], apart: true);
-        LabNetwork.Split(cut, apart: true, SecondInterface);
+        LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: true);
+        LabNetwork.SetPartitioned(cut, apart: true, SecondInterface);
         AwaitBothSides(reporter, site, minority, majority);
         reporter.Await(WaitTimeout, "the three are a cluster of their own", () => LabSite.IsOneCluster(majority));
-        reporter.Await(WaitTimeout, "the addresses are evenly distributed", () => site.IsEvenAmong(majority));
+        reporter.Await(WaitTimeout, "the addresses are evenly distributed", () => site.IsBalancedAmong(majority));
         reporter.Log(
             $"spread {site.DescribeDistributionAmong(majority)} and, without a plan of its own, "
             + $"{site.DescribeDistributionAmong(minority)}");
-        LabNetwork.Split(cut, apart: false, SecondInterface);
-        LabNetwork.Split([.. cut, LabSite.Watcher], apart: false);
+        LabNetwork.SetPartitioned(cut, apart: false, SecondInterface);
+        LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: false);
         AwaitHealed(reporter, site, handoverState);
 
         reporter.Step("Only the VIP network is partitioned; the cluster stays connected");
-        LabNetwork.Split([.. cut, LabSite.Watcher], apart: true);
+        LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: true);
         AwaitBothSides(reporter, site, minority, majority);
         reporter.Check(LabSite.IsOneCluster(site.Nodes), "the cluster stays connected");
-        LabNetwork.Split([.. cut, LabSite.Watcher], apart: false);
+        LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: false);
         AwaitHealed(reporter, site, handoverState);
 
         reporter.Step("Only the cluster's port is blocked, two nodes from three");
@@ -58,21 +58,21 @@ internal static class Partitions
             reporter.Await(
                 WaitTimeout,
                 "the three are a cluster of their own, and serve",
-                () => LabSite.IsOneCluster(majority) && site.Holders().Count == site.Addresses.Count);
+                () => LabSite.IsOneCluster(majority) && site.ReadHolders().Count == site.Addresses.Count);
             LabSite.UnblockClusterPort(minority);
             AwaitHealed(reporter, site, handoverState);
         });
 
         reporter.Step("The cluster's port is blocked everywhere");
-        var owners = site.Holders();
+        var owners = site.ReadHolders();
         RunAndCheckGap(reporter, site, () =>
         {
             foreach (var node in site.Nodes)
                 LabSite.BlockClusterPort([node], [.. site.Nodes.Where(other => other != node)]);
 
-            reporter.Await(WaitTimeout, "every node is alone", () => site.Nodes.All(node => LabSite.Members(node).Count <= 1));
+            reporter.Await(WaitTimeout, "every node is alone", () => site.Nodes.All(node => LabSite.ReadLiveMembers(node).Count <= 1));
             reporter.Check(
-                site.Holders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
+                site.ReadHolders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
             LabSite.UnblockClusterPort(site.Nodes);
             AwaitHealed(reporter, site, handoverState);
         });
@@ -84,12 +84,12 @@ internal static class Partitions
         reporter.Await(
             WaitTimeout,
             "ip rule, ip route, ip addr and nft list ruleset of every node are as before the start",
-            () => State(site) == state);
+            () => DumpNetworkState(site) == state);
     }
 
     private static void AwaitBothSides(ScenarioReporter reporter, LabSite site, List<LabNode> minority, List<LabNode> majority)
     {
-        reporter.Await(WaitTimeout, "each side holds every address", () => site.HoldAll(minority) && site.HoldAll(majority));
+        reporter.Await(WaitTimeout, "each side holds every address", () => site.HoldAllVips(minority) && site.HoldAllVips(majority));
         foreach (var host in new[] { LabSite.Client, LabSite.Watcher })
         {
             reporter.Await(
@@ -101,21 +101,21 @@ internal static class Partitions
 
     private static void AwaitHealed(ScenarioReporter reporter, LabSite site, string handoverState)
     {
-        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsEven(site.Nodes));
+        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsBalanced(site.Nodes));
         reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
-        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsEven(site.Nodes));
+        reporter.Require(WaitTimeout, "every address has one owner, evenly distributed", () => site.IsBalanced(site.Nodes));
         reporter.Await(
             ClientRecoveryTimeout,
             "both clients send to the owner",
             () => site.Addresses.All(address => LabSite.Fetch(address) is not null && LabSite.Fetch(address, LabSite.Watcher) is not null));
         reporter.Await(
-            WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.HandoverState() == handoverState);
+            WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.DumpHandoverState() == handoverState);
     }
 
     /// <summary>The VIP network is intact, so no outage may be longer than after a node failure.</summary>
     private static void RunAndCheckGap(ScenarioReporter reporter, LabSite site, Action action)
     {
-        var pings = LabSite.Ping(site.Addresses);
+        var pings = LabSite.StartPing(site.Addresses);
         action();
         var gaps = pings.Stop();
         var worst = gaps.MaxBy(gap => gap.Longest);
@@ -125,5 +125,6 @@ internal static class Partitions
             + $"{worst.Longest.TotalMilliseconds:0} ms in a row at most");
     }
 
-    private static string State(LabSite site) => string.Join('\n', site.Nodes.Select(node => LabNetwork.State(node.Name)));
+    private static string DumpNetworkState(LabSite site) =>
+        string.Join('\n', site.Nodes.Select(node => LabNetwork.DumpNetworkState(node.Name)));
 }

@@ -31,20 +31,20 @@ internal static class Pool
         // Each node uses only its local servers. Otherwise cutting one node's cable would also break the connections of other nodes.
         site.Configure($"ha.vip-defaults.spread = connections, ha.backends.app.prefer-local = true\n{LabSite.AddTls()}");
         ThreeNodes.Start(reporter, site);
-        AwaitAll(reporter, site);
+        AwaitAllServing(reporter, site);
         FailAndRecover(
             reporter,
             site,
             "The process of a node that does not own the address is killed",
-            site.Nodes.First(node => node != Owner(site)),
+            site.Nodes.First(node => node != FindOwner(site)),
             node => node.Kill(),
             node => node.Start());
-        FailAndRecover(reporter, site, "The process of the owner is killed", Owner(site), node => node.Kill(), node => node.Start());
+        FailAndRecover(reporter, site, "The process of the owner is killed", FindOwner(site), node => node.Kill(), node => node.Start());
         FailAndRecover(
             reporter,
             site,
             "The owner's cable is cut",
-            Owner(site),
+            FindOwner(site),
             node => LabNetwork.SetCable(node.Name, plugged: false),
             node => LabNetwork.SetCable(node.Name, plugged: true));
 
@@ -61,9 +61,9 @@ internal static class Pool
             reporter.Require(
                 WaitTimeout,
                 $"{node.Name} is up",
-                () => commandNode.Show("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
+                () => commandNode.ShowTable("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
             reporter.Check(commandNode.Pbm("node", "undrain", "-node", node.Name).Status == 0, $"{node.Name} is undrained");
-            AwaitAll(reporter, site);
+            AwaitAllServing(reporter, site);
             reporter.Check(node.Pbm("config", "reload").Status == 0, $"{node.Name} has reloaded its configuration");
         }
 
@@ -79,7 +79,7 @@ internal static class Pool
         reporter.Step(title);
         var load = LabSite.StartTlsLoad(site.Addresses, Connections, lifetime: null);
         reporter.Require(WaitTimeout, $"{Connections} connections are open", () => load.Opened >= Connections);
-        var (own, before) = (LabSite.ConnectionsOf(node), load.Errors.Count);
+        var (own, before) = (LabSite.CountConnections(node), load.Errors.Count);
         // Each client always uses the same source port, and so reaches the same node.
         var clients = Enumerable.Range(FirstPort, Clients)
             .Select(port => ConnectProbe.Start(LabSite.Client, site.Addresses[0], 80, ConnectTimeout, ConnectPause, port))
@@ -98,14 +98,14 @@ internal static class Pool
             + $"new clients waited for {wait.TotalMilliseconds:0} ms at most");
         reporter.Check(lost <= own, $"{lost} connections were lost, of {own} that {node.Name} had");
         recover(node);
-        AwaitAll(reporter, site);
+        AwaitAllServing(reporter, site);
     }
 
-    private static LabNode Owner(LabSite site) => site.Node(site.Holders()[site.Addresses[0]]);
+    private static LabNode FindOwner(LabSite site) => site.GetNode(site.ReadHolders()[site.Addresses[0]]);
 
-    private static void AwaitAll(ScenarioReporter reporter, LabSite site) =>
+    private static void AwaitAllServing(ScenarioReporter reporter, LabSite site) =>
         reporter.Require(WaitTimeout, "every node serves its part of the address", () =>
-            site.Holders().Count == 1
+            site.ReadHolders().Count == 1
             && LabSite.IsOneCluster(site.Nodes)
-            && site.Nodes.All(node => node.Show("vip") is [var row] && row["slots"].Split(' ').Length == site.Nodes.Count));
+            && site.Nodes.All(node => node.ShowTable("vip") is [var row] && row["slots"].Split(' ').Length == site.Nodes.Count));
 }

@@ -19,27 +19,27 @@ internal static class RollingRestart
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var handoverState = site.HandoverState();
+        var handoverState = site.DumpHandoverState();
         ThreeNodes.Start(reporter, site);
         reporter.Await(
             WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
         for (var round = 1; round <= Rounds; round++)
         {
             reporter.Step($"Round {round}: every node is drained, restarted and undrained");
-            ByDrain(reporter, site);
+            RestartWithDrain(reporter, site);
             reporter.Step($"Round {round}: every node is restarted by SIGTERM");
-            ByStop(reporter, site);
+            RestartWithSigterm(reporter, site);
         }
 
         reporter.Step("Cleanup");
         reporter.Await(
             WaitTimeout,
             "rules, routes, loopback addresses and settings of every node are as before the start",
-            () => site.HandoverState() == handoverState);
+            () => site.DumpHandoverState() == handoverState);
     }
 
     /// <summary>Restarts each node with SIGTERM.</summary>
-    public static void ByStop(ScenarioReporter reporter, LabSite site) =>
+    public static void RestartWithSigterm(ScenarioReporter reporter, LabSite site) =>
         NoDisruptionCheck.Run(reporter, site, ConnectionLifetime, MinMoves(site), () =>
         {
             foreach (var node in site.Nodes)
@@ -56,9 +56,9 @@ internal static class RollingRestart
         reporter.Require(
             WaitTimeout,
             $"{nodes.Count} nodes are members, and the addresses are evenly distributed",
-            () => site.IsEven(nodes) && LabSite.IsOneCluster(nodes));
+            () => site.IsBalanced(nodes) && LabSite.IsOneCluster(nodes));
 
-    private static void ByDrain(ScenarioReporter reporter, LabSite site) =>
+    private static void RestartWithDrain(ScenarioReporter reporter, LabSite site) =>
         NoDisruptionCheck.Run(reporter, site, ConnectionLifetime, MinMoves(site), () =>
         {
             foreach (var node in site.Nodes)
@@ -71,7 +71,7 @@ internal static class RollingRestart
                 reporter.Require(
                     WaitTimeout,
                     $"{node.Name} is up",
-                    () => commandNode.Show("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
+                    () => commandNode.ShowTable("node").Any(row => row["name"] == node.Name && row["status"] == "up"));
                 RunNodeCommand(reporter, commandNode, "undrain", "-node", node.Name);
                 reporter.Require(
                     WaitTimeout,

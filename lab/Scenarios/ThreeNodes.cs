@@ -31,12 +31,12 @@ internal static class ThreeNodes
         var even = Start(reporter, site);
         reporter.CheckDuration(even, MaxBalanceTimeAfterStart, "balanced after the last node started");
         CheckRequests(reporter, site);
-        CutLink(reporter, site, site.Node("h2"));
-        KillProcess(reporter, site, site.Node("h3"));
-        StopGracefully(reporter, site, site.Node("h1"));
+        CutLink(reporter, site, site.GetNode("h2"));
+        KillProcess(reporter, site, site.GetNode("h3"));
+        StopGracefully(reporter, site, site.GetNode("h1"));
 
         reporter.Step("Idle");
-        reporter.Check(site.IsEven(site.Nodes), $"balanced again: {site.DescribeDistribution(site.Nodes)}");
+        reporter.Check(site.IsBalanced(site.Nodes), $"balanced again: {site.DescribeDistribution(site.Nodes)}");
         var before = site.Nodes.Select(node => node.Resources().CpuSeconds).ToList();
         Thread.Sleep(TimeSpan.FromSeconds(2));
         foreach (var (node, cpuSeconds) in site.Nodes.Zip(before))
@@ -54,11 +54,11 @@ internal static class ThreeNodes
             node.Start();
 
         var even =
-            reporter.Require(StartTimeout, "every address has one owner and the distribution is even", () => site.IsEven(site.Nodes));
+            reporter.Require(StartTimeout, "every address has one owner and the distribution is even", () => site.IsBalanced(site.Nodes));
         reporter.Await(StartTimeout, "every node names the same owners", () => OwnersAgree(site));
         reporter.Log(
             $"spread {site.DescribeDistribution(site.Nodes)}: "
-            + $"{string.Join(", ", site.Holders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} on {pair.Value}"))}");
+            + $"{string.Join(", ", site.ReadHolders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} on {pair.Value}"))}");
         return even;
     }
 
@@ -73,10 +73,10 @@ internal static class ThreeNodes
         reporter.Await(
             StartTimeout,
             $"the servers of {lost.Name} are out of use",
-            () => others.All(node => node.Show("lb").Count(row => row["state"] == "down") == ServersPerNode));
+            () => others.All(node => node.ShowTable("lb").Count(row => row["state"] == "down") == ServersPerNode));
         // Wait for a plan without the lost node. If it returned just as the cluster removed it, it could take an address under its old plan
         // and cause an extra move.
-        reporter.Await(StartTimeout, $"the others plan without {lost.Name}", () => others.All(node => PlansWithout(node, lost)));
+        reporter.Await(StartTimeout, $"the others plan without {lost.Name}", () => others.All(node => PlanExcludesNode(node, lost)));
 
         reporter.Step($"{lost.Name} is plugged in again");
         CheckRejoin(reporter, site, () => LabNetwork.SetCable(lost.Name, plugged: true));
@@ -84,8 +84,8 @@ internal static class ThreeNodes
             $"{lost.Name} did not try to form a cluster while its actors were stopping");
     }
 
-    private static bool PlansWithout(LabNode node, LabNode lost) =>
-        node.Show("vip") is { Count: > 0 } rows && rows.All(row => !row["ranking"].Split(' ').Contains(lost.Name));
+    private static bool PlanExcludesNode(LabNode node, LabNode lost) =>
+        node.ShowTable("vip") is { Count: > 0 } rows && rows.All(row => !row["ranking"].Split(' ').Contains(lost.Name));
 
     private static void CheckRequests(ScenarioReporter reporter, LabSite site)
     {
@@ -136,16 +136,16 @@ internal static class ThreeNodes
 
     private static void CheckFailover(ScenarioReporter reporter, LabSite site, List<LabNode> others, LabNode lost, Action loss)
     {
-        var before = site.Holders();
+        var before = site.ReadHolders();
         var observation = site.Observe(() =>
         {
             loss();
-            reporter.Await(TimeSpan.FromSeconds(10), "the others hold every address", () => site.IsEven(others));
+            reporter.Await(TimeSpan.FromSeconds(10), "the others hold every address", () => site.IsBalanced(others));
         });
-        var moved = before.Where(pair => pair.Value != lost.Name && site.Holders().GetValueOrDefault(pair.Key) != pair.Value).ToList();
+        var moved = before.Where(pair => pair.Value != lost.Name && site.ReadHolders().GetValueOrDefault(pair.Key) != pair.Value).ToList();
         reporter.Check(moved.Count == 0, "no address of the others moved");
         reporter.Log($"spread {site.DescribeDistribution(others)} on {string.Join(" and ", others.Select(node => node.Name))}");
-        Report(reporter, observation);
+        ReportGaps(reporter, observation);
         reporter.Check(observation.WorstPing.Longest <= MaxGap, $"longest ping gap at most {MaxGap.TotalMilliseconds:0} ms");
     }
 
@@ -158,49 +158,49 @@ internal static class ThreeNodes
     /// <returns>The time from the node's return until the addresses were evenly distributed.</returns>
     private static TimeSpan CheckRejoin(ScenarioReporter reporter, LabSite site, Action rejoin)
     {
-        var before = site.Holders();
+        var before = site.ReadHolders();
         var even = TimeSpan.Zero;
         var observation = site.Observe(() =>
         {
             rejoin();
-            even = reporter.Require(RejoinTimeout, "the addresses are evenly distributed again", () => site.IsEven(site.Nodes));
+            even = reporter.Require(RejoinTimeout, "the addresses are evenly distributed again", () => site.IsBalanced(site.Nodes));
             reporter.Await(RejoinTimeout, "every node names the same owners", () => OwnersAgree(site));
         });
-        var after = site.Holders();
+        var after = site.ReadHolders();
         var moved = after.Count(pair => before.GetValueOrDefault(pair.Key) != pair.Value);
         reporter.Check(moved == 2, $"exactly two addresses moved: {moved}");
-        Report(reporter, observation);
+        ReportGaps(reporter, observation);
         reporter.Check(observation.Connects.Sum(gap => gap.Lost) == 0, "every connection was accepted");
         reporter.Check(observation.WorstPing.Longest <= MaxGap, $"longest ping gap at most {MaxGap.TotalMilliseconds:0} ms");
         return even;
     }
 
-    private static void Report(ScenarioReporter reporter, Observation seen)
+    private static void ReportGaps(ScenarioReporter reporter, Observation seen)
     {
         reporter.RecordMeasurement(
             $"longest gap {seen.WorstPing.Longest.TotalMilliseconds,4:0} ms, "
             + $"{seen.Connects.Sum(gap => gap.Lost)} of {seen.Connects.Sum(gap => gap.Sent)} connections failed");
-        reporter.Log($"longest gap: ping {Worst(seen.Pings)}, TCP connect {Worst(seen.Connects)}, request {Worst(seen.Requests)}");
-        reporter.Log($"lost: {Lost(seen.Pings)} pings, {Lost(seen.Connects)} connections, {Lost(seen.Requests)} requests");
+        reporter.Log($"longest gap: ping {FormatWorstGap(seen.Pings)}, TCP connect {FormatWorstGap(seen.Connects)}, request {FormatWorstGap(seen.Requests)}");
+        reporter.Log($"lost: {FormatLossCount(seen.Pings)} pings, {FormatLossCount(seen.Connects)} connections, {FormatLossCount(seen.Requests)} requests");
         reporter.Check(
             seen.LongestArpConflict.Longest <= MaxGap * reporter.ToleranceFactor,
             $"two machines answered ARP for one address for {seen.LongestArpConflict.Longest.TotalMilliseconds:0} ms at most");
     }
 
-    private static string Worst(IReadOnlyList<Gap> gaps)
+    private static string FormatWorstGap(IReadOnlyList<Gap> gaps)
     {
         var worst = gaps.MaxBy(gap => gap.Longest);
         return worst.Longest == TimeSpan.Zero ? "none" : $"{worst.Longest.TotalMilliseconds:0.0} ms ({worst.Address})";
     }
 
-    private static string Lost(IReadOnlyList<Gap> gaps) => $"{gaps.Sum(gap => gap.Lost)} of {gaps.Sum(gap => gap.Sent)}";
+    private static string FormatLossCount(IReadOnlyList<Gap> gaps) => $"{gaps.Sum(gap => gap.Lost)} of {gaps.Sum(gap => gap.Sent)}";
 
     private static bool OwnersAgree(LabSite site)
     {
-        var held = site.Holders();
+        var held = site.ReadHolders();
         foreach (var node in site.Nodes)
         {
-            var rows = node.Show("vip");
+            var rows = node.ShowTable("vip");
             if (rows.Count != site.Addresses.Count
                 || rows.Any(row => held.GetValueOrDefault(row["addresses"].Split('/')[0]) != row["owner"]))
             {

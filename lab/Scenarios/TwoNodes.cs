@@ -25,12 +25,12 @@ internal static class TwoNodes
         reporter.Await(
             WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
         foreach (var lost in site.Nodes)
-            DieAndReturn(reporter, site, lost, site.Nodes.First(node => node != lost));
+            FailAndRejoin(reporter, site, lost, site.Nodes.First(node => node != lost));
 
         CutClusterPort(reporter, site);
     }
 
-    private static void DieAndReturn(ScenarioReporter reporter, LabSite site, LabNode lost, LabNode survivor)
+    private static void FailAndRejoin(ScenarioReporter reporter, LabSite site, LabNode lost, LabNode survivor)
     {
         reporter.Step($"{lost.Name} dies");
         var own = site.VipsOn(survivor);
@@ -45,9 +45,9 @@ internal static class TwoNodes
                 RunCommand(reporter, survivor, "node", "undrain", "-node", survivor.Name);
                 reporter.Await(WaitTimeout, $"{survivor.Name} forms a one-node cluster", () => LabSite.IsOneCluster([survivor]));
                 reporter.Check(
-                    survivor.Show("vip").Count(row => row["owner"] == survivor.Name) == site.Addresses.Count,
+                    survivor.ShowTable("vip").Count(row => row["owner"] == survivor.Name) == site.Addresses.Count,
                     "vip show names it as the owner of every address");
-                reporter.Check(survivor.Show("health").Count > 0, "health show lists its check results");
+                reporter.Check(survivor.ShowTable("health").Count > 0, "health show lists its check results");
                 RunCommand(reporter, survivor, "vip", "move", "-vip", "v1", "-node", survivor.Name);
                 RunCommand(reporter, survivor, "vip", "release", "-vip", "v1");
                 RunCommand(reporter, survivor, "lb", "set-server", "-backend", "app", "-server", "s1a", "-state", "drain");
@@ -63,7 +63,7 @@ internal static class TwoNodes
     private static void CutClusterPort(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("Only the cluster's port is cut, and heals");
-        var owners = site.Holders();
+        var owners = site.ReadHolders();
         AssertConnectionsSurvive(reporter, "through every address", site.Addresses, () =>
         {
             LabSite.BlockClusterPort([site.Nodes[0]], [site.Nodes[1]]);
@@ -71,7 +71,8 @@ internal static class TwoNodes
             LabSite.UnblockClusterPort([site.Nodes[0]]);
             reporter.Require(WaitTimeout, "one cluster again", () => LabSite.IsOneCluster(site.Nodes));
         });
-        reporter.Check(site.Holders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
+        reporter.Check(
+            site.ReadHolders().OrderBy(pair => pair.Key).SequenceEqual(owners.OrderBy(pair => pair.Key)), "no address has moved");
     }
 
     private static void AssertConnectionsSurvive(ScenarioReporter reporter, string which, IReadOnlyList<string> addresses, Action action)

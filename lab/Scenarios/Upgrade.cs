@@ -21,7 +21,7 @@ internal static class Upgrade
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var (newPrograms, handoverState) = (site.Nodes[0].Programs, site.HandoverState());
+        var (newPrograms, handoverState) = (site.Nodes[0].Programs, site.DumpHandoverState());
         var commands = new UpgradeCommands(reporter, site, newPrograms);
         var version = Shell.Run(Path.Combine(site.EarlierPrograms, "haactors"), "version");
         // An earlier version with the embedded engine cannot exchange messages with Akka.NET, so it forms a separate cluster whose state is
@@ -34,9 +34,9 @@ internal static class Upgrade
 
         foreach (var (index, node) in site.Nodes.Index())
         {
-            Replace(reporter, site, commands, node, newPrograms);
+            UpgradeNode(reporter, site, commands, node, newPrograms);
             if (isOneCluster)
-                commands.CheckAllHold();
+                commands.CheckSettingsPersist();
             if (isOneCluster && index == 1)
                 commands.SetWhileMixed();
         }
@@ -49,14 +49,14 @@ internal static class Upgrade
             foreach (var node in site.Nodes)
                 node.Start();
             reporter.Require(WaitTimeout, "all nodes are members", () => LabSite.IsOneCluster(site.Nodes));
-            commands.CheckAllHold();
+            commands.CheckSettingsPersist();
         }
 
         reporter.Step("All nodes run this version");
         commands.ResetAll();
         RollingRestart.AwaitStable(reporter, site, site.Nodes);
         reporter.Await(
-            WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.HandoverState() == handoverState);
+            WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.DumpHandoverState() == handoverState);
         foreach (var node in site.Nodes)
         {
             var lines = File.ReadLines(node.Log).SkipWhile(line => !line.Contains("host: stopped", StringComparison.Ordinal)).ToList();
@@ -76,7 +76,7 @@ internal static class Upgrade
             "ip",
             "netns",
             "exec",
-            LabNetwork.Namespace(first.Name),
+            LabNetwork.NamespaceOf(first.Name),
             Path.Combine(site.EarlierPrograms, "haactors"),
             "check",
             "--config",
@@ -94,38 +94,39 @@ internal static class Upgrade
             WaitTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
     }
 
-    private static void Replace(ScenarioReporter reporter, LabSite site, UpgradeCommands commands, LabNode node, string newPrograms)
+    private static void UpgradeNode(ScenarioReporter reporter, LabSite site, UpgradeCommands commands, LabNode node, string newPrograms)
     {
         // The last node of the old cluster has no peer to take its addresses, so the new version's hand-over command moves them.
-        var isLast = LabSite.Members(node).Count == 1;
+        var isLast = LabSite.ReadLiveMembers(node).Count == 1;
         reporter.Step(
             $"{node.Name} is {(isLast ? "the last one of its cluster: it is stopped by hand-over" : "drained, stopped")}, "
             + "and started as this version");
-        Measure(reporter, site, () =>
+        MeasureDisruption(reporter, site, () =>
         {
             if (!isLast)
                 commands.DrainAndWait(node);
             reporter.Check((isLast ? node.HandOver(newPrograms) : node.Stop()) == 0, $"{node.Name} ended with exit status 0");
-            reporter.Await(WaitTimeout, "every address has one owner", () => site.Holders().Count == site.Addresses.Count);
+            reporter.Await(WaitTimeout, "every address has one owner", () => site.ReadHolders().Count == site.Addresses.Count);
             (node.Programs, node.IsEarlierVersion) = (newPrograms, false);
             site.Configure("");
             node.Start();
             reporter.Require(
                 WaitTimeout,
                 $"{node.Name} is up",
-                () => LabSite.Members(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
+                () => LabSite.ReadLiveMembers(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
             commands.Undrain(node);
             reporter.Require(
                 WaitTimeout, "nothing is left to move", () => PageReader.Read(node.Name, LabNode.PagesPort, "/plan.json")?.Trim() == "[]");
         });
-        reporter.Log($"owners: {string.Join(", ", site.Holders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} {pair.Value}"))}");
+        reporter.Log(
+            $"owners: {string.Join(", ", site.ReadHolders().OrderBy(pair => pair.Key).Select(pair => $"{pair.Key} {pair.Value}"))}");
     }
 
-    private static void Measure(ScenarioReporter reporter, LabSite site, Action action)
+    private static void MeasureDisruption(ScenarioReporter reporter, LabSite site, Action action)
     {
         var load = LabSite.StartLoad(site.Addresses, LongConnections, ConnectionLifetime);
         reporter.Await(WaitTimeout, $"{LongConnections} connections are open", () => load.Opened >= LongConnections);
-        var pings = LabSite.Ping(site.Addresses);
+        var pings = LabSite.StartPing(site.Addresses);
         action();
         reporter.Await(WaitTimeout, "the last announcements have arrived", site.ClientArpMatchesHolders);
         var gaps = pings.Stop();

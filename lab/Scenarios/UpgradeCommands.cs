@@ -22,14 +22,14 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
     {
         reporter.Step("Commands on the earlier version");
         var via = site.Nodes[0];
-        _staysDrained = site.Node("h3");
+        _staysDrained = site.GetNode("h3");
         Run(via, new Drain(_staysDrained.Name), "yes");
         Run(via, new Pin("v1"), "h2");
         Run(via, new ServerState("app", "s1a"), "maint");
         Run(via, new ServerWeight("app", "s2a"), "7");
         Run(via, Spare, "drain");
         Run(via, new Ban(), "yes");
-        CheckAllHold();
+        CheckSettingsPersist();
     }
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
         Run(upgraded, new ServerWeight("app", "s1a"), "50");
         Run(earlier, new Pin("v3"), earlier.Name);
         Run(earlier, new ServerState("app", "s2a"), "drain");
-        CheckAllHold();
+        CheckSettingsPersist();
     }
 
     /// <summary>If the drain is refused, the SIGTERM that follows hands the addresses over.</summary>
@@ -55,7 +55,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
             Run(node, new Drain(node.Name), "no");
     }
 
-    public void CheckAllHold()
+    public void CheckSettingsPersist()
     {
         List<SettingReading> readings = [];
         reporter.Await(ConvergenceTimeout, "every drain, pin, server state, weight, closed frontend and ban holds on every node", () =>
@@ -72,7 +72,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
     {
         foreach (var reading in _ledger.Read(site.Nodes).Where(reading => reading.AgreedValue != reading.Setting.Default))
             Run(site.Nodes[0], reading.Setting, reading.Setting.Default);
-        CheckAllHold();
+        CheckSettingsPersist();
     }
 
     /// <summary>
@@ -80,8 +80,8 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
     /// </summary>
     private void Run(LabNode via, Setting setting, string value, params string[] switches)
     {
-        var command = $"on {via.Name}: pbm {setting.Command(value)}";
-        var (status, output, error) = via.Pbm([.. setting.Command(value).Split(' '), .. switches]);
+        var command = $"on {via.Name}: pbm {setting.FormatCommand(value)}";
+        var (status, output, error) = via.Pbm([.. setting.FormatCommand(value).Split(' '), .. switches]);
         _ledger.Record(setting, value, acknowledged: status == 0, command);
         var message = (output + error).Trim().ReplaceLineEndings("; ");
         var isMixed = site.Nodes.Any(node => node.Programs == newPrograms) && site.Nodes.Any(node => node.Programs != newPrograms);

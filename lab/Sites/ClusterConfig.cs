@@ -11,7 +11,7 @@ internal static class ClusterConfig
     private const int FirstVrid = 51;
 
     /// <param name="addresses">The addresses of each VIP, with their prefix lengths.</param>
-    public static string Text(IReadOnlyList<LabNode> nodes, IReadOnlyList<IReadOnlyList<string>> addresses)
+    public static string Build(IReadOnlyList<LabNode> nodes, IReadOnlyList<IReadOnlyList<string>> addresses)
     {
         var text = new StringBuilder();
         text.AppendLine("ha {");

@@ -49,11 +49,14 @@ public sealed class LabSite : IDisposable
         var site = new LabSite(
             [.. names.Select(name => new LabNode(name, NodeAddress(name), programs, ownClusterNetwork ? ClusterAddress(name) : null))],
             virtualAddresses);
-        File.WriteAllText(SharedConfigPath, ClusterConfig.Text(
+        File.WriteAllText(SharedConfigPath, ClusterConfig.Build(
             site.Nodes,
             [.. virtualAddresses.Select(address => ipv6 ? new[] { $"{address}/24", $"{Ipv6Of(address)}/64" } : [$"{address}/24"])]));
         foreach (var (host, address) in ipv6 ? hosts : [])
-            Shell.Run("ip", "-n", LabNetwork.Namespace(host), "addr", "add", $"{Ipv6Of(address.Split('/')[0])}/64", "dev", "eth0", "nodad");
+        {
+            Shell.Run(
+                "ip", "-n", LabNetwork.NamespaceOf(host), "addr", "add", $"{Ipv6Of(address.Split('/')[0])}/64", "dev", "eth0", "nodad");
+        }
 
         Shell.Run(Path.Combine(programs, "haactors"), "cluster-key", ClusterKey);
         if (ownClusterNetwork)
@@ -64,7 +67,7 @@ public sealed class LabSite : IDisposable
             node.WriteConfig(SharedConfigPath);
             Shell.Start(
                 Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log"),
-                "ip", "netns", "exec", LabNetwork.Namespace(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,
+                "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,
                 $"{node.Address}:{ClusterConfig.FirstServerPort}", $"{node.Address}:{ClusterConfig.FirstServerPort + 1}").Dispose();
         }
 
@@ -123,7 +126,7 @@ public sealed class LabSite : IDisposable
     /// <summary>Folder with the programs of an earlier version.</summary>
     public string EarlierPrograms { get; set; } = "";
 
-    public LabNode Node(string name) => Nodes.First(node => node.Name == name);
+    public LabNode GetNode(string name) => Nodes.First(node => node.Name == name);
 
     /// <summary>Returns the virtual addresses that are currently on a node's interface.</summary>
     public IReadOnlyList<string> VipsOn(LabNode node) => Addresses.Where(InterfaceAddresses(node).Contains).ToList();
@@ -140,7 +143,7 @@ public sealed class LabSite : IDisposable
     }
 
     /// <summary>Maps each address to the node that holds it. Addresses with no holder or several are omitted.</summary>
-    public IReadOnlyDictionary<string, string> Holders() =>
+    public IReadOnlyDictionary<string, string> ReadHolders() =>
         Nodes.SelectMany(node => VipsOn(node).Select(address => (address, node.Name)))
             .GroupBy(pair => pair.address)
             .Where(group => group.Count() == 1)
@@ -149,50 +152,50 @@ public sealed class LabSite : IDisposable
     /// <summary>Formats the number of addresses on each given node, in order, for example 2/2/2.</summary>
     public string DescribeDistribution(params IEnumerable<LabNode> nodes)
     {
-        var holders = Holders();
+        var holders = ReadHolders();
         return string.Join('/', nodes.Select(node => holders.Values.Count(name => name == node.Name)));
     }
 
     /// <summary>True if every address has one holder and the machines' shares differ by one at most.</summary>
-    public bool IsEven(IReadOnlyCollection<LabNode> nodes)
+    public bool IsBalanced(IReadOnlyCollection<LabNode> nodes)
     {
-        var holders = Holders();
+        var holders = ReadHolders();
         var shares = nodes.Select(node => holders.Values.Count(name => name == node.Name)).ToList();
         return holders.Count == Addresses.Count && shares.Sum() == Addresses.Count && shares.Max() - shares.Min() <= 1;
     }
 
-    /// <summary>Like <see cref="IsEven"/>, for nodes that are partitioned from the others.</summary>
-    public bool IsEvenAmong(IReadOnlyCollection<LabNode> nodes)
+    /// <summary>Like <see cref="IsBalanced"/>, for nodes that are partitioned from the others.</summary>
+    public bool IsBalancedAmong(IReadOnlyCollection<LabNode> nodes)
     {
         var shares = nodes.Select(node => VipsOn(node).Count).ToList();
-        return HoldAll(nodes) && shares.Sum() == Addresses.Count && shares.Max() - shares.Min() <= 1;
+        return HoldAllVips(nodes) && shares.Sum() == Addresses.Count && shares.Max() - shares.Min() <= 1;
     }
 
     /// <summary>Like <see cref="DescribeDistribution"/>, for nodes that are partitioned from the others.</summary>
     public string DescribeDistributionAmong(IEnumerable<LabNode> nodes) => string.Join('/', nodes.Select(node => VipsOn(node).Count));
 
     /// <summary>True if every address has a holder, or several, on these machines.</summary>
-    public bool HoldAll(IEnumerable<LabNode> nodes) => nodes.SelectMany(VipsOn).Distinct().Count() == Addresses.Count;
+    public bool HoldAllVips(IEnumerable<LabNode> nodes) => nodes.SelectMany(VipsOn).Distinct().Count() == Addresses.Count;
 
     /// <summary>True if each of the machines sees exactly all of them as members.</summary>
     public static bool IsOneCluster(IReadOnlyCollection<LabNode> nodes) => nodes.All(node =>
-        Members(node) is var rows && rows.Count == nodes.Count && rows.All(row => row["status"] == "up"));
+        ReadLiveMembers(node) is var rows && rows.Count == nodes.Count && rows.All(row => row["status"] == "up"));
 
     /// <summary>Returns the rows of <c>node show</c>, except those of dead nodes, which stay listed as down.</summary>
-    public static IReadOnlyList<IReadOnlyDictionary<string, string>> Members(LabNode node) =>
-        [.. node.Show("node").Where(row => row["status"] != "down")];
+    public static IReadOnlyList<IReadOnlyDictionary<string, string>> ReadLiveMembers(LabNode node) =>
+        [.. node.ShowTable("node").Where(row => row["status"] != "down")];
 
     /// <summary>True if the client's neighbour table maps each address to the node that holds it.</summary>
     public bool ClientArpMatchesHolders()
     {
-        var (sentTo, holders) = (LabNetwork.Neighbours(Client), Holders());
+        var (sentTo, holders) = (LabNetwork.ReadNeighbours(Client), ReadHolders());
         var hardware = Nodes.ToDictionary(node => node.Name, node => LabNetwork.HardwareAddress(node.Name));
         return Addresses.All(address =>
             holders.TryGetValue(address, out var holder) && sentTo.GetValueOrDefault(address) == hardware[holder]);
     }
 
     /// <summary>Returns the state that planned moves could leave on any node.</summary>
-    public string HandoverState() => string.Join('\n', Nodes.Select(node => LabNetwork.HandoverState(node.Name)));
+    public string DumpHandoverState() => string.Join('\n', Nodes.Select(node => LabNetwork.DumpHandoverState(node.Name)));
 
     /// <summary>Cuts the cluster's port between two sets of nodes, and nothing else.</summary>
     public static void BlockClusterPort(IReadOnlyCollection<LabNode> some, IReadOnlyCollection<LabNode> others)
@@ -201,7 +204,7 @@ public sealed class LabSite : IDisposable
         foreach (var node in some)
         {
             // Block both directions: a node that learned that the others had downed it would leave the cluster instead of continuing alone.
-            Nft(node, "add table ip lab\n" + DropChain("entrance", "input", "saddr") + DropChain("exit", "output", "daddr"));
+            RunNft(node, "add table ip lab\n" + DropChain("entrance", "input", "saddr") + DropChain("exit", "output", "daddr"));
         }
 
         string DropChain(string chain, string hook, string end) =>
@@ -213,7 +216,7 @@ public sealed class LabSite : IDisposable
     public static void UnblockClusterPort(IEnumerable<LabNode> some)
     {
         foreach (var node in some)
-            Nft(node, "delete table ip lab");
+            RunNft(node, "delete table ip lab");
     }
 
     /// <summary>Returns the response body from the service at an address; null if there is no response within 2 s.</summary>
@@ -221,8 +224,9 @@ public sealed class LabSite : IDisposable
     public static string? Fetch(string address, string host = Client) => ConnectProbe.Fetch(host, address, ServicePort);
 
     /// <summary>Connections to the service that a machine has at this moment.</summary>
-    public static int ConnectionsOf(LabNode node) => Shell.Run(
-        "ip", "netns", "exec", LabNetwork.Namespace(node.Name), "ss", "-Htn", "state", "established", "(", "sport", "=", $":{ServicePort}",
+    public static int CountConnections(LabNode node) => Shell.Run(
+        "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "ss", "-Htn", "state", "established", "(", "sport", "=",
+        $":{ServicePort}",
         "or", "sport", "=", $":{SecurePort}", ")")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
 
@@ -235,7 +239,7 @@ public sealed class LabSite : IDisposable
         ConnectionLoad.Start(Client, addresses, SecurePort, connections, lifetime, tls: true);
 
     /// <summary>Starts pinging each address from the client once per millisecond.</summary>
-    public static PingProbe Ping(IReadOnlyList<string> addresses) => PingProbe.Start(Client, addresses);
+    public static PingProbe StartPing(IReadOnlyList<string> addresses) => PingProbe.Start(Client, addresses);
 
     /// <summary>Runs an action while measuring pings and connections from the client, and ARP replies from the watcher.</summary>
     public Observation Observe(Action action)
@@ -269,8 +273,8 @@ public sealed class LabSite : IDisposable
 
     private static string ClusterAddress(string name) => $"10.78.0.{10 + int.Parse(name[1..])}";
 
-    private static void Nft(LabNode node, string script) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(node.Name), "nft", script);
+    private static void RunNft(LabNode node, string script) =>
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "nft", script);
 }
 
 /// <summary>The probe results during an action.</summary>

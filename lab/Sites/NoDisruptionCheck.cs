@@ -13,13 +13,13 @@ internal static class NoDisruptionCheck
     {
         var load = LabSite.StartLoad(site.Addresses, LongConnections, lifetime);
         reporter.Await(WaitTimeout, $"{LongConnections} connections are open", () => load.Opened >= LongConnections);
-        var before = Takeovers(site).ToHashSet();
-        var pings = LabSite.Ping(site.Addresses);
+        var before = ReadTakeovers(site).ToHashSet();
+        var pings = LabSite.StartPing(site.Addresses);
         action();
         reporter.Await(WaitTimeout, "the last announcements have arrived", site.ClientArpMatchesHolders);
         var gaps = pings.Stop();
         var result = load.Stop();
-        var takeovers = Takeovers(site).Where(line => !before.Contains(line)).ToList();
+        var takeovers = ReadTakeovers(site).Where(line => !before.Contains(line)).ToList();
         var planned = takeovers.Count(line => line.Contains(": plan ", StringComparison.Ordinal));
         reporter.Check(planned == moves, $"{planned} moves, {moves} are the fewest possible");
         reporter.Check(takeovers.Count == planned,
@@ -34,7 +34,7 @@ internal static class NoDisruptionCheck
         reporter.Log($"{result.SlowThreshold.Count} responses took longer than a second");
         foreach (var line in result.Errors.Take(40)
             .Concat(result.Errors.Count > 0 ? result.SlowThreshold.Take(40) : [])
-            .Concat(result.Errors.Count > 0 ? Lines(site, "handover", 20) : [])
+            .Concat(result.Errors.Count > 0 ? FindLogLines(site, "handover", 20) : [])
             .Concat(takeovers.Count != moves ? takeovers : []))
         {
             reporter.Log(line);
@@ -42,9 +42,9 @@ internal static class NoDisruptionCheck
     }
 
     /// <summary>Returns the log lines in which a node became the owner of an address.</summary>
-    private static IEnumerable<string> Takeovers(LabSite site) => Lines(site, " to master: ", int.MaxValue);
+    private static IEnumerable<string> ReadTakeovers(LabSite site) => FindLogLines(site, " to master: ", int.MaxValue);
 
-    private static IEnumerable<string> Lines(LabSite site, string part, int last) =>
+    private static IEnumerable<string> FindLogLines(LabSite site, string part, int last) =>
         site.Nodes.Where(node => File.Exists(node.Log)).SelectMany(
             node =>
                 File.ReadLines(node.Log)

@@ -20,7 +20,7 @@ public sealed class NodeStallMonitor(IReadOnlyList<LabNode> nodes)
         var longest = 0.0;
         foreach (var node in nodes)
         {
-            if (node.Show("node").FirstOrDefault(row => row["name"] == node.Name) is not { } own)
+            if (node.ShowTable("node").FirstOrDefault(row => row["name"] == node.Name) is not { } own)
                 continue;
 
             var count = long.Parse(own["lateWakeUps"], CultureInfo.InvariantCulture);

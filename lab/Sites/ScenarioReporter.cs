@@ -81,7 +81,7 @@ public sealed class ScenarioReporter
     /// <param name="share">
     /// The CPU times of the scenario's processes. If they were starved, that is reported as the likely cause of failures.
     /// </param>
-    public bool End(CpuSchedulingStats share)
+    public bool PrintSummary(CpuSchedulingStats share)
     {
         _console.WriteLine();
         var width = _measurements.Select(pair => pair.Step.Length).DefaultIfEmpty().Max();

@@ -32,7 +32,7 @@ namespace HaActors.Actors;
 internal static class NodeActors
 {
     /// <summary>The children, in the order in which they start and receive a message.</summary>
-    public static IEnumerable<ChildSpec> Children(ActiveSettings active, NodeServices services, NodeTimings timings)
+    public static IEnumerable<ChildSpec> CreateChildSpecs(ActiveSettings active, NodeServices services, NodeTimings timings)
     {
         ReplicationContext Replication(ServiceSettings settings) =>
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time);
@@ -53,7 +53,7 @@ internal static class NodeActors
         yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));
 
         yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
-            .Critical()
+            .AsCritical()
             .Handles<ISessionQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.ServerChecked>()
@@ -65,14 +65,14 @@ internal static class NodeActors
             .Receives<ReloadMessages.StopBackends>();
 
         yield return new ChildSpec("health", Lifetime.Topology, settings => HealthSupervisor.Props(settings, services.Health, timings))
-            .Critical()
+            .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.TrafficErrors>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ReloadMessages.StopBackends>();
 
         yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services.Vips, timings))
-            .Critical()
+            .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.NodeTraffic>()
             .Receives<VipMessages.NodeDisconnected>()
@@ -81,7 +81,7 @@ internal static class NodeActors
             .Receives<HandoverMessages.DrainKeptConnections>();
 
         yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services.Gossip, timings))
-            .Critical()
+            .AsCritical()
             .Receives<OperatorIntent>()
             .Receives<Membership>()
             .Receives<GossipMessages.NodeRemoved>()
@@ -95,14 +95,14 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "planner", Lifetime.Topology, settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
-            .Critical()
+            .AsCritical()
             .Handles<IPlannerQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<SpreadMessages.SlotsAssigned>();
 
         // Starts after the VIP states are known. Otherwise the first report after a reload would claim that this node owns no VIPs.
         yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
-            .Critical()
+            .AsCritical()
             .IgnoresBackends()
             .StartsOn<VipMessages.VipStatesReported>();
 
@@ -121,7 +121,7 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
-            .Critical()
+            .AsCritical()
             .Handles<IntentMessages.Write>()
             .Receives<IntentMessages.Import>()
             .Receives<ClusterSnapshot>();
@@ -216,7 +216,7 @@ internal static class NodeActors
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
 
         yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, services.Moves, timings))
-            .Critical()
+            .AsCritical()
             .Handles<GuardianMessages.StopGracefully>()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipsReleased>()
@@ -228,7 +228,7 @@ internal static class NodeActors
     /// For a message that reports a current state, the subject of that state; otherwise null. The latest message of each type and subject
     /// is replayed to a child that restarts after a fault.
     /// </summary>
-    public static string? StateSubject(object message) => message switch
+    public static string? GetReplayKey(object message) => message switch
     {
         ClusterSnapshot or ServerMessages.ServersReplaced => "",
         VipMessages.VipStateChanged changed => changed.Vip,

@@ -20,7 +20,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 
     public NodeGuardian(ActiveSettings settings, NodeServices services, NodeTimings timings)
     {
-        _children = new ChildRouter(Context, NodeActors.Children(settings, services, timings), settings);
+        _children = new ChildRouter(Context, NodeActors.CreateChildSpecs(settings, services, timings), settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
         _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings, Context.GetLogger()));
         _reload.Start();
@@ -54,7 +54,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
             case ClusterMessages.AskCluster:
                 Sender.Tell(new ClusterMessages.ClusterHere(MembersOf(Context.System)));
                 break;
-            case ClusterMessages.Unreadable:
+            case ClusterMessages.UnreadableMessage:
                 break;
             case GuardianMessages.GetStartResult:
                 _reload.OnGetStartResult(Sender);
@@ -76,7 +76,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                 _reload.OnListenersReady(ready);
                 _children.Route(ready);
                 break;
-            case OperatorIntent or ServerMessages.ListsChanged:
+            case OperatorIntent or ServerMessages.DiscoveredServersChanged:
                 _reload.OnServerSourcesChanged();
                 _children.Route(message);
                 break;

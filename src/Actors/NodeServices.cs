@@ -92,10 +92,10 @@ public sealed record NodeServices(
     public long StartedAtUnixMs { get; } = Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The state set by operator commands.</summary>
-    public IntentMemory Intent { get; init; } = new();
+    public IntentHolder Intent { get; init; } = new();
 
     /// <summary>The states and weights that operators have given to servers and frontends.</summary>
-    public OverrideMemory Overrides => Intent.Overrides;
+    public OverrideHolder Overrides => Intent.Overrides;
 
     /// <summary>Persists bans for the next start. Null if they are not persisted.</summary>
     public IBanStore? BanStore { get; init; }
@@ -131,10 +131,10 @@ public sealed record NodeServices(
     public NodeProblems Problems { get; init; } = new(Time);
 
     /// <summary>The network observations of the redundancy engine.</summary>
-    public WireMonitor Wire { get; init; } = new(Time);
+    public SegmentMonitor Wire { get; init; } = new(Time);
 
     /// <summary>The routes of the VIPs that have a provider.</summary>
-    public ProviderRoutes Routes { get; init; } = new(Redundancy, new WireMonitor(Time), Time);
+    public ProviderRoutes Routes { get; init; } = new(Redundancy, new SegmentMonitor(Time), Time);
 
     /// <summary>The part of these services that status is computed from.</summary>
     public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes);

@@ -9,11 +9,11 @@ namespace HaActors.Pbm;
 internal static class CommandLine
 {
     /// <summary>True if the arguments need no conversion, and therefore no description of the command.</summary>
-    public static bool IsPlain(IEnumerable<string> arguments) =>
+    public static bool AreNameValuePairs(IEnumerable<string> arguments) =>
         arguments.Chunk(2).All(pair => pair is [['-', not '-', ..] name, not ['-', ..]] && !name.Contains('='));
 
     /// <exception cref="FormatException">A value is missing or left over. The node reports all other mistakes.</exception>
-    public static List<string> ToPairs(CommandHelp command, IEnumerable<string> arguments)
+    public static List<string> ToNameValuePairs(CommandHelp command, IEnumerable<string> arguments)
     {
         var (rest, pairs, positional) = (new Queue<string>(arguments), new List<string>(), new List<string>());
         var unset = command.Arguments.ToList();
@@ -26,7 +26,7 @@ internal static class CommandLine
             }
 
             var parts = word.Split('=', 2);
-            var argument = command.Arguments.FirstOrDefault(known => IsSpelled(known, parts[0]));
+            var argument = command.Arguments.FirstOrDefault(known => MatchesSwitch(known, parts[0]));
             // The node rejects an unknown switch with a list of the valid ones.
             if (argument is null)
                 return [parts[0], ""];
@@ -34,17 +34,17 @@ internal static class CommandLine
             pairs.AddRange(argument.Switches[0], parts is [_, var value] ? value : TakeValue(argument, rest));
         }
 
-        var open = Positional(command).Intersect(unset).ToList();
+        var open = GetPositionalArguments(command).Intersect(unset).ToList();
         if (positional.Count > open.Count)
             throw new FormatException($"Unexpected argument '{positional[open.Count]}'. Put a -switch before it, or see --help.");
         return [.. pairs, .. open.Zip(positional).SelectMany(each => new[] { each.First.Switches[0], each.Second })];
     }
 
     /// <summary>The arguments that can be given without their switches, in order.</summary>
-    public static IEnumerable<ArgumentHelp> Positional(CommandHelp command) =>
+    public static IEnumerable<ArgumentHelp> GetPositionalArguments(CommandHelp command) =>
         command.Arguments.Where(argument => argument.Mandatory || argument.Positional);
 
-    public static bool IsSpelled(ArgumentHelp argument, string word) =>
+    public static bool MatchesSwitch(ArgumentHelp argument, string word) =>
         word == $"--{argument.Name}" || argument.Switches.Any(known => word == known || word == $"-{known}");
 
     private static string TakeValue(ArgumentHelp argument, Queue<string> rest)

@@ -29,11 +29,12 @@ internal static class Completion
             0 => palettes.Select(candidate => candidate.Name).Concat(help ? [] : builtIns),
             1 => palette?.Commands.Select(candidate => candidate.Name) ?? [],
             _ when help || command == null => [],
-            _ when command.Arguments.FirstOrDefault(argument => CommandLine.IsSpelled(argument, words[last - 1])) is { } argument
-                && !words[last].StartsWith('-') => await ValuesAsync(argument, names).ConfigureAwait(false),
+            _ when command.Arguments.FirstOrDefault(argument => CommandLine.MatchesSwitch(argument, words[last - 1])) is { } argument
+                && !words[last].StartsWith('-') => await ListValuesAsync(argument, names).ConfigureAwait(false),
             _ when words[last] is ['-', '-', ..] => command.Arguments.Select(argument => $"--{argument.Name}"),
             _ when words[2..].TrueForAll(word => word is [not '-', ..]) =>
-                await ValuesAsync(CommandLine.Positional(command).ElementAtOrDefault(last - 2), names).ConfigureAwait(false),
+                await ListValuesAsync(CommandLine.GetPositionalArguments(command).ElementAtOrDefault(last - 2), names)
+                    .ConfigureAwait(false),
             _ => command.Arguments.Select(argument => argument.Switches[0]),
         };
         return candidates.Where(proposal => proposal.StartsWith(words[last], StringComparison.Ordinal))
@@ -41,7 +42,7 @@ internal static class Completion
             .ToList();
     }
 
-    private static async Task<IReadOnlyList<string>> ValuesAsync(ArgumentHelp? argument, NameProvider names) =>
+    private static async Task<IReadOnlyList<string>> ListValuesAsync(ArgumentHelp? argument, NameProvider names) =>
         argument is null ? [] : argument.Values.Count > 0 ? argument.Values : await names(argument.Name).ConfigureAwait(false);
 
     /// <summary>Extends the last word to the common prefix of all completions, and appends a space if there is only one.</summary>

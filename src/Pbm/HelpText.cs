@@ -27,8 +27,8 @@ internal static class HelpText
 
         foreach (var (palette, command) in commands)
         {
-            output.WriteLine($"{palette.Name} {command.Name}{string.Concat(command.Arguments.Select(Usage))}");
-            if (about.Count > 0 && CommandLine.Positional(command).Select(PositionalUsage).ToList() is [_, ..] positional)
+            output.WriteLine($"{palette.Name} {command.Name}{string.Concat(command.Arguments.Select(FormatUsage))}");
+            if (about.Count > 0 && CommandLine.GetPositionalArguments(command).Select(FormatPositionalUsage).ToList() is [_, ..] positional)
                 output.WriteLine($"{palette.Name} {command.Name} {string.Join(' ', positional)} [SWITCHES]");
             output.WriteLine($"    {command.Description}");
             if (about.Count > 0)
@@ -41,10 +41,10 @@ internal static class HelpText
         return ExitStatus.Success;
     }
 
-    private static string PositionalUsage(ArgumentHelp argument) =>
+    private static string FormatPositionalUsage(ArgumentHelp argument) =>
         (argument.Mandatory ? argument.Name : $"[{argument.Name}]").ToUpperInvariant();
 
-    private static string Usage(ArgumentHelp argument)
+    private static string FormatUsage(ArgumentHelp argument)
     {
         var value = argument.Values.Count > 0 ? string.Join('|', argument.Values) : argument.Name.ToUpperInvariant();
         var text = $"{argument.Switches[0]} {value}{(argument.Multiple ? " ..." : "")}";

@@ -31,7 +31,7 @@ internal sealed class NodeTables(NodeAddress node)
 
     /// <summary>Lists the existing names for a command argument.</summary>
     /// <param name="argument">vip, node, backend or server. Returns none for unknown arguments.</param>
-    public async Task<IReadOnlyList<string>> NamesAsync(string argument)
+    public async Task<IReadOnlyList<string>> ListNamesAsync(string argument)
     {
         var (palette, column) = argument switch
         {

@@ -98,7 +98,7 @@ public static class PbmClient
         try
         {
             var palettes = await new Session(node, TextWriter.Null, TextWriter.Null).GetPalettesAsync().ConfigureAwait(false);
-            foreach (var proposal in await Completion.FindAsync(palettes, ["help", "top"], rest, new NodeTables(node).NamesAsync)
+            foreach (var proposal in await Completion.FindAsync(palettes, ["help", "top"], rest, new NodeTables(node).ListNamesAsync)
                 .ConfigureAwait(false))
             {
                 await output.WriteLineAsync(proposal).ConfigureAwait(false);

@@ -14,7 +14,7 @@ internal sealed class Prompt(NodeAddress node, Session session, TextReader input
         var status = HelpText.Print(palettes, [], output, output);
         var prompt = $"{node}> ";
         var lines = input == Console.In && !Console.IsInputRedirected
-            ? new LineEditor(prompt, palettes, new NodeTables(node).NamesAsync)
+            ? new LineEditor(prompt, palettes, new NodeTables(node).ListNamesAsync)
             : input;
         while (true)
         {

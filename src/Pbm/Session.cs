@@ -65,11 +65,11 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         }
 
         var arguments = words.Skip(2).ToList();
-        if (!CommandLine.IsPlain(arguments))
+        if (!CommandLine.AreNameValuePairs(arguments))
         {
             var palette = (await GetPalettesAsync().ConfigureAwait(false)).FirstOrDefault(known => known.Name == words[0]);
             if (palette?.Commands.FirstOrDefault(known => known.Name == words[1]) is { } command)
-                arguments = CommandLine.ToPairs(command, arguments);
+                arguments = CommandLine.ToNameValuePairs(command, arguments);
         }
 
         using var stream = await ConnectAsync().ConfigureAwait(false);
@@ -91,7 +91,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
             if (reply.Text.Length > 0)
             {
                 await (reply.Kind == AnswerKind.Output
-                    ? output.WriteLineAsync(screen?.Show(reply.Text) ?? reply.Text)
+                    ? output.WriteLineAsync(screen?.FormatReply(reply.Text) ?? reply.Text)
                     : error.WriteLineAsync(reply.Text))
                     .ConfigureAwait(false);
             }

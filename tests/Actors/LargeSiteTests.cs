@@ -48,7 +48,7 @@ public sealed class LargeSiteTests : ActorTest
         var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
         Assert.Equal(
             [10.5, 11],
-            moves.Select(now => (now + HandoverExecutor.DelayUntilCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
+            moves.Select(now => (now + HandoverExecutor.DelayUntilNextCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class LargeSiteTests : ActorTest
         var report =
             new ClusterMessages.TrafficReport("h2", 1, 1, "app", [.. names.Select(name => new ClusterMessages.ServerSessions(name, 1, 1))]);
 
-        var table = await Task.Run(() => ClusterTables.Servers(
+        var table = await Task.Run(() => ClusterTables.BuildServerTable(
             Samples.Settings("h1", []),
             new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = backend },
             ImmutableDictionary<string, TrafficMessages.BackendTraffic>.Empty,

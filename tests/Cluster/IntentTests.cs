@@ -34,7 +34,7 @@ public sealed class IntentTests
     public async Task Drain_command_persisted_on_one_node_takes_effect_when_that_node_joins()
     {
         var stored = OperatorIntent.Empty.Merge(
-            [IntentEntry.After(null, new IntentKey(IntentKey.Drain, "h2"), OperatorIntent.Drained, 1, "h3")]);
+            [IntentEntry.CreateNext(null, new IntentKey(IntentKey.Drain, "h2"), OperatorIntent.Drained, 1, "h3")]);
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
 

@@ -174,11 +174,11 @@ public sealed class OperatorTests
         await cluster.StartAsync(3);
         var limit = new LimitSettings(
             "crowd", new LimitKey(StickKey.Source), LimitCount.Connections, 30, TimeSpan.FromHours(1), new LimitAction.Reject());
-        var source = LimitSource.Of([192, 0, 2, 1], limit.Key);
+        var source = LimitSource.FromAddress([192, 0, 2, 1], limit.Key);
         var tables =
             cluster.RunningNodes.ToDictionary(node => node.Name, node => node.DataPlane.Guard.UpdateLimits("www", [limit]).Single());
         bool IsOver(string node) => tables[node].IsExceeded(source, Environment.TickCount64);
-        var other = LimitSource.Of([192, 0, 2, 2], limit.Key);
+        var other = LimitSource.FromAddress([192, 0, 2, 2], limit.Key);
         foreach (var table in tables.Values)
             table.Count(other, Environment.TickCount64, 5);
 

@@ -54,7 +54,7 @@ public sealed class TestNode
     /// <summary>Resolves every name to 10.0.0.22. The node replicates its templates.</summary>
     public required HostNames Names { get; init; }
 
-    public required IntentMemory Intent { get; init; }
+    public required IntentHolder Intent { get; init; }
 
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,

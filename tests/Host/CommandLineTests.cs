@@ -139,6 +139,6 @@ public sealed class CommandLineTests : CommandTest
     public void Node_with_an_invalid_file_exits_with_1()
     {
         Assert.Equal(
-            ExitStatus.BadConfiguration, NodeCommand.Run(ConfigSource.File(Files.Write("node.conf", "ha.node.weight = x")), Errors));
+            ExitStatus.BadConfiguration, NodeCommand.Run(ConfigSource.FromFile(Files.Write("node.conf", "ha.node.weight = x")), Errors));
     }
 }

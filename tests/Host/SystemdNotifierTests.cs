@@ -21,11 +21,11 @@ public sealed class SystemdNotifierTests
         systemd.Bind(new UnixDomainSocketEndPoint(isAbstract ? $"\0{name}" : name));
         var manager = new SystemdNotifier(isAbstract ? $"@{name}" : name);
 
-        manager.Ready();
+        manager.NotifyReady();
         Assert.Equal("READY=1", Receive());
-        manager.Reloading();
+        manager.NotifyReloading();
         Assert.Equal("RELOADING=1", Receive());
-        manager.Stopping();
+        manager.NotifyStopping();
         Assert.Equal("STOPPING=1", Receive());
 
         string Receive()
@@ -38,7 +38,7 @@ public sealed class SystemdNotifierTests
     [Theory]
     [InlineData("")]
     [InlineData("/there/is/no/such/socket")]
-    public void Missing_notify_socket_is_ignored(string name) => new SystemdNotifier(name).Ready();
+    public void Missing_notify_socket_is_ignored(string name) => new SystemdNotifier(name).NotifyReady();
 
     [SkippableFact]
     public void Unit_file_passes_systemd_analyze_verify()

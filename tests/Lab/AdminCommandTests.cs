@@ -31,7 +31,7 @@ public sealed class AdminCommandTests
             }
 
             """, node);
-        Until(() => node.Show("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
+        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
         var crowds = new[] { Tcp, Http }.Select(port => ConnectionLoad.Start(Client, [Address], port, 4, lifetime: null)).ToList();
         Until(() => crowds.All(crowd => crowd.Opened == 4), "both modes serve");
         // Open connections until each server has three; the background clients also advance the round robin. Below, one is killed and one
@@ -53,7 +53,7 @@ public sealed class AdminCommandTests
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-weight", "configured");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s2", "-state", "maint");
         AllGoTo("s1");
-        Assert.Equal("maint", node.Show("lb").Single(row => row["server"] == "s2")["admin"]);
+        Assert.Equal("maint", node.ShowTable("lb").Single(row => row["server"] == "s2")["admin"]);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
         Until(() => Enumerable.Range(0, 4).Select(_ => FetchServerName(Tcp)).Distinct().Count() == 2, "both take connections again");
         Assert.All(held, each => Assert.True(each.IsAlive()));

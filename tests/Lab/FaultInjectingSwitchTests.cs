@@ -76,7 +76,7 @@ public sealed class FaultInjectingSwitchTests
     }
 
     private static void SetAddress(string host, string verb) =>
-        Shell.Run("ip", "-n", LabNetwork.Namespace(host), "addr", verb, $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(host), "addr", verb, $"{Address}/24", "dev", "eth0");
 
     private static Gap Pings(string address)
     {

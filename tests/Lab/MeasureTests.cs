@@ -16,7 +16,7 @@ public sealed class MeasureTests
     public void Ping_probe_reports_no_loss_for_a_reachable_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
         var probe = PingProbe.Start("client", [Address]);
         AwaitPings(probe);
         var gap = Assert.Single(probe.Stop());
@@ -29,7 +29,7 @@ public sealed class MeasureTests
     public void Ping_probe_measures_the_length_of_an_outage()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
         var probe = PingProbe.Start("client", [Address]);
         AwaitPings(probe);
         LabNetwork.SetCable("a", plugged: false);
@@ -45,13 +45,13 @@ public sealed class MeasureTests
     public void Arp_watch_sees_two_machines_with_one_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
         var watch = ArpConflictProbe.Start("watcher", "10.77.0.2", [Address]);
         Thread.Sleep(300);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
         // The measurement restarts whenever the watcher itself is stalled.
         LabFixture.Until(() => watch.LongestConflict.Longest >= TimeSpan.FromMilliseconds(300), WaitTimeout, "both answer for a while");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
         Thread.Sleep(300);
         var (address, longest) = watch.Stop();
         Assert.Equal(Address, address);
@@ -62,11 +62,11 @@ public sealed class MeasureTests
     public void Arp_watch_reports_no_overlap_for_a_clean_move()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
         var watch = ArpConflictProbe.Start("watcher", "10.77.0.2", [Address]);
         Thread.Sleep(300);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
         Thread.Sleep(300);
         Assert.Equal(TimeSpan.Zero, watch.Stop().Longest);
     }
@@ -92,7 +92,7 @@ public sealed class MeasureTests
         }
 
         table.EndRound(At(510), (_, _) => false);
-        var seen = Assert.Single(table.TakeConflicts());
+        var seen = Assert.Single(table.DrainConflicts());
         Assert.Equal((500, 1, 100), (seen.Duration.TotalMilliseconds, seen.LostAdverts, seen.AdvertLossDuration.TotalMilliseconds));
         Assert.Equal(
             100 + (4 * 50) + 7, seen.MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(7)).TotalMilliseconds);
@@ -116,7 +116,8 @@ public sealed class MeasureTests
         }
 
         Assert.Equal(
-            bound, Assert.Single(table.TakeConflicts()).MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.Zero).TotalMilliseconds);
+            bound,
+            Assert.Single(table.DrainConflicts()).MaxAllowedDuration(TimeSpan.FromMilliseconds(50), TimeSpan.Zero).TotalMilliseconds);
     }
 
     [Fact]
@@ -129,7 +130,7 @@ public sealed class MeasureTests
         {
             var frame = new byte[CarpAdvert.FrameSize];
             CarpAdvert.Write(frame, AdvertPath.ToGroup(default, source), 51, 1, skew, 7, new CarpKey("lab", 51, [0x0a4d0065]));
-            Assert.True(AdvertView.TryRead(frame, out var advert));
+            Assert.True(ParsedAdvert.TryRead(frame, out var advert));
             return advert.Rank;
         }
     }

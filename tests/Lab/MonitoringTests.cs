@@ -30,7 +30,7 @@ public sealed class MonitoringTests
             "while sleep 2; do printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; "
             + $"done | TERM=xterm script -qec 'stty rows 40 cols 130; until hatop -s {StatsSocket}; do sleep 1; done' /dev/null");
         LabFixture.Until(
-            () => node.Show("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"),
+            () => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"),
             WaitTimeout,
             "HATop's order is carried out");
         hatop.Kill(entireProcessTree: true);
@@ -143,7 +143,7 @@ public sealed class MonitoringTests
     }
 
     private static Process Start(string log, params string[] command) =>
-        Shell.Start(log, "ip", ["netns", "exec", LabNetwork.Namespace(Host), .. command]);
+        Shell.Start(log, "ip", ["netns", "exec", LabNetwork.NamespaceOf(Host), .. command]);
 
     private static string Curl(params string[] request) =>
         Programs.RunIn(Host, ["curl", "-s", "-f", "-g", "--max-time", "10", .. request]).Output;

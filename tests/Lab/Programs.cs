@@ -17,7 +17,7 @@ internal static class Programs
 
     /// <summary>Runs a program on a lab host and waits for it to exit.</summary>
     public static (int Status, string Output, string Error) RunIn(string host, params string[] command) =>
-        Shell.Try("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
+        Shell.Try("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);
 
     /// <summary>The configuration file that all nodes of a test include.</summary>
     public static string SharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
@@ -40,7 +40,7 @@ internal static class Programs
         "ip",
         "netns",
         "exec",
-        LabNetwork.Namespace(host),
+        LabNetwork.NamespaceOf(host),
         Find("lab"),
         "serve",
         name,

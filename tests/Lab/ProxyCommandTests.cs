@@ -15,7 +15,7 @@ public sealed class ProxyCommandTests
             "ip",
             "netns",
             "exec",
-            LabNetwork.Namespace("a"),
+            LabNetwork.NamespaceOf("a"),
             Programs.Find("haactors"),
             "proxy",
             "--from",

@@ -33,8 +33,8 @@ public sealed class ReloadTests
         using var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start(Settings(""), node);
         Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "the node serves");
-        Until(() => node.Show("vip").Any(row => row["owner"] == Host), "the node owns its VIP");
-        var since = node.Show("vip").Single()["since"];
+        Until(() => node.ShowTable("vip").Any(row => row["owner"] == Host), "the node owns its VIP");
+        var since = node.ShowTable("vip").Single()["since"];
         var stream = new LongConnection(Client, Address, 80);
         var connects = ConnectProbe.Start(Client, Address, 80, WaitTimeout);   // a slow connection does not count as lost
         var pings = PingProbe.Start(Client, ["10.77.0.101"]);
@@ -60,7 +60,7 @@ public sealed class ReloadTests
         Write("ha.backends.app.servers.s1.weight = 30");
         File.Move(SessionLogFile, SessionLogFile + ".1");
         LabNative.Signal(ProcessId(node), 1);   // SIGHUP
-        Until(() => node.Show("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP put the new weight in force");
+        Until(() => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP put the new weight in force");
         Until(
             () => File.Exists(SessionLogFile) && File.ReadAllText(SessionLogFile).Contains(" www app/", StringComparison.Ordinal),
             "SIGHUP made a new session log, and sessions are in it");
@@ -73,7 +73,7 @@ public sealed class ReloadTests
         var kept = requests.Stop();
         Assert.Empty(kept.Errors);
         Assert.Equal(4, kept.Opened);
-        Assert.Equal(since, node.Show("vip").Single()["since"]);
+        Assert.Equal(since, node.ShowTable("vip").Single()["since"]);
         Assert.DoesNotContain("10.77.0.102", Programs.RunIn(Host, "ip", "addr").Output);
         Assert.DoesNotContain(":8888", Programs.RunIn(Host, "ss", "-Hltn").Output);
     }

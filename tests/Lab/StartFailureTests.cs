@@ -70,7 +70,7 @@ public sealed class StartFailureTests
             """);
         node.WriteConfig(Programs.SharedConfig);
         node.Start("setpriv", "--bounding-set=-net_admin,-net_raw", "--inh-caps=-all", "--");
-        LabFixture.Until(() => node.Show("node").Count > 0, TimeSpan.FromMinutes(2), "the node runs");
+        LabFixture.Until(() => node.ShowTable("node").Count > 0, TimeSpan.FromMinutes(2), "the node runs");
         node.Stop();
 
         Assert.DoesNotContain("not permitted", File.ReadAllText(node.Log));
@@ -106,7 +106,7 @@ public sealed class StartFailureTests
         var port = endpoint.Split(':')[1];
         Assert.True(
             SpinWait.SpinUntil(
-                () => Shell.Try("ip", "netns", "exec", LabNetwork.Namespace(Host), "ss", "-Hltn", $"sport = :{port}").Output.Length > 0,
+                () => Shell.Try("ip", "netns", "exec", LabNetwork.NamespaceOf(Host), "ss", "-Hltn", $"sport = :{port}").Output.Length > 0,
                 TimeSpan.FromSeconds(30)),
             "the other server did not start");
     }

@@ -65,7 +65,7 @@ public sealed class StatsSocketComparisonTests
                 default_backend app
 
             """);
-        using var haproxy = Shell.Start($"{config}.log", "ip", ["netns", "exec", LabNetwork.Namespace(Host), "haproxy", "-f", config]);
+        using var haproxy = Shell.Start($"{config}.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf(Host), "haproxy", "-f", config]);
         LabFixture.Until(() => File.Exists(Ours) && File.Exists(Theirs), Timeout, "both sockets exist");
 
         AssertSameState("the start");

@@ -26,8 +26,8 @@ public sealed class StickTests
         List<LabNode> nodes = [.. hosts[..3].Select(host => new LabNode(host.Name, host.Address[..^3], Programs.Folder))];
         Programs.Start(Settings(weight: 100), nodes);
 
-        Until(() => nodes.All(node => node.Show("node").Count(row => row["status"] == "up") == 3), "one cluster");
-        Until(() => nodes.All(node => node.Show("lb").Count(row => row["state"] == "up") == 4), "all servers up");
+        Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster");
+        Until(() => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 4), "all servers up");
         Until(() => FetchServerName(Vip) is not null, "the VIP answers");
         var server = FetchServerName(Vip);
 
@@ -43,7 +43,7 @@ public sealed class StickTests
 
         LabNode? owner = null;
         Until(
-            () => (owner = nodes.SingleOrDefault(node => node.Name == nodes[1].Show("vip").SingleOrDefault()?["owner"])) is not null,
+            () => (owner = nodes.SingleOrDefault(node => node.Name == nodes[1].ShowTable("vip").SingleOrDefault()?["owner"])) is not null,
             "an owner after the reload");
         owner!.Kill();
         Until(() => FetchServerName(Vip) is not null, "the VIP answers without its former owner");
@@ -53,7 +53,7 @@ public sealed class StickTests
         Until(() => Table(owner).Contains("10.77.0.3"), "the entry on the node that came back");
         AwaitService(owner);
         AssertSticksTo(server, owner.Address);
-        Until(() => nodes.All(node => node.Show("node").Count(row => row["status"] == "up") == 3), "one cluster again");
+        Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster again");
 
         Assert.Equal(0, owner.Stop());
         owner.Start();
@@ -83,7 +83,7 @@ public sealed class StickTests
     // A client that connects before its server is known to be up is assigned another server and sticks to that one.
     private static void AwaitService(LabNode node)
     {
-        Until(() => node.Show("lb").Count(row => row["state"] == "up") == 4, "all servers are up there");
+        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 4, "all servers are up there");
         Until(() => FetchServerName(node.Address) is not null, "that node serves");
     }
 

@@ -19,7 +19,7 @@ public sealed class WorkingDirectoryTests
         node.WriteConfig(Programs.SharedConfig);
 
         node.Start("env", "--chdir", LabNetwork.StateFolder);
-        LabFixture.Until(() => node.Show("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");
+        LabFixture.Until(() => node.ShowTable("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");
 
         var listening = Programs.RunIn("a", "ss", "-Hltn").Output;
         Assert.Contains($":{LabNode.PagesPort} ", listening);

@@ -70,7 +70,7 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
         {
             RunOn(host, "ip link set eth0 down; sysctl -qw net.ipv6.conf.eth0.accept_dad=0; ip link set eth0 up");
             RunOn(host, $"ip addr add 2001:db8:77::{host}/64 dev eth0 nodad");
-            WaitUntil(() => LabNetwork.Addresses(host, v6: true).Count == 2, $"{host} has its IPv6 addresses");
+            WaitUntil(() => LabNetwork.ReadAddresses(host, v6: true).Count == 2, $"{host} has its IPv6 addresses");
         }
 
         // These neighbours are probed after the takeover and never reply.
@@ -79,7 +79,7 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
     }
 
     private static void RunOn(string host, string script) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "sh", "-ec", script);
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-ec", script);
 
     private static RedundancyEngine StartEngine(string host)
     {
@@ -125,8 +125,8 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
     }
 
     /// <summary>Counts the VIPs on a host, excluding its own addresses.</summary>
-    private static int Assigned(string host) => LabNetwork.Addresses(host).Count(address => address.Contains(".1."))
-        + LabNetwork.Addresses(host, v6: true).Count(address => address.Contains("::1:"));
+    private static int Assigned(string host) => LabNetwork.ReadAddresses(host).Count(address => address.Contains(".1."))
+        + LabNetwork.ReadAddresses(host, v6: true).Count(address => address.Contains("::1:"));
 
     private static void WaitUntil(Func<bool> condition, string description)
     {

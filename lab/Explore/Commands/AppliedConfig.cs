@@ -10,22 +10,22 @@ internal sealed record AppliedConfig() : Setting("applied configuration", "none"
 {
     private const string Prefix = "applied";
 
-    public override IReadOnlyList<string> Values(IReadOnlyList<string> nodes) => [$"{Prefix}1", $"{Prefix}2", $"{Prefix}3"];
+    public override IReadOnlyList<string> PossibleValues(IReadOnlyList<string> nodes) => [$"{Prefix}1", $"{Prefix}2", $"{Prefix}3"];
 
-    public override string Command(string value) => $"config apply {value}.conf";
+    public override string FormatCommand(string value) => $"config apply {value}.conf";
 
-    public override (int Status, string Output, string Error) Execute(ExploreSite site, LabNode node, string value)
+    public override (int Status, string Output, string Error) Execute(ExplorerSite site, LabNode node, string value)
     {
         var file = Path.Combine(LabNetwork.StateFolder, $"{value}.conf");
         File.WriteAllText(file, $$"""
-            {{site.Config(revision: 0)}}
+            {{site.BuildConfig(revision: 0)}}
             ha.frontends.r0 = null
             ha.backends.app.servers { r0 = null, {{value}}.address = "{{SiteLayout.ServerAddress}}:{{SiteLayout.ServerPort}}" }
             """);
-        return Shell.Try("ip", node.PbmOnSocket("config", "apply", "-file", file));
+        return Shell.Try("ip", node.BuildPbmArguments("config", "apply", "-file", file));
     }
 
-    public override string? Read(LabNode node) => node.Show("lb") is { Count: > 0 } servers
+    public override string? Read(LabNode node) => node.ShowTable("lb") is { Count: > 0 } servers
         ? servers.Select(row => row["server"]).FirstOrDefault(name => name.StartsWith(Prefix, StringComparison.Ordinal), Default)
         : null;
 
@@ -33,7 +33,7 @@ internal sealed record AppliedConfig() : Setting("applied configuration", "none"
     /// Lines for each node's own file. They mark the keys that a reload replaces as node-local, so that reloads still take effect after an
     /// apply.
     /// </summary>
-    public static string OwnLines(int revision) => $$"""
+    public static string BuildNodeLocalConfig(int revision) => $$"""
         ha.admin.apply { enabled = on, watch = 1s }
         ha.node.local-keys = [ha.frontends.r{{revision}}, ha.backends.app.servers.r{{revision}}]
 

@@ -43,7 +43,7 @@ internal sealed class CommandLedger
     /// Takes the value that all nodes agree on as the expected value of each setting. This settles whether unacknowledged commands took
     /// effect, and a lost command is reported only once.
     /// </summary>
-    public void Settle(IEnumerable<SettingReading> readings)
+    public void AdoptReadings(IEnumerable<SettingReading> readings)
     {
         lock (_lock)
         {

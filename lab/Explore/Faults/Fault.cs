@@ -17,10 +17,10 @@ internal abstract record Fault
     /// <summary>True if the two faults cannot be in the same round, because healing one would undo the other.</summary>
     public virtual bool ConflictsWith(Fault other) => Description == other.Description;
 
-    public abstract void Inject(ExploreSite site);
+    public abstract void Inject(ExplorerSite site);
 
     /// <summary>Removes the fault, without waiting for the cluster to recover.</summary>
-    public virtual void Heal(ExploreSite site)
+    public virtual void Heal(ExplorerSite site)
     {
     }
 }

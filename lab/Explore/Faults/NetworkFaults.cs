@@ -13,20 +13,21 @@ internal abstract record SwitchFault : Fault
     /// <summary>Each fault has its own nftables table, so that overlapping faults can be removed independently.</summary>
     private string Table => $"bridge f{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Description)), 0, 8)}";
 
-    public override void Inject(ExploreSite site) => LabNetwork.FilterSwitch(
+    public override void Inject(ExplorerSite site) => LabNetwork.RunSwitchNft(
         $"add table {Table}; add chain {Table} frames {{ type filter hook forward priority 0; }}"
         + string.Concat(Matches.Select(match => $"; add rule {Table} frames {match} drop")));
 
-    public override void Heal(ExploreSite site) => LabNetwork.FilterSwitch($"delete table {Table}");
+    public override void Heal(ExplorerSite site) => LabNetwork.RunSwitchNft($"delete table {Table}");
 
-    protected static string Ports(IEnumerable<string> hosts) => $"{{ {string.Join(", ", hosts.Select(host => $"\"{host}\""))} }}";
+    protected static string FormatPortSet(IEnumerable<string> hosts) => $"{{ {string.Join(", ", hosts.Select(host => $"\"{host}\""))} }}";
 
-    protected static string[] Between(IEnumerable<string> some, IEnumerable<string> others) =>
-        [$"iifname {Ports(some)} oifname {Ports(others)}", $"iifname {Ports(others)} oifname {Ports(some)}"];
+    protected static string[] MatchTrafficBetween(IEnumerable<string> some, IEnumerable<string> others) =>
+        [$"iifname {FormatPortSet(some)} oifname {FormatPortSet(others)}",
+            $"iifname {FormatPortSet(others)} oifname {FormatPortSet(some)}"];
 
-    protected static string Crossing(IEnumerable<string> nodes, Direction direction) => direction == Direction.Inbound
-        ? $"iifname != {Ports(nodes)} oifname {Ports(nodes)}"
-        : $"iifname {Ports(nodes)} oifname != {Ports(nodes)}";
+    protected static string MatchCrossingTraffic(IEnumerable<string> nodes, Direction direction) => direction == Direction.Inbound
+        ? $"iifname != {FormatPortSet(nodes)} oifname {FormatPortSet(nodes)}"
+        : $"iifname {FormatPortSet(nodes)} oifname != {FormatPortSet(nodes)}";
 }
 
 /// <summary>The direction of frames, as seen from the nodes that are cut off.</summary>
@@ -43,7 +44,8 @@ internal sealed record Partition(IReadOnlyList<string> Nodes) : SwitchFault
 
     public override IReadOnlyList<string> Disturbs => Nodes;
 
-    protected override IEnumerable<string> Matches => [Crossing(Nodes, Direction.Inbound), Crossing(Nodes, Direction.Outbound)];
+    protected override IEnumerable<string> Matches =>
+        [MatchCrossingTraffic(Nodes, Direction.Inbound), MatchCrossingTraffic(Nodes, Direction.Outbound)];
 }
 
 /// <summary>A <see cref="Partition"/> that drops the frames of one direction only.</summary>
@@ -53,7 +55,7 @@ internal sealed record OneWayPartition(IReadOnlyList<string> Nodes, Direction Dr
 
     public override IReadOnlyList<string> Disturbs => Nodes;
 
-    protected override IEnumerable<string> Matches => [Crossing(Nodes, Dropped)];
+    protected override IEnumerable<string> Matches => [MatchCrossingTraffic(Nodes, Dropped)];
 }
 
 /// <summary>
@@ -66,7 +68,7 @@ internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyL
         : $"block the cluster port between {string.Join('+', Some)} and {string.Join('+', Others)}";
 
     protected override IEnumerable<string> Matches =>
-        Between(Some, Others).SelectMany(path => new[] { $"{path} tcp sport 4053", $"{path} tcp dport 4053" });
+        MatchTrafficBetween(Some, Others).SelectMany(path => new[] { $"{path} tcp sport 4053", $"{path} tcp dport 4053" });
 }
 
 /// <summary>Random loss between a node and its peers. Clients lose no frames, because no node could report or prevent that.</summary>
@@ -76,7 +78,8 @@ internal sealed record PacketLoss(string Node, IReadOnlyList<string> Peers, int 
 
     public override IReadOnlyList<string> Disturbs => [Node];
 
-    protected override IEnumerable<string> Matches => Between([Node], Peers).Select(path => $"{path} numgen random mod 100 < {Percent}");
+    protected override IEnumerable<string> Matches =>
+        MatchTrafficBetween([Node], Peers).Select(path => $"{path} numgen random mod 100 < {Percent}");
 }
 
 /// <summary>Unlike in a <see cref="Partition"/>, the node sees its carrier go down.</summary>
@@ -86,7 +89,7 @@ internal sealed record PulledCable(string Node) : Fault
 
     public override IReadOnlyList<string> Disturbs => [Node];
 
-    public override void Inject(ExploreSite site) => LabNetwork.SetCable(Node, plugged: false);
+    public override void Inject(ExplorerSite site) => LabNetwork.SetCable(Node, plugged: false);
 
-    public override void Heal(ExploreSite site) => LabNetwork.SetCable(Node, plugged: true);
+    public override void Heal(ExplorerSite site) => LabNetwork.SetCable(Node, plugged: true);
 }

@@ -8,7 +8,7 @@ internal sealed record Reload(int Revision) : Fault
 {
     public override string Description => $"reload revision {Revision}";
 
-    public override void Inject(ExploreSite site)
+    public override void Inject(ExplorerSite site)
     {
         site.WriteConfig(Revision);
         Concurrently.ForEach(site.Nodes, node => site.Signal(node.Name, LabNative.SigHangUp));
@@ -18,12 +18,12 @@ internal sealed record Reload(int Revision) : Fault
 /// <summary>A <c>pbm</c> command on one node. Exit status 0 is the acknowledgement.</summary>
 internal sealed record OperatorCommand(string Via, Setting Setting, string Value) : Fault
 {
-    public override string Description => $"on {Via}: pbm {Setting.Command(Value)}";
+    public override string Description => $"on {Via}: pbm {Setting.FormatCommand(Value)}";
 
-    public override void Inject(ExploreSite site)
+    public override void Inject(ExplorerSite site)
     {
-        var (status, output, error) = Setting.Execute(site, site.Node(Via), Value);
+        var (status, output, error) = Setting.Execute(site, site.GetNode(Via), Value);
         site.Ledger.Record(Setting, Value, acknowledged: status == 0, $"{Description} ({Clock.Format(Clock.Now)})");
-        site.Note($"{Description}: exit status {status}: {(output + error).Trim().ReplaceLineEndings("; ")}");
+        site.AddToTimeline($"{Description}: exit status {status}: {(output + error).Trim().ReplaceLineEndings("; ")}");
     }
 }

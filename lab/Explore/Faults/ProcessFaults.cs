@@ -9,7 +9,7 @@ internal abstract record ProcessFault(IReadOnlyList<string> Nodes) : Fault
 
     public override bool ConflictsWith(Fault other) => other is ProcessFault && other.Disturbs.Intersect(Nodes).Any();
 
-    public override void Heal(ExploreSite site) => Concurrently.ForEach(Nodes, site.Start);
+    public override void Heal(ExplorerSite site) => Concurrently.ForEach(Nodes, site.Start);
 }
 
 /// <summary>Sends SIGKILL. Healing starts the node again.</summary>
@@ -17,7 +17,7 @@ internal sealed record Kill(string Node) : ProcessFault([Node])
 {
     public override string Description => $"kill {Node}";
 
-    public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: false);
+    public override void Inject(ExplorerSite site) => site.Stop(Node, gracefully: false);
 }
 
 /// <summary>Sends SIGTERM. Healing starts the node again.</summary>
@@ -25,7 +25,7 @@ internal sealed record Restart(string Node) : ProcessFault([Node])
 {
     public override string Description => $"stop {Node}";
 
-    public override void Inject(ExploreSite site) => site.Stop(Node, gracefully: true);
+    public override void Inject(ExplorerSite site) => site.Stop(Node, gracefully: true);
 }
 
 /// <summary>Sends SIGKILL to every node at the same time. Healing starts them again.</summary>
@@ -36,13 +36,13 @@ internal sealed record PowerCut(IReadOnlyList<string> Nodes) : ProcessFault(Node
 
     public override string Description => "kill all nodes";
 
-    public override void Inject(ExploreSite site) => Concurrently.ForEach(Nodes, node => site.Stop(node, gracefully: false));
+    public override void Inject(ExplorerSite site) => Concurrently.ForEach(Nodes, node => site.Stop(node, gracefully: false));
 
-    public override void Heal(ExploreSite site)
+    public override void Heal(ExplorerSite site)
     {
         base.Heal(site);
         var deadline = Clock.Now + MaxWaitForPlan;
-        while (Clock.Now < deadline && !site.Nodes.Any(node => node.Show("vip").Any(vip => vip["state"] != "initialize")))
+        while (Clock.Now < deadline && !site.Nodes.Any(node => node.ShowTable("vip").Any(vip => vip["state"] != "initialize")))
             Thread.Sleep(200);
     }
 }
@@ -52,7 +52,7 @@ internal sealed record Freeze(string Node) : ProcessFault([Node])
 {
     public override string Description => $"freeze {Node}";
 
-    public override void Inject(ExploreSite site) => site.Signal(Node, LabNative.SigStop);
+    public override void Inject(ExplorerSite site) => site.Signal(Node, LabNative.SigStop);
 
-    public override void Heal(ExploreSite site) => site.Signal(Node, LabNative.SigContinue);
+    public override void Heal(ExplorerSite site) => site.Signal(Node, LabNative.SigContinue);
 }

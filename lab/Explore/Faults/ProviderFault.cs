@@ -9,7 +9,7 @@ internal sealed record ProviderFault(ApiFault Kind, IReadOnlyList<string> Nodes)
 
     public override IReadOnlyList<string> Disturbs => Nodes;
 
-    public override void Inject(ExploreSite site) => site.Provider!.Fault = Kind;
+    public override void Inject(ExplorerSite site) => site.Provider!.Fault = Kind;
 
-    public override void Heal(ExploreSite site) => site.Provider!.Fault = ApiFault.None;
+    public override void Heal(ExplorerSite site) => site.Provider!.Fault = ApiFault.None;
 }

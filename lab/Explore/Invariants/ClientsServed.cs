@@ -7,9 +7,9 @@ internal sealed class ClientsServed() : Invariant("clients are served")
 {
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from address in round.Requests.OrderBy(request => request.Time).GroupBy(request => request.Address)
-        from run in Runs(
+        from run in FindMatchingRuns(
             address, request => request.Error is not null && round.IsQuiet(request.Time, request.Time + ClientProbe.RequestTimeout))
-        select Violated(
+        select CreateViolation(
             run[0].Time, run[^1].Time + ClientProbe.RequestTimeout, run[^1].Time - run[0].Time + TakeoverTime,
-            $"{run.Count} requests to {address.Key} failed {Span(run[0].Time, run[^1].Time)}, while no node was disturbed: {run[0].Error}");
+            $"{run.Count} requests to {address.Key} failed {FormatPeriod(run[0].Time, run[^1].Time)}, while no node was disturbed: {run[0].Error}");
 }

@@ -21,8 +21,9 @@ internal sealed class ConnectionsSurvive() : Invariant("connections on undisturb
 
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from loss in round.Losses
-        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerHit(round, loss) && !WasOwnerBrieflyAbsent(round, loss)
-        select Violated(
+        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerDisturbed(round, loss)
+            && !WasOwnerBrieflyAbsent(round, loss)
+        select CreateViolation(
             loss.Lost - DetectionTime, loss.Lost, TakeoverTime,
             $"a connection to {loss.Address} through {loss.Node}, opened at {Clock.Format(loss.Opened)}, "
             + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}");
@@ -32,7 +33,7 @@ internal sealed class ConnectionsSurvive() : Invariant("connections on undisturb
         && round.Owners.Any(sample => sample.Address == loss.Address && sample.Owners.Contains(fault.Node)
             && loss.Lost - MaxShortAbsence <= sample.Time && sample.Time <= loss.Opened));
 
-    private static bool WasOwnerHit(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
+    private static bool WasOwnerDisturbed(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
         loss.Opened <= fault.Injected && fault.Injected <= loss.Lost
         && round.Owners.Any(sample =>
             sample.Address == loss.Address

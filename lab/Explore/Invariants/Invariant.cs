@@ -10,18 +10,19 @@ internal abstract class Invariant(string name)
 
     public static IReadOnlyList<Invariant> All { get; } =
     [
-        new OneOwner(), new StableOwners(), new CommandsHold(), new ConnectionsSurvive(), new ClientsServed(), new HonestStatus(),
+        new OneOwner(), new StableOwners(), new CommandsPersist(), new ConnectionsSurvive(), new ClientsServed(), new StatusShowsOutage(),
         new Recovery(),
     ];
 
     public abstract IEnumerable<Violation> Check(RoundRecord round);
 
-    protected Violation Violated(DateTime from, DateTime to, TimeSpan margin, string evidence) => new(name, from, to, margin, evidence);
+    protected Violation CreateViolation(DateTime from, DateTime to, TimeSpan margin, string evidence) =>
+        new(name, from, to, margin, evidence);
 
-    protected static string Span(DateTime from, DateTime to) => $"from {Clock.Format(from)} for {(to - from).TotalSeconds:0.0} s";
+    protected static string FormatPeriod(DateTime from, DateTime to) => $"from {Clock.Format(from)} for {(to - from).TotalSeconds:0.0} s";
 
     /// <summary>Returns each maximal run of consecutive matching items.</summary>
-    protected static IEnumerable<List<T>> Runs<T>(IEnumerable<T> items, Func<T, bool> matches)
+    protected static IEnumerable<List<T>> FindMatchingRuns<T>(IEnumerable<T> items, Func<T, bool> matches)
     {
         List<T> run = [];
         foreach (var item in items)

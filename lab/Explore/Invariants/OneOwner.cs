@@ -12,13 +12,13 @@ internal sealed class OneOwner() : Invariant("one owner")
 
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from address in round.Owners.GroupBy(sample => sample.Address)
-        from run in Runs(address, sample => sample.Owners.Count != 1)
+        from run in FindMatchingRuns(address, sample => sample.Owners.Count != 1)
         let late = run.Where(sample =>
             sample.Time - run[0].Time >= MaxOverlap && round.IsQuiet(sample.Time, sample.Time + OwnerProbe.Interval))
             .ToList()
         where late.Count > 0
-        select Violated(
+        select CreateViolation(
             late[0].Time, late[^1].Time, late.Count * OwnerProbe.Interval,
             $"{address.Key} was owned by {string.Join(", then ", late.Select(sample => sample.OwnerNames).Distinct())} "
-            + $"{Span(late[0].Time, late[^1].Time + OwnerProbe.Interval)}, while no node was disturbed");
+            + $"{FormatPeriod(late[0].Time, late[^1].Time + OwnerProbe.Interval)}, while no node was disturbed");
 }

@@ -17,7 +17,7 @@ internal sealed class Recovery() : Invariant("status is good after healing")
     /// A failure to recover is blamed on the test machine only if that machine stalled for at least half of the time after the faults were
     /// removed.
     /// </summary>
-    public static TimeSpan Margin(RoundRecord round) => (round.End - round.Healed) / 2;
+    public static TimeSpan StallMargin(RoundRecord round) => (round.End - round.Healed) / 2;
 
     public static bool HasRecovered(string node, IEnumerable<StatusSample> samples, DateTime healed) =>
         samples.Where(sample => sample.Node == node && sample.Requested >= healed).Reverse().TakeWhile(sample => sample.IsGood).ToList()
@@ -27,8 +27,8 @@ internal sealed class Recovery() : Invariant("status is good after healing")
         from node in round.Nodes
         where !HasRecovered(node, round.Status, round.Healed)
         let last = round.Status.LastOrDefault(sample => sample.Node == node && !sample.IsGood)
-        select Violated(
-            round.Healed, round.End, Margin(round),
+        select CreateViolation(
+            round.Healed, round.End, StallMargin(round),
             last is null
                 ? $"{node} did not respond"
                 : $"{(last.Received - round.Healed).TotalSeconds:0} s after healing {node} reported \"{last.Text}\"");

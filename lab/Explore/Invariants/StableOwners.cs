@@ -15,8 +15,8 @@ internal sealed class StableOwners() : Invariant("stable owners")
             .Select(pair => pair.Second).ToList()
         let excess = moves.Count - (MaxMovesPerStep * round.Steps)
         where excess > 0
-        select Violated(
+        select CreateViolation(
             moves[0].Time, moves[^1].Time, excess * TakeoverTime,
-            $"{address.Key} moved {moves.Count} times {Span(moves[0].Time, moves[^1].Time)}: "
+            $"{address.Key} moved {moves.Count} times {FormatPeriod(moves[0].Time, moves[^1].Time)}: "
             + $"to {string.Join(", ", moves.Select(move => move.OwnerNames))}");
 }

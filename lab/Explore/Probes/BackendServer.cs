@@ -24,7 +24,7 @@ internal static class BackendServer
                 if (socket == listener)
                 {
                     var accepted = listener.Accept();
-                    responses[accepted] = Response(nodes, accepted);
+                    responses[accepted] = BuildResponse(nodes, accepted);
                 }
                 else if (!TryRespond(socket, buffer, responses[socket]))
                 {
@@ -38,7 +38,7 @@ internal static class BackendServer
             socket.Dispose();
     }
 
-    private static byte[] Response(IReadOnlyList<LabNode> nodes, Socket socket)
+    private static byte[] BuildResponse(IReadOnlyList<LabNode> nodes, Socket socket)
     {
         var peer = ((IPEndPoint)socket.RemoteEndPoint!).Address.ToString();
         var name = nodes.FirstOrDefault(node => node.Address == peer)?.Name ?? peer;

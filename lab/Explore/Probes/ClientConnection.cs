@@ -44,7 +44,7 @@ internal sealed class ClientConnection : IDisposable
     /// <summary>True if <see cref="Error"/> is a timeout, so the connection has not worked since <see cref="LastRequest"/>.</summary>
     public bool HasTimedOut { get; private set; }
 
-    public void Request(DateTime now) => (LastRequest, IsWaiting, _isSent) = (now, true, false);
+    public void BeginRequest(DateTime now) => (LastRequest, IsWaiting, _isSent) = (now, true, false);
 
     /// <summary>Sends the pending request or receives its response, as far as that is possible without waiting.</summary>
     public void Advance(DateTime now, TimeSpan timeout)

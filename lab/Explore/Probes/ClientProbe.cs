@@ -50,7 +50,7 @@ internal sealed class ClientProbe(IReadOnlyList<string> addresses)
             _short.RemoveAll(connection => TryFinish(connection, now));
             for (var slot = 0; slot < _long.Length; slot++)
             {
-                _long[slot] = Continue(
+                _long[slot] = AdvanceLongConnection(
                     _long[slot] ?? new ClientConnection(addresses[slot % addresses.Count], now), Lifetimes[slot / addresses.Count], now);
             }
 
@@ -79,10 +79,10 @@ internal sealed class ClientProbe(IReadOnlyList<string> addresses)
     }
 
     /// <returns>Null if the connection has ended.</returns>
-    private ClientConnection? Continue(ClientConnection connection, TimeSpan lifetime, DateTime now)
+    private ClientConnection? AdvanceLongConnection(ClientConnection connection, TimeSpan lifetime, DateTime now)
     {
         if (!connection.IsWaiting && now - connection.LastRequest >= LongRequestInterval)
-            connection.Request(now);
+            connection.BeginRequest(now);
         connection.Advance(now, connection.Node is null ? RequestTimeout : SilenceTimeout);
         if (connection is { Error: { } error, Node: { } node })
             Losses.Add(new LostConnection(connection.Opened, TimeOfLoss(connection, Clock.Now), connection.Address, node, error));

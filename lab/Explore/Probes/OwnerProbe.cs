@@ -16,15 +16,15 @@ internal sealed class OwnerProbe(IReadOnlyList<LabNode> nodes, IReadOnlyList<str
 
     private static readonly IPAddress Own = IPAddress.Parse(LabSite.WatcherAddress);
 
-    private readonly Dictionary<string, string> _nodeByMac = nodes.ToDictionary(node => Mac(node.Name), node => node.Name);
-    private readonly byte[] _ownMac = Convert.FromHexString(Mac(LabSite.Watcher));
+    private readonly Dictionary<string, string> _nodeByMac = nodes.ToDictionary(node => FormatMac(node.Name), node => node.Name);
+    private readonly byte[] _ownMac = Convert.FromHexString(FormatMac(LabSite.Watcher));
 
     public Recording<OwnerSample> Samples { get; } = new();
 
     public void Run(CancellationToken stop)
     {
         using var socket = LabNative.OpenArpSocket("eth0");
-        var requests = addresses.Select(address => ArpConflictProbe.Request(_ownMac, Own, IPAddress.Parse(address))).ToList();
+        var requests = addresses.Select(address => ArpConflictProbe.BuildArpRequest(_ownMac, Own, IPAddress.Parse(address))).ToList();
         while (!stop.IsCancellationRequested)
         {
             var time = Clock.Now;
@@ -36,7 +36,7 @@ internal sealed class OwnerProbe(IReadOnlyList<LabNode> nodes, IReadOnlyList<str
         }
     }
 
-    private static string Mac(string host) => LabNetwork.HardwareAddress(host).Replace(":", "").ToUpperInvariant();
+    private static string FormatMac(string host) => LabNetwork.HardwareAddress(host).Replace(":", "").ToUpperInvariant();
 
     private IEnumerable<(string Address, string Node)> ReceiveReplies(Socket socket)
     {

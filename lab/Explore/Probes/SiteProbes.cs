@@ -9,9 +9,9 @@ internal sealed class SiteProbes : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly List<NamespaceThread> _threads;
 
-    public SiteProbes(ExploreSite site)
+    public SiteProbes(ExplorerSite site)
     {
-        var (addresses, stop) = (SiteLayout.Vips(site.Nodes.Count), _stop.Token);
+        var (addresses, stop) = (SiteLayout.VipAddresses(site.Nodes.Count), _stop.Token);
         Clients = new ClientProbe(addresses);
         Owners = new OwnerProbe(site.Nodes, addresses);
         Status = new StatusProbe(() => Clients.IsFailing);

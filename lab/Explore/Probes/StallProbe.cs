@@ -31,14 +31,14 @@ internal sealed class StallProbe(Func<IEnumerable<int>> nodeProcesses)
 
             // Short waits are normal. A thread is starved if it spent most of the interval in the run queue. The kernel does not
             // record when within the interval it waited, so the whole interval counts.
-            if (LongestWait() > (now - lastReading) / 2)
+            if (PollLongestWait() > (now - lastReading) / 2)
                 Stalls.Add(new MachineStall(lastReading, now, OfProbes: false));
             lastReading = now;
         }
     }
 
     /// <summary>The longest total wait of one thread since the previous call.</summary>
-    private TimeSpan LongestWait()
+    private TimeSpan PollLongestWait()
     {
         var before = _waited;
         _waited = CpuSchedulingStats.ByThread(nodeProcesses()).ToDictionary(pair => pair.Thread, pair => pair.Share.Waited);

@@ -19,7 +19,7 @@ internal sealed class StatusProbe(Func<bool> isClientFailing)
             if (Clock.Now - last < Interval && !isClientFailing())
                 continue;
             last = Clock.Now;
-            var rows = node.Show("status");
+            var rows = node.ShowTable("status");
             var text = rows.Count == 0 ? "no response" : string.Join("; ", rows.Select(row => $"{row["level"]}: {row["text"]}"));
             Samples.Add(
                 new StatusSample(last, Clock.Now, node.Name, rows.Count > 0 && rows.All(row => row["level"] is "good" or "wanted"), text));

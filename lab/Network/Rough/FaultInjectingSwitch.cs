@@ -44,7 +44,7 @@ public sealed class FaultInjectingSwitch : IDisposable
         _faults = new LinkFault[hosts.Length, hosts.Length];
         _random = new Random(seed);
         foreach (var host in hosts)
-            Shell.Run("ip", "-n", LabNetwork.Namespace("switch"), "link", "set", "dev", host, "nomaster");
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf("switch"), "link", "set", "dev", host, "nomaster");
 
         _thread = NamespaceThread.Start("switch", Run);
         _started.Wait(TimeSpan.FromSeconds(10));
@@ -79,7 +79,7 @@ public sealed class FaultInjectingSwitch : IDisposable
         lock (_gate)
         {
             var rounds = _replies.Rounds;
-            return (_replies.TakeConflicts(), rounds);
+            return (_replies.DrainConflicts(), rounds);
         }
     }
 
@@ -143,12 +143,12 @@ public sealed class FaultInjectingSwitch : IDisposable
 
     private void Forward(ReadOnlySpan<byte> packet, ReadOnlySpan<byte> frame, int from)
     {
-        _portByMac[Mac(frame[6..])] = from;
-        var isAdvert = AdvertView.TryRead(frame, out var advert);
+        _portByMac[ReadMac(frame[6..])] = from;
+        var isAdvert = ParsedAdvert.TryRead(frame, out var advert);
         if (isAdvert)
             _replies.OnAdvertSent(advert.Id, from, advert.Rank, Stopwatch.GetTimestamp());
 
-        var known = (frame[0] & 1) == 0 && _portByMac.TryGetValue(Mac(frame), out var port) ? port : -1;
+        var known = (frame[0] & 1) == 0 && _portByMac.TryGetValue(ReadMac(frame), out var port) ? port : -1;
         for (var to = 0; to < _ports.Length; to++)
         {
             if (to == from || (known >= 0 && known != to))
@@ -216,5 +216,5 @@ public sealed class FaultInjectingSwitch : IDisposable
         return true;
     }
 
-    private static ulong Mac(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64BigEndian(bytes) >> 16;
+    private static ulong ReadMac(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64BigEndian(bytes) >> 16;
 }

@@ -23,12 +23,12 @@ internal sealed partial class PacketPort : IDisposable
 
     public PacketPort(string networkInterface)
     {
-        _fd = Check(socket(AfPacket, Raw | NonBlocking, AllFrames), "socket(AF_PACKET)");
+        _fd = ThrowIfFailed(socket(AfPacket, Raw | NonBlocking, AllFrames), "socket(AF_PACKET)");
         var one = 1;
-        Check(setsockopt(_fd, LevelPacket, OffloadHeader, in one, sizeof(int)), "PACKET_VNET_HDR");
+        ThrowIfFailed(setsockopt(_fd, LevelPacket, OffloadHeader, in one, sizeof(int)), "PACKET_VNET_HDR");
         var index = if_nametoindex(networkInterface);
         var address = new LinkLayerAddress { Family = AfPacket, Protocol = AllFrames, InterfaceIndex = index };
-        Check(index == 0 ? -1 : bind(_fd, in address, Marshal.SizeOf<LinkLayerAddress>()), $"bind to {networkInterface}");
+        ThrowIfFailed(index == 0 ? -1 : bind(_fd, in address, Marshal.SizeOf<LinkLayerAddress>()), $"bind to {networkInterface}");
     }
 
     /// <summary>Waits until one of the ports has a frame.</summary>
@@ -40,7 +40,7 @@ internal sealed partial class PacketPort : IDisposable
             entries[i] = new PollEntry { Fd = ports[i]._fd, Events = 1 };      // POLLIN
         }
 
-        var time = new Time { Nanoseconds = timeout > TimeSpan.Zero ? (long)(timeout.TotalSeconds * 1e9) : 0 };
+        var time = new NativeTime { Nanoseconds = timeout > TimeSpan.Zero ? (long)(timeout.TotalSeconds * 1e9) : 0 };
         _ = ppoll(ref MemoryMarshal.GetReference(entries), (ulong)entries.Length, in time, 0);
     }
 
@@ -59,7 +59,7 @@ internal sealed partial class PacketPort : IDisposable
         _fd = -1;
     }
 
-    private static int Check(int result, string what) =>
+    private static int ThrowIfFailed(int result, string what) =>
         result >= 0 ? result : throw new LabException($"{what}: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
 
     [LibraryImport("libc", SetLastError = true)]
@@ -81,7 +81,7 @@ internal sealed partial class PacketPort : IDisposable
     private static partial nint send(int fd, in byte buffer, nuint length, int flags);
 
     [LibraryImport("libc")]
-    private static partial int ppoll(ref PollEntry entries, ulong count, in Time timeout, nint signals);
+    private static partial int ppoll(ref PollEntry entries, ulong count, in NativeTime timeout, nint signals);
 
     [LibraryImport("libc")]
     private static partial int close(int fd);
@@ -97,7 +97,7 @@ internal sealed partial class PacketPort : IDisposable
 
     /// <summary>struct timespec.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    private struct Time
+    private struct NativeTime
     {
         public long Seconds;
         public long Nanoseconds;

@@ -24,7 +24,7 @@ public sealed class SteppedClock
 
     /// <summary>Gives a node a stepped clock from its next start.</summary>
     /// <exception cref="LabException">libfaketime is not installed.</exception>
-    public static SteppedClock Of(LabNode node)
+    public static SteppedClock AttachTo(LabNode node)
     {
         var clock = new SteppedClock(Path.Combine(LabNetwork.StateFolder, $"{node.Name}.clock"));
         clock.Step(TimeSpan.Zero);

@@ -31,7 +31,7 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         (_table, _seeds, _isAuthenticated, _time) = (table, seeds, isAuthenticated, context.Time);
         var self = Self;
         _onChanged = entries => self.Tell(new TableChanged(entries));
-        Receive<TableChanged>(changed => Publish(Outgoing(changed.Entries)));
+        Receive<TableChanged>(changed => Publish(EntriesToSend(changed.Entries)));
     }
 
     public static Props Props(ReplicationContext context, AcmeTable table, ImmutableArray<string> seeds, bool isAuthenticated) =>
@@ -50,7 +50,7 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         UpdatePeers(MinorityDelay);
     }
 
-    protected override IEnumerable<AcmeEntry> ReadAll() => Outgoing(_table.Entries);
+    protected override IEnumerable<AcmeEntry> ReadAll() => EntriesToSend(_table.Entries);
 
     protected override void Merge(IReadOnlyList<AcmeEntry> entries)
     {
@@ -72,17 +72,17 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         foreach (var departed in _others.Select(IdOf).Except(members.Select(IdOf)))
             _digests.Remove(departed);
         (_ownId, _others) = (IdOf(own), [.. members.Where(node => node != own && !node.IsLegacy)]);
-        UpdatePeers(Quorum.Share(snapshot, _seeds) switch
+        UpdatePeers(Quorum.GetReachableShare(snapshot, _seeds) switch
         {
-            SiteShare.Majority => TimeSpan.Zero,
-            SiteShare.Half => HalfDelay,
+            ReachableShare.Majority => TimeSpan.Zero,
+            ReachableShare.Half => HalfDelay,
             _ => MinorityDelay,
         });
     }
 
     private static string IdOf(NodeMember node) => $"{node.Name}/{node.Incarnation}";
 
-    private IEnumerable<AcmeEntry> Outgoing(IEnumerable<AcmeEntry> entries) =>
+    private IEnumerable<AcmeEntry> EntriesToSend(IEnumerable<AcmeEntry> entries) =>
         _isAuthenticated && _ownId is not null ? entries.Append(_table.Digest with { Id = _ownId }) : [];
 
     private void UpdatePeers(TimeSpan orderDelay)

@@ -23,7 +23,7 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     public bool IsUnauthenticated { get; init; }
 
     /// <summary>Returns the reason why this node may not order a certificate now, or null if it may.</summary>
-    public string? Obstacle(TimeProvider time) => this switch
+    public string? ReasonNotToOrder(TimeProvider time) => this switch
     {
         { IsUnauthenticated: true } => "the cluster has no key; create one with haactors cluster-key and restart the nodes",
         _ when time.GetElapsedTime(Since) < OrderDelay => "waiting for a majority of the nodes",
@@ -31,13 +31,13 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     };
 
     /// <summary>True if this node has all entries of its peers, and they have applied all of its own.</summary>
-    public bool AgreeWith(AcmeDigest own) => Digests.Values.All(digest => digest?.Hash == own.Hash);
+    public bool AreInSyncWith(AcmeDigest own) => Digests.Values.All(digest => digest?.Hash == own.Hash);
 
     /// <summary>
     /// Returns the node that orders a certificate: the one that has already started the order, otherwise the first by name. After failures
     /// the next node tries, because one node may be unable to reach the CA.
     /// </summary>
-    public string Orderer(string self, AcmeRenewal renewal)
+    public string SelectOrderingNode(string self, AcmeRenewal renewal)
     {
         var candidates = Digests.Where(peer => peer.Value?.Wanted.Contains(renewal.Id) == true).Select(peer => peer.Key)
             .Append(self).Order(StringComparer.Ordinal).ToList();

@@ -94,7 +94,7 @@ public sealed class AcmeTable(TimeProvider time)
     }
 
     /// <summary>Announces the certificates that this node can order.</summary>
-    public void SetWanted(ImmutableArray<string> ids)
+    public void SetWantedCertificates(ImmutableArray<string> ids)
     {
         lock (_lock)
         {

@@ -36,9 +36,9 @@ internal sealed class AdminActor : ReceiveActor
         (_settings, _status, _time) = (settings, status, time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
-        Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.Page(_settings.Fingerprint, request)));
-        Receive<StatusMessages.ConfigKeys>(page => ReplyIfAny(_configs.Add(page)));
-        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.GetKeyPage(_settings.Fingerprint, request)));
+        Receive<StatusMessages.ConfigKeys>(page => ReplyIfAny(_configs.AddPage(page)));
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<HealthMessages.BackendChanged>(changed => _backends[changed.Backend] = changed);
@@ -48,36 +48,37 @@ internal sealed class AdminActor : ReceiveActor
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
-        Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.Tracks(_settings, _tracks, time)));
+        Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.BuildTable(_settings, _tracks, time)));
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
         Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
-            new AdminMessages.TrafficCsv(HaproxyLines.Of(_settings, _counters, _backends, time), _counters)
+            new AdminMessages.TrafficCsv(HaproxyLines.Build(_settings, _counters, _backends, time), _counters)
             {
-                Servers = HaproxyServerDetails.Of(_settings, _backends),
+                Servers = HaproxyServerDetails.BuildAll(_settings, _backends),
             }));
         Receive<TrafficMessages.ClusterTraffic>(traffic => _clusterTraffic = traffic);
 
-        Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(Vips()) { Gaps = _gaps }));
-        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.Nodes(_settings, _snapshot, time)));
-        Receive<AdminMessages.GetServers>(_ => Sender.Tell(ClusterTables.Servers(_settings, _backends, _traffic, _clusterTraffic)));
-        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.Traffic(_settings, _clusterTraffic, get.WithServers)));
-        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.Health(_settings, _snapshot)));
-        Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(Problems())));
+        Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));
+        Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
+        Receive<AdminMessages.GetServers>(
+            _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic)));
+        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.BuildTable(_settings, _clusterTraffic, get.WithServers)));
+        Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
+        Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(BuildProblemRows())));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
-            Vips(),
-            ClusterTables.Nodes(_settings, _snapshot, time).Rows,
-            ClusterTables.Servers(_settings, _backends, _traffic, _clusterTraffic).Rows,
-            ClusterTables.Health(_settings, _snapshot).Rows,
-            TrafficTables.Traffic(_settings, _clusterTraffic).Rows)
+            BuildVipRows(),
+            ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
+            ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic).Rows,
+            ClusterTables.BuildHealthTable(_settings, _snapshot).Rows,
+            TrafficTables.BuildTable(_settings, _clusterTraffic).Rows)
         {
-            Problems = Problems(),
+            Problems = BuildProblemRows(),
         }));
     }
 
     public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
 
-    private Observation Observe(ClusterSnapshot snapshot) => new(_settings, snapshot, _status.Wire.Current, _time);
+    private ClusterObservation Observe(ClusterSnapshot snapshot) => new(_settings, snapshot, _status.Wire.Current, _time);
 
     // Cluster snapshots arrive at least once a second, so this handler also serves as the retry timer for requests that got no reply.
     private void OnSnapshot(ClusterSnapshot snapshot)
@@ -86,7 +87,7 @@ internal sealed class AdminActor : ReceiveActor
         _status.Membership.Update(snapshot.View.SelfIsUp);
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
-            Context.OnNode(snapshot.View.Nodes[node].Address).Tell(request);
+            Context.SelectOnNode(snapshot.View.Nodes[node].Address).Tell(request);
     }
 
     private void ReplyIfAny(IClusterMessage? reply)
@@ -95,13 +96,13 @@ internal sealed class AdminActor : ReceiveActor
             Sender.Tell(reply);
     }
 
-    private ImmutableArray<AdminMessages.VipRow> Vips()
+    private ImmutableArray<AdminMessages.VipRow> BuildVipRows()
     {
-        var rows = ClusterTables.Vips(_settings, _snapshot, _vips, _slots).Rows;
-        return _snapshot is null ? rows : ObservedOwners.Complete(rows, Observe(_snapshot));
+        var rows = ClusterTables.BuildVipTable(_settings, _snapshot, _vips, _slots).Rows;
+        return _snapshot is null ? rows : ObservedOwners.CompleteRows(rows, Observe(_snapshot));
     }
 
-    private ImmutableArray<StatusMessages.ProblemRow> Problems()
+    private ImmutableArray<StatusMessages.ProblemRow> BuildProblemRows()
     {
         // A reload replaces this actor, possibly during a fault. Until the first snapshot arrives, the status must not appear healthy.
         if (_snapshot is null)
@@ -110,12 +111,12 @@ internal sealed class AdminActor : ReceiveActor
         var seen = Observe(_snapshot);
         return
         [
-            .. _conflicts.Rows(seen),
-            .. OwnerProblems.Rows(seen),
-            .. ProviderProblems.Rows(seen),
-            .. NetworkProblems.Rows(seen, _status.Membership.TimeOutside),
-            .. _configs.Rows(seen),
-            .. ReportedProblems.Rows(_snapshot),
+            .. _conflicts.FindProblems(seen),
+            .. OwnerProblems.Find(seen),
+            .. ProviderProblems.Find(seen),
+            .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
+            .. _configs.FindProblems(seen),
+            .. ReportedProblems.BuildRows(_snapshot),
         ];
     }
 

@@ -15,7 +15,7 @@ namespace HaActors.Actors.Admin;
 internal static class ClusterTables
 {
     /// <summary>Lists every configured VIP with its self-reported owner and this node's own state for it.</summary>
-    public static AdminMessages.VipTable Vips(
+    public static AdminMessages.VipTable BuildVipTable(
         ServiceSettings settings,
         ClusterSnapshot? snapshot,
         IReadOnlyDictionary<string, VipMessages.VipStateChanged> own,
@@ -35,7 +35,7 @@ internal static class ClusterTables
                 ?? new ClusterMessages.OwnedVip(vip.Name, machine!.Since.ToUnixTimeMilliseconds(), machine.Cause);
             var localFault = machine is { State: VipState.Initialize, IsShutDown: false } ? machine.Cause : null;
             var externalMaster = owner is null ? foreign?.GetValueOrDefault(vip.Name) : null;
-            var cause = externalMaster is null ? claim?.Cause : DisplayText.Of(externalMaster);
+            var cause = externalMaster is null ? claim?.Cause : DisplayText.Format(externalMaster);
             var shares = slots is not null && slots.TryGetValue(vip.Name, out var dealt)
                 ? SpreadMembers.WithConnectionCounts(vip.Name, snapshot, dealt)
                 : [];
@@ -43,10 +43,10 @@ internal static class ClusterTables
                 vip.Name,
                 string.Join(' ', vip.Addresses),
                 owner ?? externalMaster?.Address ?? "",
-                DisplayText.Of(machine?.State ?? VipState.Initialize),
+                DisplayText.Format(machine?.State ?? VipState.Initialize),
                 machine?.Priority ?? 0,
                 string.Join(' ', snapshot?.Plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes ?? []),
-                claim is null ? "" : DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(claim.SinceUnixMs)),
+                claim is null ? "" : DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(claim.SinceUnixMs)),
                 cause is null ? localFault ?? "" : localFault is null ? cause : $"{cause}; here: {localFault}")
             {
                 Link = vip.VirtualMac is { } virtualMac ? $"{virtualMac.Link} {vip.RouterMac}" : vip.Interface,
@@ -61,26 +61,26 @@ internal static class ClusterTables
     }
 
     /// <summary>Lists the cluster members and the nodes that should be members. Includes this node even if it is not a member.</summary>
-    public static AdminMessages.NodeTable Nodes(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time)
+    public static AdminMessages.NodeTable BuildNodeTable(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time)
     {
         var owned = (snapshot?.Owners() ?? ImmutableDictionary<string, string>.Empty).CountBy(pair => pair.Value).ToDictionary();
-        var rows = snapshot?.View.Nodes.Values.Select(node => NodeRow(
+        var rows = snapshot?.View.Nodes.Values.Select(node => BuildNodeRow(
             snapshot,
             time,
             node.Name,
             $"{node.Address.Host}:{node.Address.Port}",
-            !node.Reachable ? "unreachable" : snapshot.Stale.Contains(node.Name) ? "silent" : DisplayText.Of(node.Status),
+            !node.Reachable ? "unreachable" : snapshot.Stale.Contains(node.Name) ? "silent" : DisplayText.Format(node.Status),
             snapshot.Reports.GetValueOrDefault(node.Name)?.Weight ?? 0,
             owned.GetValueOrDefault(node.Name)) is var row && node.IsLeaving ? row with { Drained = true } : row).ToList() ?? [];
         if (rows.All(row => row.Name != settings.Node.Name))
-            rows.Add(JoiningSelfRow(settings, snapshot, time));
+            rows.Add(BuildJoiningSelfRow(settings, snapshot, time));
         if (snapshot is not null)
-            rows.AddRange(AbsentNodes.Of(settings, snapshot).Select(lost => DownNodeRow(snapshot, lost)));
+            rows.AddRange(AbsentNodes.Find(settings, snapshot).Select(lost => BuildDownNodeRow(snapshot, lost)));
         return new AdminMessages.NodeTable([.. rows.OrderBy(row => row.Name, StringComparer.Ordinal)]);
     }
 
     /// <summary>Lists every server as this node sees it, with the sessions of all nodes. This node's session counts are current.</summary>
-    public static AdminMessages.ServerTable Servers(
+    public static AdminMessages.ServerTable BuildServerTable(
         ServiceSettings settings,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> backends,
         IReadOnlyDictionary<string, TrafficMessages.BackendTraffic> traffic,
@@ -97,15 +97,15 @@ internal static class ClusterTables
                        backend.Name,
                        server.Server,
                        server.Address,
-                       DisplayText.Of(server.State),
+                       DisplayText.Format(server.State),
                        server.Admin.ToKeyword(),
-                       DisplayText.Of(server.Last),
+                       DisplayText.Format(server.Last),
                        server.Weight,
                        nodes.Sum(node => node.Sessions),
                        nodes.Sum(node => node.Total))
                    {
                        PerNode = string.Join(' ', nodes.Select(node => $"{node.Node}:{node.Sessions}/{node.Total}")),
-                       Since = DisplayText.Of(server.Since),
+                       Since = DisplayText.Format(server.Since),
                        Downs = server.History?.Downs ?? 0,
                        FailedChecks = server.FailedChecks,
                    };
@@ -123,7 +123,7 @@ internal static class ClusterTables
     }
 
     /// <summary>Lists each node's health state for every server of the checked backends.</summary>
-    public static AdminMessages.HealthTable Health(ServiceSettings settings, ClusterSnapshot? snapshot)
+    public static AdminMessages.HealthTable BuildHealthTable(ServiceSettings settings, ClusterSnapshot? snapshot)
     {
         var rows = from backend in settings.Backends
                    let watched = backend.Servers.Where(server => backend.IsChecked(server) || server.Health.Agent is not null)
@@ -142,11 +142,12 @@ internal static class ClusterTables
                        health.Check,
                        health.Detail,
                        Math.Round(health.DurationMs, 3),
-                       DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(health.SinceUnixMs)));
+                       DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(health.SinceUnixMs)));
         return new AdminMessages.HealthTable([.. rows.OrderBy(row => row.Backend).ThenBy(row => row.Server).ThenBy(row => row.Node)]);
     }
 
-    private static AdminMessages.NodeRow JoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time) => NodeRow(
+    private static AdminMessages.NodeRow BuildJoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot,
+        TimeProvider time) => BuildNodeRow(
         snapshot,
         time,
         settings.Node.Name,
@@ -156,13 +157,13 @@ internal static class ClusterTables
         snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
 
     // Builds the row of a node that is down. The row keeps the node's last counter values, so that sums over all nodes do not drop.
-    private static AdminMessages.NodeRow DownNodeRow(ClusterSnapshot snapshot, Absence lost)
+    private static AdminMessages.NodeRow BuildDownNodeRow(ClusterSnapshot snapshot, Absence lost)
     {
         var last = snapshot.LastReports.GetValueOrDefault(lost.Node);
         return new AdminMessages.NodeRow(
             lost.Node,
             lost.Address,
-            DisplayText.Of(MemberStatus.Down),
+            DisplayText.Format(MemberStatus.Down),
             last?.Weight ?? 0,
             0,
             snapshot.Drains.Contains(lost.Node),
@@ -176,11 +177,11 @@ internal static class ClusterTables
         {
             LateWakeUps = last?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = last?.Wire?.WorstLateMs ?? 0,
-            DownSince = lost.UnixMs == 0 ? "" : DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
+            DownSince = lost.UnixMs == 0 ? "" : DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
         };
     }
 
-    private static AdminMessages.NodeRow NodeRow(
+    private static AdminMessages.NodeRow BuildNodeRow(
         ClusterSnapshot? snapshot, TimeProvider time, string name, string address, string status, int weight, int vips)
     {
         var report = snapshot?.Reports.GetValueOrDefault(name);

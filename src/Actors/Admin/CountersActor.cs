@@ -17,7 +17,8 @@ public sealed class CountersActor : ReceiveActor
 {
     private static readonly Type[] SubscribedEvents =
     [
-        typeof(AssociationErrorEvent), typeof(ClusterMessages.Unreadable), typeof(DeadLetter), typeof(Dropped), typeof(UnhandledMessage),
+        typeof(AssociationErrorEvent), typeof(ClusterMessages.UnreadableMessage), typeof(DeadLetter), typeof(Dropped),
+        typeof(UnhandledMessage),
         typeof(Warning), typeof(Error),
     ];
 
@@ -34,13 +35,13 @@ public sealed class CountersActor : ReceiveActor
         (_tally, _redundancy, _dataPlane) = (tally, redundancy, dataPlane);
         Receive<AssociationErrorEvent>(failed =>
             tally.Increment("connections", failed.IsInbound ? "refused" : "failed", KindOf(failed.Cause.Message)));
-        Receive<ClusterMessages.Unreadable>(message => tally.Increment("messages", "unreadable", message.Manifest));
+        Receive<ClusterMessages.UnreadableMessage>(message => tally.Increment("messages", "unreadable", message.Manifest));
         Receive<DeadLetter>(letter => tally.Increment("messages", "undelivered", letter.Message.GetType().Name));
         Receive<Dropped>(letter => tally.Increment("messages", "dropped", letter.Message.GetType().Name));
         Receive<UnhandledMessage>(letter => tally.Increment("messages", "unhandled", letter.Message.GetType().Name));
         Receive<Warning>(logged => CountLog(logged, "warning"));
         Receive<Error>(logged => CountLog(logged, "error"));
-        Receive<AdminMessages.GetCounters>(_ => Sender.Tell(Table()));
+        Receive<AdminMessages.GetCounters>(_ => Sender.Tell(BuildTable()));
     }
 
     public static Props Props(EventTally tally, IRedundancyEngine redundancy, IDataPlane dataPlane) =>
@@ -80,10 +81,10 @@ public sealed class CountersActor : ReceiveActor
         }
     }
 
-    private AdminMessages.CounterTable Table()
+    private AdminMessages.CounterTable BuildTable()
     {
         var adverts = _redundancy.Counters;
-        var traffic = _dataPlane.Read();
+        var traffic = _dataPlane.ReadCounters();
         AdminMessages.CounterRow[] own =
         [
             new("adverts", "sent", "", adverts.AdvertsSent),
@@ -98,12 +99,13 @@ public sealed class CountersActor : ReceiveActor
             new("clients", "waited", "system", traffic.Frontends.Sum(frontend => frontend.AcceptPauses)),
             new("clients", "half-open", "cookies", traffic.Kernel.Cookies),
             new("clients", "half-open", "dropped", traffic.Kernel.Drops),
-            new("clients", "ended", "asked for nothing", traffic.Frontends.Sum(frontend => frontend.OutcomeOf(SessionOutcome.Evicted))),
+            new("clients", "ended", "asked for nothing", traffic.Frontends.Sum(
+                frontend => frontend.GetOutcomeCount(SessionOutcome.Evicted))),
             new(
                 "clients",
                 "ended",
                 "no request in time",
-                traffic.Frontends.Sum(frontend => frontend.OutcomeOf(SessionOutcome.RequestTimeout))),
+                traffic.Frontends.Sum(frontend => frontend.GetOutcomeCount(SessionOutcome.RequestTimeout))),
             new("clients", "ended", "half a body", traffic.Frontends.Sum(frontend => frontend.HalfBodies)),
             .. Http2AbuseLabels.Select((reason, i) =>
                 new AdminMessages.CounterRow("clients", "ended", reason, traffic.Frontends.Sum(frontend => frontend.Offences[i]))),

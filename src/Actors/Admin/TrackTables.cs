@@ -10,7 +10,7 @@ namespace HaActors.Actors.Admin;
 internal static class TrackTables
 {
     /// <summary>Lists every configured track with its state on this node.</summary>
-    public static AdminMessages.TrackTable Tracks(
+    public static AdminMessages.TrackTable BuildTable(
         ServiceSettings settings, IReadOnlyDictionary<string, TrackState> states, TimeProvider time)
     {
         var rows = from track in settings.Tracks
@@ -20,11 +20,11 @@ internal static class TrackTables
                        track.Name,
                        target.Type,
                        target.Text,
-                       state is null ? "pending" : DisplayText.Of(state),
+                       state is null ? "pending" : DisplayText.Format(state),
                        track.Weight,
                        state?.Detail ?? "",
                        string.Join(' ', settings.Vips.Where(vip => vip.Track.Contains(track.Name)).Select(vip => vip.Name)),
-                       state is null ? "" : DisplayText.Of(time.GetUtcNow() - time.GetElapsedTime(state.Timestamp)));
+                       state is null ? "" : DisplayText.Format(time.GetUtcNow() - time.GetElapsedTime(state.Timestamp)));
         return new AdminMessages.TrackTable([.. rows]);
     }
 

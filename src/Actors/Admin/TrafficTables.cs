@@ -8,7 +8,7 @@ namespace HaActors.Actors.Admin;
 /// <summary>Builds the table of per-node traffic from the nodes' reports.</summary>
 internal static class TrafficTables
 {
-    public static AdminMessages.TrafficTable Traffic(
+    public static AdminMessages.TrafficTable BuildTable(
         ServiceSettings settings, TrafficMessages.ClusterTraffic clusterTraffic, bool withServers = true)
     {
         var entries = new TrafficIndex(clusterTraffic.Reports);
@@ -20,11 +20,11 @@ internal static class TrafficTables
             [
                 .. from name in names
                    from each in entries.Of(name.Backend, name.Name)
-                   select Row(name.Backend, each.Node, each.Entry, clusterTraffic),
+                   select BuildRow(name.Backend, each.Node, each.Entry, clusterTraffic),
             ]);
     }
 
-    private static AdminMessages.TrafficRow Row(
+    private static AdminMessages.TrafficRow BuildRow(
         string backend, string node, ClusterMessages.ServerSessions entry, TrafficMessages.ClusterTraffic clusterTraffic)
     {
         var (isFrontend, key) = (backend.Length == 0, (node, backend, entry.Server));
@@ -40,23 +40,23 @@ internal static class TrafficTables
             entry.Waiting,
             entry.Latency,
             entry.Total + clusterTraffic.Before.GetValueOrDefault(key),
-            counts.Of(TrafficCount.BytesIn),
-            counts.Of(TrafficCount.BytesOut))
+            counts.Get(TrafficCount.BytesIn),
+            counts.Get(TrafficCount.BytesOut))
         {
-            Requests = counts.Of(TrafficCount.Requests),
-            Answers1xx = counts.Of(TrafficCount.Responses1xx),
-            Answers2xx = counts.Of(TrafficCount.Responses2xx),
-            Answers3xx = counts.Of(TrafficCount.Responses3xx),
-            Answers4xx = counts.Of(TrafficCount.Responses4xx),
-            Answers5xx = counts.Of(TrafficCount.Responses5xx),
-            AnswersOther = counts.Of(TrafficCount.ResponsesOther),
-            Denied = counts.Of(TrafficCount.Denied),
-            BadRequests = counts.Of(TrafficCount.BadRequests),
-            ConnectErrors = counts.Of(TrafficCount.ConnectErrors),
-            BadAnswers = counts.Of(TrafficCount.BadResponses),
-            Retries = counts.Of(TrafficCount.Retries),
-            Redispatches = counts.Of(TrafficCount.Redispatches),
-            LatencyTotal = counts.Of(TrafficCount.LatencyTotal),
+            Requests = counts.Get(TrafficCount.Requests),
+            Answers1xx = counts.Get(TrafficCount.Responses1xx),
+            Answers2xx = counts.Get(TrafficCount.Responses2xx),
+            Answers3xx = counts.Get(TrafficCount.Responses3xx),
+            Answers4xx = counts.Get(TrafficCount.Responses4xx),
+            Answers5xx = counts.Get(TrafficCount.Responses5xx),
+            AnswersOther = counts.Get(TrafficCount.ResponsesOther),
+            Denied = counts.Get(TrafficCount.Denied),
+            BadRequests = counts.Get(TrafficCount.BadRequests),
+            ConnectErrors = counts.Get(TrafficCount.ConnectErrors),
+            BadAnswers = counts.Get(TrafficCount.BadResponses),
+            Retries = counts.Get(TrafficCount.Retries),
+            Redispatches = counts.Get(TrafficCount.Redispatches),
+            LatencyTotal = counts.Get(TrafficCount.LatencyTotal),
             Latencies = string.Join(' ', counts.Skip((int)TrafficCount.Latency)),
         };
     }

@@ -10,7 +10,7 @@ internal static class AbsentNodes
     /// Returns failed members and configured seeds that were never seen. Such seeds are named by their address and have no timestamp.
     /// Returns nothing if this node is outside the cluster, because it cannot know.
     /// </summary>
-    public static IEnumerable<Absence> Of(ServiceSettings settings, ClusterSnapshot snapshot)
+    public static IEnumerable<Absence> Find(ServiceSettings settings, ClusterSnapshot snapshot)
     {
         if (!snapshot.View.SelfIsUp)
             return [];

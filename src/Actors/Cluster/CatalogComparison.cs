@@ -19,7 +19,7 @@ internal sealed class CatalogComparison
     private static readonly ConditionalWeakTable<ClusterSnapshot, CatalogComparison> Cache = [];
 
     private readonly Dictionary<string, Dictionary<string, CatalogVip>> _vipsByNode;
-    private readonly Dictionary<(string Node, string Vip), Gap> _gaps = [];
+    private readonly Dictionary<(string Node, string Vip), MissingItems> _gaps = [];
 
     private CatalogComparison(List<(string Node, ServiceCatalog Catalog)> catalogs, ImmutableDictionary<string, string> owners)
     {
@@ -33,7 +33,7 @@ internal sealed class CatalogComparison
         {
             var offers = catalogs
                 .Where(each => _vipsByNode[each.Node].ContainsKey(vip.Name) && (vip.Eligible.IsEmpty || vip.Eligible.Contains(each.Node)))
-                .ToDictionary(each => each.Node, each => OfferOf(_vipsByNode[each.Node][vip.Name], each.Catalog, recent[each.Node]));
+                .ToDictionary(each => each.Node, each => ItemsServedBy(_vipsByNode[each.Node][vip.Name], each.Catalog, recent[each.Node]));
             Compare(vip.Name, offers, owners.GetValueOrDefault(vip.Name));
         }
     }
@@ -41,7 +41,7 @@ internal sealed class CatalogComparison
     /// <summary>The VIPs of all catalogs, in name order; empty: the catalogs are equal.</summary>
     public ImmutableArray<CatalogVip> Vips { get; }
 
-    public static CatalogComparison Of(ClusterSnapshot snapshot) => !Differ(snapshot) ? NoDifference : Cache.GetValue(
+    public static CatalogComparison From(ClusterSnapshot snapshot) => !CatalogsDiffer(snapshot) ? NoDifference : Cache.GetValue(
         snapshot,
         static snapshot => new CatalogComparison(
             [.. snapshot.Reports.Values.Where(report => report.Catalog is not null && snapshot.View.Nodes.ContainsKey(report.Node))
@@ -49,14 +49,14 @@ internal sealed class CatalogComparison
             snapshot.Owners()));
 
     /// <summary>Whether the reports show more than one catalog.</summary>
-    public static bool Differ(ClusterSnapshot snapshot) =>
+    public static bool CatalogsDiffer(ClusterSnapshot snapshot) =>
         snapshot.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
 
     /// <summary>
     /// False while the catalogs differ and a reachable node has sent only the hash of its catalog, not the catalog itself.
     /// </summary>
     public static bool IsComplete(ClusterSnapshot snapshot) =>
-        !Differ(snapshot)
+        !CatalogsDiffer(snapshot)
         || snapshot.Reports.Values.All(report =>
             report.CatalogHash is null || report.Catalog is not null || !snapshot.HasCurrentReport(report.Node));
 
@@ -68,38 +68,38 @@ internal sealed class CatalogComparison
         _vipsByNode.TryGetValue(node, out var own) ? [.. Vips.Select(vip => vip.Name).Where(vip => !own.ContainsKey(vip))] : [];
 
     /// <summary>By VIP: the established items that the node lacks, as text.</summary>
-    public ImmutableDictionary<string, string> EstablishedGaps(string node) =>
+    public ImmutableDictionary<string, string> MissingItemsByVip(string node) =>
         _gaps.Where(pair => pair.Key.Node == node && pair.Value.IsEstablished)
             .ToImmutableDictionary(pair => pair.Key.Vip, pair => pair.Value.Text);
 
     /// <summary>Returns null if the node serves everything on the VIP that any other node serves.</summary>
-    public Gap? GapOf(string node, string vip) => _gaps.GetValueOrDefault((node, vip));
+    public MissingItems? FindMissingItems(string node, string vip) => _gaps.GetValueOrDefault((node, vip));
 
     /// <summary>
     /// Returns the items that a node serves on a VIP. The value is true if it has served the item for longer than a rollout takes.
     /// </summary>
-    private static Dictionary<Item, bool> OfferOf(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
+    private static Dictionary<ServedItem, bool> ItemsServedBy(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
     {
-        var items = new Dictionary<Item, bool>();
+        var items = new Dictionary<ServedItem, bool>();
         foreach (var prefix in vip.Addresses)
         {
             var address = prefix.Split('/')[0];
-            Add(new Item($"address {address}", false), vip.KeyOf(prefix));
+            Add(new ServedItem($"address {address}", false), vip.KeyOf(prefix));
             foreach (var listener in catalog.Listeners.Where(listener => listener.Accepts(address)))
             {
                 var port = $"{(address.Contains(':') ? "IPv6 " : "")}{(listener.IsUdp ? "UDP " : "")}port {listener.Port}";
-                Add(new Item($"a frontend on {port}", false), listener.Key());
+                Add(new ServedItem($"a frontend on {port}", false), listener.Key());
                 foreach (var backend in listener.Backends)
-                    Add(new Item($"backend {backend}", true), listener.KeyOf(backend));
+                    Add(new ServedItem($"backend {backend}", true), listener.KeyOf(backend));
             }
         }
 
         return items;
 
-        void Add(Item item, string key) => items[item] = items.GetValueOrDefault(item) || !recent.Contains(key);
+        void Add(ServedItem item, string key) => items[item] = items.GetValueOrDefault(item) || !recent.Contains(key);
     }
 
-    private void Compare(string vip, Dictionary<string, Dictionary<Item, bool>> offers, string? owner)
+    private void Compare(string vip, Dictionary<string, Dictionary<ServedItem, bool>> offers, string? owner)
     {
         var missing = offers.ToDictionary(
             pair => pair.Key, pair => offers.Values.SelectMany(other => MissingFrom(pair.Value, other)).Distinct().ToList());
@@ -107,15 +107,16 @@ internal sealed class CatalogComparison
         foreach (var (node, items) in missing.Where(pair => pair.Value.Count > 0))
         {
             // If every node lacks something, the nodes that lack the fewest established items (see IsEstablished) can still own the VIP.
-            _gaps[(node, vip)] = new Gap(NameList.Of(items.Select(item => item.Text)), established[node] > established.Values.Min());
+            _gaps[(node, vip)] =
+                new MissingItems(NameList.Format(items.Select(item => item.Text)), established[node] > established.Values.Min());
         }
 
-        bool IsEstablished(Item item) => offers.Values.Count(offer => offer.GetValueOrDefault(item)) * 2 >= offers.Count
+        bool IsEstablished(ServedItem item) => offers.Values.Count(offer => offer.GetValueOrDefault(item)) * 2 >= offers.Count
             || (owner is not null && offers.TryGetValue(owner, out var served) && served.GetValueOrDefault(item));
     }
 
     // Missing backends are ignored if the node has a backend that the other node lacks: this may be a rename, which clients cannot see.
-    private static IEnumerable<Item> MissingFrom(Dictionary<Item, bool> own, Dictionary<Item, bool> other)
+    private static IEnumerable<ServedItem> MissingFrom(Dictionary<ServedItem, bool> own, Dictionary<ServedItem, bool> other)
     {
         var mayBeRenamed = own.Keys.Any(item => item.IsBackend && !other.ContainsKey(item));
         return other.Keys.Where(item => !own.ContainsKey(item) && !(item.IsBackend && mayBeRenamed));
@@ -123,7 +124,7 @@ internal sealed class CatalogComparison
 
     /// <summary>The items that a node lacks on a VIP.</summary>
     /// <param name="IsEstablished">Clients rely on the items, and another node serves the VIP more completely.</param>
-    public sealed record Gap(string Text, bool IsEstablished);
+    public sealed record MissingItems(string Text, bool IsEstablished);
 
-    private sealed record Item(string Text, bool IsBackend);
+    private sealed record ServedItem(string Text, bool IsBackend);
 }

@@ -22,10 +22,11 @@ public sealed class ClusterHealthTable
     public IEnumerable<ClusterMessages.HealthReport> Pages => _pages.OrderBy(page => page.Key).Select(page => page.Value.Report);
 
     /// <summary>Returns the stored report that the given one would replace, or null.</summary>
-    public ClusterMessages.HealthReport? PreviousOf(ClusterMessages.HealthReport report) => _pages.GetValueOrDefault(KeyOf(report))?.Report;
+    public ClusterMessages.HealthReport? FindPreviousReport(ClusterMessages.HealthReport report) =>
+        _pages.GetValueOrDefault(KeyOf(report))?.Report;
 
     /// <summary>Returns the health that a node has reported for a server, or null.</summary>
-    public ClusterMessages.ServerHealth? Of(string node, string backend, string server)
+    public ClusterMessages.ServerHealth? Find(string node, string backend, string server)
     {
         // A server that moved to another page is in both until the second page arrives.
         for (var number = 0; _pages.TryGetValue((node, backend, number), out var page); number++)
@@ -38,11 +39,11 @@ public sealed class ClusterHealthTable
     }
 
     /// <summary>Whether a node has found a usable server of a backend.</summary>
-    public bool HasUsable(string node, string backend) =>
+    public bool HasUsableServer(string node, string backend) =>
         PagesOf(node, backend).Exists(page => page.Servers.Any(server => DisplayText.ParseHealthState(server.State)?.IsUsable() == true));
 
     /// <summary>Whether a node has checked the servers of a backend and found all of them down.</summary>
-    public bool HasFailed(string node, string backend) =>
+    public bool AreAllServersDown(string node, string backend) =>
         PagesOf(node, backend) is [{ Servers.IsEmpty: false }, ..] pages
         && pages.TrueForAll(page => page.Servers.All(server => DisplayText.ParseHealthState(server.State)
             is HealthState.Down or HealthState.GoingUp or HealthState.Standby));

@@ -75,7 +75,7 @@ public sealed record ClusterSnapshot(
     }
 
     /// <summary>Sets the nodes whose reports are stale, and discards the state of those that are not members.</summary>
-    public ClusterSnapshot WithStale(ImmutableHashSet<string> stale) =>
+    public ClusterSnapshot WithStaleNodes(ImmutableHashSet<string> stale) =>
         stale.SetEquals(Stale) ? this : (this with { Stale = stale }).Without(stale.Where(name => !View.Nodes.ContainsKey(name)));
 
     /// <summary>Merges a report if it is newer than the stored one.</summary>
@@ -97,7 +97,7 @@ public sealed record ClusterSnapshot(
     /// </summary>
     public ClusterSnapshot With(ClusterMessages.HealthReport report) =>
         !Reports.ContainsKey(report.Node)
-        || Health.PreviousOf(report) is { } known
+        || Health.FindPreviousReport(report) is { } known
         && !IsNewer(report.Node, report.Incarnation, report.Version, known.Incarnation, known.Version)
             ? this
             : this with { Health = Health.With(report) };
@@ -138,7 +138,7 @@ public sealed record ClusterSnapshot(
         var owners = Owners();
         var nodes =
             View.Nodes.Values.Select(node => $"{node.Address.Host}:").Concat(Absent.Entries.Values.Select(lost => lost.Address)).ToList();
-        return reported.Where(vip => !owners.ContainsKey(vip.Vip) && !nodes.Exists(node => HostText.IsOn(node, vip.Address)))
+        return reported.Where(vip => !owners.ContainsKey(vip.Vip) && !nodes.Exists(node => HostText.IsOnHost(node, vip.Address)))
             .GroupBy(vip => vip.Vip)
             .ToImmutableDictionary(claims => claims.Key, claims => claims.MaxBy(vip => vip.Priority)!);
     }
@@ -152,7 +152,7 @@ public sealed record ClusterSnapshot(
         (Reports.TryGetValue(node, out var report) && report.Drained) || (View.Nodes.TryGetValue(node, out var member) && member.IsLeaving);
 
     /// <summary>Whether the node should own no VIPs, because it is drained or stopping.</summary>
-    public bool IsWithdrawn(string node) => Drains.Contains(node) || IsStopping(node);
+    public bool IsDrainedOrStopping(string node) => Drains.Contains(node) || IsStopping(node);
 
     /// <summary>What a node has reported about the provider's route of a VIP. Null if the VIP has no provider there.</summary>
     public RouteStatus? RouteOf(string vip, string? node) =>

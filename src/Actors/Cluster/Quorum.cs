@@ -11,7 +11,7 @@ internal static class Quorum
     /// The node that more than half of the full members report as their leader, or null. Akka elects a leader in each node's own view,
     /// so two nodes that cannot reach each other may both consider themselves the leader.
     /// </summary>
-    public static Address? Leader(ClusterSnapshot snapshot)
+    public static Address? FindLeader(ClusterSnapshot snapshot)
     {
         if (snapshot.View.Leader is not { } leader)
             return null;
@@ -28,8 +28,8 @@ internal static class Quorum
     /// <summary>
     /// True if the plan was made or adopted by the leader that a majority of nodes follows. Also true if that leader is this node.
     /// </summary>
-    public static bool Endorses(ClusterSnapshot snapshot, Plan plan) =>
-        Leader(snapshot) is { } leader
+    public static bool IsEndorsedByLeader(ClusterSnapshot snapshot, Plan plan) =>
+        FindLeader(snapshot) is { } leader
         && (snapshot.View.IsLeader
             || plan.Leader == leader.ToString()
             || snapshot.View.Nodes.Values.Any(node =>
@@ -37,9 +37,9 @@ internal static class Quorum
 
     /// <summary>
     /// Returns the share of the site that this node can reach. The site consists of the members, the seeds and the failed nodes. A node
-    /// that left gracefully or was forgotten is not counted, except that a full <see cref="SiteShare.Majority"/> counts all seeds.
+    /// that left gracefully or was forgotten is not counted, except that a full <see cref="ReachableShare.Majority"/> counts all seeds.
     /// </summary>
-    public static SiteShare Share(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
+    public static ReachableShare GetReachableShare(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
     {
         var members = snapshot.View.Nodes.Values;
         var site = seeds.Except(snapshot.Absent.Entries.Values.Where(absent => absent.IsExpected).Select(absent => absent.Address))
@@ -47,15 +47,15 @@ internal static class Quorum
             .Concat(members.Select(node => node.Endpoint))
             .ToHashSet();
         var reached = snapshot.View.SelfIsUp ? members.Count(node => node.Reachable) : 0;
-        return reached * 2 > site.Union(seeds).Count() ? SiteShare.Majority
-            : reached * 2 > site.Count ? SiteShare.MajorityOfRemaining
-            : reached > 0 && reached * 2 == site.Count ? SiteShare.Half
-            : SiteShare.Minority;
+        return reached * 2 > site.Union(seeds).Count() ? ReachableShare.Majority
+            : reached * 2 > site.Count ? ReachableShare.MajorityOfRemaining
+            : reached > 0 && reached * 2 == site.Count ? ReachableShare.Half
+            : ReachableShare.Minority;
     }
 }
 
-/// <summary>The fraction of the site's nodes that this node can reach; see <see cref="Quorum.Share"/>.</summary>
-internal enum SiteShare
+/// <summary>The fraction of the site's nodes that this node can reach; see <see cref="Quorum.GetReachableShare"/>.</summary>
+internal enum ReachableShare
 {
     Minority,
 

@@ -15,21 +15,21 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
     private const string PlannerName = "planner";
 
-    private readonly Dictionary<long, Pending> _pending = [];
+    private readonly Dictionary<long, PendingCommand> _pending = [];
     private readonly ActiveSettings _settings;
-    private readonly IntentMemory _intent;
+    private readonly IntentHolder _intent;
     private readonly NodeTimings _timings;
     private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
     private long _lastId;
 
-    public CommandActor(ActiveSettings settings, IntentMemory intent, NodeTimings timings)
+    public CommandActor(ActiveSettings settings, IntentHolder intent, NodeTimings timings)
     {
         (_settings, _intent, _timings) = (settings, intent, timings);
 
         Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Pin(move.Vip, move.Node)));
-        Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Release(release.Vip)));
+        Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Unpin(release.Vip)));
         Receive<AdminMessages.DrainNode>(drain => ExecuteInCluster(Commands.Drain(drain.Node, drain.Drain)));
-        Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.Forget(forget.Node)));
+        Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));
         Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
         Receive<ServerMessages.AddServer>(add => Execute(Commands.EnforceEntryLimit(Servers.Add(add))));
         Receive<ServerMessages.SetAddress>(set => Execute(Commands.EnforceEntryLimit(Servers.SetAddress(set))));
@@ -39,7 +39,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetFrontendAdminState>(query =>
             Sender.Tell(new AdminMessages.FrontendAdminState(_intent.Current.Overrides.StateOf("", query.Frontend))));
         Receive<ClusterMessages.PinVip>(pin => ExecuteForLegacyNode(Commands.Pin(pin.Vip, pin.Node)));
-        Receive<ClusterMessages.UnpinVip>(unpin => ExecuteForLegacyNode(Commands.Release(unpin.Vip)));
+        Receive<ClusterMessages.UnpinVip>(unpin => ExecuteForLegacyNode(Commands.Unpin(unpin.Vip)));
         Receive<ClusterMessages.DrainNode>(drain => ExecuteForLegacyNode(Commands.Drain(drain.Node, drain.Drain)));
         Receive<IntentMessages.Written>(OnWritten);
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -47,7 +47,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<TimedOut>(timeout => OnTimedOut(timeout.Id));
     }
 
-    private enum Progress
+    private enum CommandProgress
     {
         /// <summary>
         /// The command has not been written yet. If the leader runs release 0.1, the command stays in this state until that leader has put
@@ -64,7 +64,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private ServerCommands Servers => new(_settings.Current, _settings.Effective, _intent.Current);
 
-    public static Props Props(ActiveSettings settings, IntentMemory intent, NodeTimings timings) =>
+    public static Props Props(ActiveSettings settings, IntentHolder intent, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new CommandActor(settings, intent, timings));
 
     private void ExecuteInCluster(IntentCommand command) =>
@@ -85,7 +85,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             Reply(id, false, $"a later command on {key?.Subject} replaced this one");
 
         var isRedundant = command.Values.All(value => value.MinStamp == 0 && _intent.Current.ValueOf(value.Key) == value.Value);
-        _pending[++_lastId] = new Pending(command with { IsRedundant = isRedundant }, Sender, Progress.Unsent, "");
+        _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, CommandProgress.Unsent, "");
         Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
         SendUnsent();
     }
@@ -105,17 +105,17 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     {
         // Drains and pins wait until the last plan of release 0.1 has been imported, because the import would overwrite them.
         var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _snapshot.Plan);
-        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == Progress.Unsent).ToList())
+        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == CommandProgress.Unsent).ToList())
         {
             if (pending.Command.LegacyRequest is { } request && (_snapshot.View.HasLegacyLeader || isImportDue))
             {
                 if (_snapshot.View.HasLegacyLeader)
-                    Context.SiblingOnNode(_snapshot.View.Leader!, PlannerName).Tell(request);
+                    Context.SelectSiblingOnNode(_snapshot.View.Leader!, PlannerName).Tell(request);
                 Timers.StartSingleTimer(nameof(Resend), Resend.Instance, _timings.ReportInterval);
                 continue;
             }
 
-            _pending[id] = pending with { Progress = Progress.Writing };
+            _pending[id] = pending with { Progress = CommandProgress.Writing };
             Context.Parent.Tell(new IntentMessages.Write(id, pending.Command.Values));
         }
     }
@@ -125,7 +125,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         if (!_pending.TryGetValue(written.Id, out var pending))
             return;
 
-        _pending[written.Id] = pending with { Progress = Progress.Written, Warning = written.Warning };
+        _pending[written.Id] = pending with { Progress = CommandProgress.Written, Warning = written.Warning };
         ReplyToCompleted();
     }
 
@@ -141,7 +141,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private void ReplyToCompleted()
     {
-        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress != Progress.Writing))
+        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress != CommandProgress.Writing))
         {
             var text = pending.Command.Describe(_intent.Current);
             if (pending.Command.IsFollowedBy is not { } isFollowedBy)
@@ -152,8 +152,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     }
 
     // A node that has just joined may not have the plan yet.
-    private bool IsPlanCurrent(Pending pending) =>
-        (pending.Progress == Progress.Written && _snapshot.Plan.Epoch > 0) || _snapshot.IsSettled();
+    private bool IsPlanCurrent(PendingCommand pending) =>
+        (pending.Progress == CommandProgress.Written && _snapshot.Plan.Epoch > 0) || _snapshot.IsSettled();
 
     private void OnTimedOut(long id)
     {
@@ -161,7 +161,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             return;
 
         var seconds = $"{_timings.MoveTimeout.TotalSeconds:0.#} s";
-        if (pending.Progress == Progress.Unsent)
+        if (pending.Progress == CommandProgress.Unsent)
         {
             Reply(id, false, $"the leader did not apply the command to a plan within {seconds}");
         }
@@ -187,7 +187,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             new AdminMessages.ChangeResult(isAccepted, text) { IsRedundant = isAccepted && pending.Command.IsRedundant });
     }
 
-    private sealed record Pending(IntentCommand Command, IActorRef Requester, Progress Progress, string Warning);
+    private sealed record PendingCommand(IntentCommand Command, IActorRef Requester, CommandProgress Progress, string Warning);
 
     private sealed record TimedOut(long Id) : INodeMessage;
 

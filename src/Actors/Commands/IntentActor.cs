@@ -12,7 +12,7 @@ namespace HaActors.Actors.Commands;
 
 /// <summary>
 /// Owns this node's <see cref="OperatorIntent"/>: replicates it through Akka.DistributedData, stores it, and publishes each change. One per
-/// node, created by the guardian. The replicator ends with the actor system, so it is filled from <see cref="IntentMemory"/> at each start.
+/// node, created by the guardian. The replicator ends with the actor system, so it is filled from <see cref="IntentHolder"/> at each start.
 /// </summary>
 public sealed class IntentActor : ReceiveActor, IWithTimers
 {
@@ -30,13 +30,13 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private readonly PendingWrites _writes = new();
     private readonly Dictionary<string, IntentShard> _received = [];
     private readonly string _node;
-    private readonly IntentMemory _memory;
+    private readonly IntentHolder _memory;
     private readonly TimeProvider _time;
     private readonly NodeTimings _timings;
     private readonly IActorRef _replicator = DistributedData.Get(Context.System).Replicator;
     private Membership? _view;
 
-    public IntentActor(string node, IntentMemory memory, TimeProvider time, NodeTimings timings)
+    public IntentActor(string node, IntentHolder memory, TimeProvider time, NodeTimings timings)
     {
         (_node, _memory, _time, _timings) = (node, memory, time, timings);
 
@@ -58,7 +58,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private IEnumerable<NodeMember> Replicas => _view?.ReachablePeers.Where(node => !node.IsLegacy) ?? [];
 
-    public static Props Props(string node, IntentMemory memory, TimeProvider time, NodeTimings timings) =>
+    public static Props Props(string node, IntentHolder memory, TimeProvider time, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new IntentActor(node, memory, time, timings));
 
     protected override void PreStart()
@@ -94,7 +94,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         _received.Clear();
     }
 
-    private IntentEntry EntryFor(IntentValue value) => IntentEntry.After(
+    private IntentEntry EntryFor(IntentValue value) => IntentEntry.CreateNext(
         Intent.Entries.GetValueOrDefault(value.Key),
         value.Key,
         value.Value,

@@ -41,7 +41,7 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             LegacyRequest = new ClusterMessages.PinVip(vip, node),
         });
 
-    public IntentCommand Release(string vip) => !snapshot.Intent.Pins.ContainsKey(vip) && !snapshot.Plan.Pins.ContainsKey(vip)
+    public IntentCommand Unpin(string vip) => !snapshot.Intent.Pins.ContainsKey(vip) && !snapshot.Plan.Pins.ContainsKey(vip)
         ? IntentCommand.Refused($"{vip} is not pinned") with { IsRedundant = settings.Vips.Any(known => known.Name == vip) }
         : new IntentCommand(PinValues(vip, ""), _ => $"{vip} is released")
         {
@@ -59,11 +59,11 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             LegacyRequest = new ClusterMessages.DrainNode(node, drain),
         });
 
-    public IntentCommand Forget(string node)
+    public IntentCommand ForgetNode(string node)
     {
         if (snapshot.View.Nodes.ContainsKey(node))
             return IntentCommand.Refused($"{node} is a member of the cluster: stop it first");
-        if (AbsentNodes.Of(settings, snapshot).FirstOrDefault(lost => lost.Node == node) is not { } absence)
+        if (AbsentNodes.Find(settings, snapshot).FirstOrDefault(lost => lost.Node == node) is not { } absence)
             return IntentCommand.Refused($"there is no node {node} that is down");
 
         return EnforceEntryLimit(new IntentCommand(

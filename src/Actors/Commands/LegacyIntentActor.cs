@@ -16,21 +16,21 @@ internal sealed class LegacyIntentActor : ReceiveActor
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(2);
 
     private readonly string _node;
-    private readonly IntentMemory _intent;
+    private readonly IntentHolder _intent;
     private readonly TimeProvider _time;
     private (OperatorIntent? Intent, string Peers, long At) _sent;
 
-    public LegacyIntentActor(string node, IntentMemory intent, TimeProvider time)
+    public LegacyIntentActor(string node, IntentHolder intent, TimeProvider time)
     {
         (_node, _intent, _time) = (node, intent, time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<ClusterMessages.Overrides>(records => Import(LegacyIntent.FromOverrides(_intent.Current, records.Entries)));
         Receive<ClusterMessages.TrafficReport>(_ => { });
-        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
 
-    public static Props Props(string node, IntentMemory intent, TimeProvider time) =>
+    public static Props Props(string node, IntentHolder intent, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new LegacyIntentActor(node, intent, time));
 
     private void OnSnapshot(ClusterSnapshot snapshot)
@@ -45,8 +45,8 @@ internal sealed class LegacyIntentActor : ReceiveActor
             return;
 
         _sent = (intent, names, _time.GetTimestamp());
-        foreach (var batch in OverrideTable.Batches(intent.Overrides.Entries.Values))
-            peers.ForEach(peer => Context.OnNode(peer.Address).Tell(batch));
+        foreach (var batch in OverrideTable.ToBatches(intent.Overrides.Entries.Values))
+            peers.ForEach(peer => Context.SelectOnNode(peer.Address).Tell(batch));
     }
 
     private void Import(ImmutableArray<IntentEntry> entries)

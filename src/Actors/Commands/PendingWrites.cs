@@ -8,12 +8,12 @@ internal sealed class PendingWrites
 {
     private const string Unconfirmed = "Not all nodes have confirmed the change. They apply it as soon as they can be reached.";
 
-    private readonly Dictionary<long, Pending> _writes = [];
+    private readonly Dictionary<long, PendingWrite> _writes = [];
 
     /// <param name="shards">The number of confirmations to wait for.</param>
     /// <param name="isMember">False if this node is outside the cluster, so the replicator confirms for this node alone.</param>
     public void Add(long id, IActorRef requester, int shards, bool isMember) =>
-        _writes[id] = new Pending(requester, shards, IsSaved: false, isMember ? [] : [Unconfirmed]);
+        _writes[id] = new PendingWrite(requester, shards, IsSaved: false, isMember ? [] : [Unconfirmed]);
 
     public void OnShardConfirmed(long? id) => Update(id, write => write with { Shards = write.Shards - 1 });
 
@@ -26,7 +26,7 @@ internal sealed class PendingWrites
         Warnings = failure is null ? write.Warnings : [.. write.Warnings, failure],
     });
 
-    private void Update(long? id, Func<Pending, Pending> change)
+    private void Update(long? id, Func<PendingWrite, PendingWrite> change)
     {
         if (id is not { } key || !_writes.Remove(key, out var write))
             return;
@@ -38,5 +38,5 @@ internal sealed class PendingWrites
             _writes[key] = write;
     }
 
-    private sealed record Pending(IActorRef Requester, int Shards, bool IsSaved, string[] Warnings);
+    private sealed record PendingWrite(IActorRef Requester, int Shards, bool IsSaved, string[] Warnings);
 }

@@ -15,17 +15,17 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
     {
         var (backend, name) = (command.Backend, command.Server.Name);
         if (BackendOf(configured, backend) is not { } settings)
-            return UnknownBackend(backend);
+            return RefuseUnknownBackend(backend);
         if (Find(effective, backend, name) is not null && !IsAdded(backend, name))
-            return NotAdded(backend, name, "Choose another name.");
-        if (ServerRules.Validate(configured, settings, command.Server.ToSettings(settings.ServerDefaults)) is { } error)
+            return RefuseNotAdded(backend, name, "Choose another name.");
+        if (RuntimeServerValidator.Validate(configured, settings, command.Server.ToSettings(settings.ServerDefaults)) is { } error)
             return IntentCommand.Refused(error);
 
         // A new server must not inherit the state and weight of an earlier one with its name.
-        var stale = IsAdded(backend, name) ? [] : Unset(backend, name, IntentKey.ServerState, IntentKey.ServerWeight);
+        var stale = IsAdded(backend, name) ? [] : BuildUnsetValues(backend, name, IntentKey.ServerState, IntentKey.ServerWeight);
         IntentValue[] values =
         [
-            new(Key(IntentKey.AddedServer, backend, name), command.Server.ToString()),
+            new(CreateKey(IntentKey.AddedServer, backend, name), command.Server.ToString()),
             .. OperatorIntent.ServerValues(backend, name, command.State?.ToKeyword(), null),
             .. stale,
         ];
@@ -37,57 +37,66 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         var (backend, name) = command;
         if (IsAdded(backend, name))
         {
-            var all = Unset(backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight);
+            var all = BuildUnsetValues(backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight);
             return new IntentCommand(all, _ => $"Removed {backend}/{name}");
         }
 
-        if (Unset(backend, name, IntentKey.AddedServer) is { IsEmpty: false } shadowed)
+        if (BuildUnsetValues(backend, name, IntentKey.AddedServer) is { IsEmpty: false } shadowed)
             return new IntentCommand(shadowed, _ => $"Removed the added server {backend}/{name}; the configured one remains");
         if (BackendOf(configured, backend) is null)
-            return UnknownBackend(backend);
+            return RefuseUnknownBackend(backend);
         return Find(effective, backend, name) is null
             ? new IntentCommand([], _ => $"Backend {backend} has no server {name}; nothing was changed")
-            : NotAdded(backend, name, "Remove it there, or set its state to maint.");
+            : RefuseNotAdded(backend, name, "Remove it there, or set its state to maint.");
     }
 
     public IntentCommand SetAddress(ServerMessages.SetAddress command)
     {
         var (backend, name, target) = command;
         if (target is not null && IsAdded(backend, name))
-            return Add(new ServerMessages.AddServer(backend, AddedEntry(backend, name)! with { Host = target.Host, Port = target.Port }));
+        {
+            return Add(
+                new ServerMessages.AddServer(backend, FindAddedEntry(backend, name)! with { Host = target.Host, Port = target.Port }));
+        }
         var server = Find(configured, backend, name);
-        if (target is null && Unset(backend, name, IntentKey.ServerAddress) is var reset && (server is not null || !reset.IsEmpty))
+        if (target is null && BuildUnsetValues(backend, name, IntentKey.ServerAddress) is var reset
+            && (server is not null || !reset.IsEmpty))
+        {
             return new IntentCommand(reset, _ => $"{backend}/{name} has its configured address");
+        }
         if (BackendOf(configured, backend) is not { } settings)
-            return UnknownBackend(backend);
+            return RefuseUnknownBackend(backend);
         if (server is null || target is null)
             return IntentCommand.Refused($"The configuration of backend {backend} has no server {name}.");
 
-        return ServerRules.Validate(configured, settings, server with { Host = target.Host }) is { } error
+        return RuntimeServerValidator.Validate(configured, settings, server with { Host = target.Host }) is { } error
             ? IntentCommand.Refused(error)
             : new IntentCommand(
-                [new IntentValue(Key(IntentKey.ServerAddress, backend, name), target.Address == server.Address ? "" : target.Address)],
+                [new IntentValue(
+                    CreateKey(IntentKey.ServerAddress, backend, name), target.Address == server.Address ? "" : target.Address)],
                 _ => $"{backend}/{name} has the address {target.Address}");
     }
 
     public ServerMessages.ServerStatus StatusOf(string backend, string name) =>
         new(IsAdded(backend, name), intent.Overrides.StateOf(backend, name, Find(effective, backend, name)?.Disabled == true));
 
-    private bool IsAdded(string backend, string name) => AddedEntry(backend, name) is not null && Find(configured, backend, name) is null;
+    private bool IsAdded(string backend, string name) =>
+        FindAddedEntry(backend, name) is not null && Find(configured, backend, name) is null;
 
-    private ServerEntry? AddedEntry(string backend, string name) =>
-        ServerEntry.TryParse(intent.ValueOf(Key(IntentKey.AddedServer, backend, name)));
+    private ServerEntry? FindAddedEntry(string backend, string name) =>
+        ServerEntry.TryParse(intent.ValueOf(CreateKey(IntentKey.AddedServer, backend, name)));
 
-    private ImmutableArray<IntentValue> Unset(string backend, string name, params string[] kinds) =>
-        [.. from kind in kinds let key = Key(kind, backend, name) where intent.ValueOf(key).Length > 0 select new IntentValue(key, "")];
+    private ImmutableArray<IntentValue> BuildUnsetValues(string backend, string name, params string[] kinds) =>
+        [.. from kind in kinds let key = CreateKey(kind, backend, name) where intent.ValueOf(key)
+            .Length > 0 select new IntentValue(key, "")];
 
-    private IntentCommand NotAdded(string backend, string name, string advice) => IntentCommand.Refused(
+    private IntentCommand RefuseNotAdded(string backend, string name, string advice) => IntentCommand.Refused(
         $"{backend}/{name} is defined by the {(Find(configured, backend, name) is null ? "discovery source" : "configuration")}. {advice}");
 
-    private IntentCommand UnknownBackend(string backend) =>
+    private IntentCommand RefuseUnknownBackend(string backend) =>
         IntentCommand.Refused($"Unknown backend {backend}. Backends: {string.Join(", ", configured.Backends.Select(each => each.Name))}");
 
-    private static IntentKey Key(string kind, string backend, string name) => new(kind, $"{backend}/{name}");
+    private static IntentKey CreateKey(string kind, string backend, string name) => new(kind, $"{backend}/{name}");
 
     private static BackendSettings? BackendOf(ServiceSettings settings, string name) =>
         settings.Backends.FirstOrDefault(backend => backend.Name == name);

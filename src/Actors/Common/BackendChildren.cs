@@ -15,7 +15,7 @@ internal sealed class BackendChildren(IActorContext context)
 
     public IActorRef Start(Props props, string name, string backend)
     {
-        var child = context.Watch(context.ActorOf(props, ChildSupervision.PathElement(name)));
+        var child = context.Watch(context.ActorOf(props, ChildSupervision.EscapeActorName(name)));
         _backends[child] = backend;
         return child;
     }

@@ -22,7 +22,7 @@ internal static class ChildSupervision
             $"{ended.ActorRef.Path.Name} failed more than {MaxRestarts} times within {RestartWindow.TotalSeconds} s");
 
     /// <summary>Escapes a name for use in an actor path. Configured names can contain any character.</summary>
-    public static string PathElement(string name) => Uri.EscapeDataString(name);
+    public static string EscapeActorName(string name) => Uri.EscapeDataString(name);
 }
 
 /// <summary>Thrown by a supervisor to escalate after a child has exceeded the restart limit.</summary>

@@ -4,7 +4,7 @@ namespace HaActors.Actors.Common;
 internal static class NameList
 {
     /// <summary>For example "v1, v2, v3 and 40 more".</summary>
-    public static string Of(IEnumerable<string> names, int max = 6)
+    public static string Format(IEnumerable<string> names, int max = 6)
     {
         var all = names.Distinct().ToList();
         return all.Count <= max ? string.Join(", ", all) : $"{string.Join(", ", all.Take(max))} and {all.Count - max} more";

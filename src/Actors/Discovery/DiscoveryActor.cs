@@ -31,7 +31,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     private readonly DiscoveredServers _lists;
     private readonly Dictionary<string, (BackendSettings Backend, ServerSource Source)> _sources;
 
-    public DiscoveryActor(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentMemory intent)
+    public DiscoveryActor(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent)
         : base("discovered servers", context)
     {
         (_settings, _context, _lists) = (settings, context, lists);
@@ -41,12 +41,12 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         Receive<LookupDue>(due => LookUp(due.Backend));
         Receive<LookupEnded>(ended => OnLookupEnded(_sources[ended.Backend].Backend, ended.Lookup));
         Receive<ServerMessages.ServersReplaced>(replaced => ReportEmptyBackends(replaced.Next));
-        Receive<ServerMessages.GetSources>(_ => Sender.Tell(SourceTables.Of(settings, lists, intent.Current, Now)));
+        Receive<ServerMessages.GetDiscoverySources>(_ => Sender.Tell(SourceTables.Build(settings, lists, intent.Current, Now)));
     }
 
     private long Now => _context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public static Props Props(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentMemory intent) =>
+    public static Props Props(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent) =>
         Akka.Actor.Props.Create(() => new DiscoveryActor(settings, context, lists, intent));
 
     protected override void PreStart()
@@ -54,7 +54,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         _context.Problems.Clear(FailedKind, backend => !_sources.ContainsKey(backend));
         ReportEmptyBackends(_settings);
         // Notifies even without a change, because a reload may have discarded the previous actor's last notification.
-        NotifyIf(_lists.Retain(IsWanted) || _sources.Count > 0);
+        NotifyIfChanged(_lists.Retain(ShouldKeep) || _sources.Count > 0);
         foreach (var backend in _sources.Keys)
             LookUp(backend);
     }
@@ -71,10 +71,10 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     protected override void Merge(IReadOnlyList<DiscoveredList> entries)
     {
-        foreach (var list in entries.Where(list => IsShared(list.Backend) && IsWanted(list)))
+        foreach (var list in entries.Where(list => IsShared(list.Backend) && ShouldKeep(list)))
         {
             if (list.Stamp > (_lists.Find(list.Backend, list.Node)?.Stamp ?? 0))
-                NotifyIf(_lists.Set(list));
+                NotifyIfChanged(_lists.Set(list));
         }
     }
 
@@ -83,7 +83,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private void OnLookupEnded(BackendSettings backend, LookupResult result)
     {
-        var errors = result.Servers?.Select(server => ServerRules.Validate(_settings, backend, server.ToSettings(backend.ServerDefaults)));
+        var errors = result.Servers?.Select(
+            server => RuntimeServerValidator.Validate(_settings, backend, server.ToSettings(backend.ServerDefaults)));
         if (errors?.FirstOrDefault(error => error is not null) is { } invalid)
             result = LookupResult.Failed(invalid);
 
@@ -94,7 +95,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         if (list.Error != before.Error || !list.Servers.SequenceEqual(before.Servers) || Age(before) >= RefreshInterval)
             list = list with { Stamp = Math.Max(Now, before.Stamp + 1) };
 
-        NotifyIf(_lists.Set(list) | _lists.Retain(IsWanted));
+        NotifyIfChanged(_lists.Set(list) | _lists.Retain(ShouldKeep));
         if (list.Stamp != before.Stamp && IsShared(backend.Name))
             Publish([list]);
         ReportError(backend, result, isNew: list.Error != before.Error);
@@ -134,15 +135,15 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
             _context.Problems.Raise(EmptyKind, backend, $"Discovery found no server for backend {backend}.", ProblemSeverity.Bad);
     }
 
-    private void NotifyIf(bool hasChanged)
+    private void NotifyIfChanged(bool hasChanged)
     {
         if (hasChanged)
-            Context.Parent.Tell(new ServerMessages.ListsChanged());
+            Context.Parent.Tell(new ServerMessages.DiscoveredServersChanged());
     }
 
     private bool IsShared(string backend) => _sources.TryGetValue(backend, out var each) && each.Backend.Discovery is DockerDiscovery;
 
-    private bool IsWanted(DiscoveredList list) =>
+    private bool ShouldKeep(DiscoveredList list) =>
         list.Node == _context.Node ? _sources.ContainsKey(list.Backend) : IsShared(list.Backend) && Age(list) < PeerListLifetime;
 
     private TimeSpan Age(DiscoveredList list) => TimeSpan.FromMilliseconds(Math.Clamp(Now - list.Stamp, 0, int.MaxValue));

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Discovery;
 /// </summary>
 internal static class EffectiveServers
 {
-    public static ServiceSettings Of(ServiceSettings configured, OperatorIntent intent, DiscoveredServers discovered)
+    public static ServiceSettings Compute(ServiceSettings configured, OperatorIntent intent, DiscoveredServers discovered)
     {
         return configured.Backends.Any(IsDynamic)
             ? configured with { Backends = [.. configured.Backends.Select(backend => IsDynamic(backend) ? Combine(backend) : backend)] }
@@ -20,7 +20,7 @@ internal static class EffectiveServers
         BackendSettings Combine(BackendSettings backend)
         {
             var added = intent.Servers[backend.Name].Where(entry => entry.Kind == IntentKey.AddedServer).Select(entry => entry.Value);
-            var found = backend.Discovery is null ? [] : discovered.Of(backend.Name).SelectMany(list => list.Servers);
+            var found = backend.Discovery is null ? [] : discovered.GetLists(backend.Name).SelectMany(list => list.Servers);
             var others = added.Concat(found).Select(line => ServerEntry.Parse(line).ToSettings(backend.ServerDefaults));
             return backend with
             {
@@ -37,7 +37,7 @@ internal static class EffectiveServers
     }
 
     /// <summary>Returns the backends in both settings whose servers or discovery state differ. Such changes need no reload.</summary>
-    public static IEnumerable<BackendSettings> Changed(ServiceSettings before, ServiceSettings after) =>
+    public static IEnumerable<BackendSettings> FindChangedBackends(ServiceSettings before, ServiceSettings after) =>
         from old in before.Backends
         join next in after.Backends on old.Name equals next.Name
         where !ReferenceEquals(old, next)

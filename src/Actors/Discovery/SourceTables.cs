@@ -9,12 +9,12 @@ namespace HaActors.Actors.Discovery;
 /// <summary>Builds the table of <c>pbm discovery show</c>.</summary>
 internal static class SourceTables
 {
-    public static ServerMessages.SourceTable Of(ServiceSettings settings, DiscoveredServers lists, OperatorIntent intent, long nowUnixMs)
+    public static ServerMessages.SourceTable Build(ServiceSettings settings, DiscoveredServers lists, OperatorIntent intent, long nowUnixMs)
     {
         var discovered = from backend in settings.Backends
                          let source = backend.Discovery
                          where source is not null
-                         from list in lists.Of(backend.Name).DefaultIfEmpty(new(backend.Name, settings.Node.Name, [], 0, 0, ""))
+                         from list in lists.GetLists(backend.Name).DefaultIfEmpty(new(backend.Name, settings.Node.Name, [], 0, 0, ""))
                          select Row(
                              backend.Name, source.Type, source.Target, list.Node, list.Servers.Length, list.UpdatedUnixMs, list.Error);
         var commands = from backend in intent.Servers
@@ -32,7 +32,7 @@ internal static class SourceTables
             node,
             servers,
             updated == 0 ? null : Math.Max(0, nowUnixMs - updated) / 1000,
-            updated == 0 ? "" : DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(updated)),
+            updated == 0 ? "" : DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(updated)),
             error);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         {
             foreach (var certificate in InUse())
             {
-                if (certificate.Warning(time.GetUtcNow().UtcDateTime) is not { } warning)
+                if (certificate.GetWarning(time.GetUtcNow().UtcDateTime) is not { } warning)
                     continue;
 
                 _log.Warning("{0}: {1}", certificate.Key, warning);
@@ -53,7 +53,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
             Sender.Tell(new AdminMessages.CertificateTable([.. InUse().Select(each => RowOf(each, time.GetUtcNow().UtcDateTime))])));
 
         ImmutableArray<CertificateExpiry> InUse() =>
-            [.. CertificateExpiry.Of(settings, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
+            [.. CertificateExpiry.ListAll(settings, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -79,7 +79,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _live.Changed -= _onRenewed;
 
-    private static string Format(DateTime time) => DisplayText.Of(new DateTimeOffset(time, TimeSpan.Zero));
+    private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
 
     private AdminMessages.CertificateRow RowOf(CertificateExpiry certificate, DateTime now)
     {
@@ -94,7 +94,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
                 _ when isPlaceholder => "pending",
                 _ => now < certificate.WarnsFrom ? "valid" : "expiring",
             },
-            Renews = status?.Next is { } next ? DisplayText.Of(next) : "",
+            Renews = status?.Next is { } next ? DisplayText.Format(next) : "",
             Warns = isPlaceholder ? "" : Format(certificate.WarnsFrom),
             Failures = status?.Failures,
             Error = status?.Error ?? "",
@@ -108,7 +108,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         foreach (var certificate in expired)
         {
             var text = $"the certificate {certificate.ChainFile} expired at "
-                + $"{DisplayText.Of(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
+                + $"{DisplayText.Format(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
             problems.Raise(ProblemKind, certificate.ChainFile, text, ProblemSeverity.Bad);
         }
 

@@ -16,7 +16,7 @@ internal static class ChangeEvents
     public readonly record struct Change(string Kind, string Subject, string Text, double GapMs = -1);
 
     /// <summary>Returns the event for a transition of this node's VIP state machine. Starting as Backup is not an event.</summary>
-    public static Change? Of(VipMessages.VipStateChanged? before, VipMessages.VipStateChanged now)
+    public static Change? Detect(VipMessages.VipStateChanged? before, VipMessages.VipStateChanged now)
     {
         var (from, to) = (before?.State, now.State);
         if (from == to || (from is null && to == Net.Redundancy.VipState.Backup))
@@ -25,19 +25,19 @@ internal static class ChangeEvents
         return new Change(
             "vip",
             now.Vip,
-            $"{(from is { } state ? $"{DisplayText.Of(state)} to " : "")}{DisplayText.Of(to)}: "
+            $"{(from is { } state ? $"{DisplayText.Format(state)} to " : "")}{DisplayText.Format(to)}: "
             + $"{DescribeCause(now)}{(now.Timing.Length > 0 ? $" ({now.Timing})" : "")}",
             now.GapMs);
     }
 
     /// <summary>Returns the event for a track whose effect changed. A track that passes from the start has none.</summary>
-    public static Change? Of(TrackState? before, TrackState now) =>
+    public static Change? Detect(TrackState? before, TrackState now) =>
         now.IsPending || before?.Effect == now.Effect && !before.IsPending || (before is null or { IsPending: true } && now.IsGood)
             ? null
-            : new Change("track", now.Name, $"{DisplayText.Of(now)}: {now.Detail}");
+            : new Change("track", now.Name, $"{DisplayText.Format(now)}: {now.Detail}");
 
     /// <summary>Returns events for the servers of a backend that went up or down or have a new warning.</summary>
-    public static IEnumerable<Change> Of(HealthMessages.BackendChanged? before, HealthMessages.BackendChanged now)
+    public static IEnumerable<Change> Detect(HealthMessages.BackendChanged? before, HealthMessages.BackendChanged now)
     {
         var known = before?.Servers.ToDictionary(server => server.Server);
         var hasFirst = false;
@@ -48,11 +48,12 @@ internal static class ChangeEvents
             hasFirst |= isFirst;
             var hasChanged = isFirst
                 ? InitialCheckPolicy.IsReportedIndividually(server.State, now.Servers.Length)
-                : last!.State.Settled() != server.State.Settled();
+                : last!.State.ToStableState() != server.State.ToStableState();
             if (hasChanged && server.State != HealthState.Starting)
             {
                 yield return new Change(
-                    "server", $"{now.Backend}/{server.Server}", $"{DisplayText.Of(server.State.Settled())}: {DisplayText.Of(server.Last)}");
+                    "server", $"{now.Backend}/{server.Server}",
+                    $"{DisplayText.Format(server.State.ToStableState())}: {DisplayText.Format(server.Last)}");
             }
 
             if (server.Last.Warning.Length > 0 && server.Last.Warning != last?.Last.Warning)
@@ -60,7 +61,7 @@ internal static class ChangeEvents
         }
 
         if (hasFirst
-            && InitialCheckPolicy.AreSummarized(now.Servers.Length)
+            && InitialCheckPolicy.ShouldSummarize(now.Servers.Length)
             && now.Servers.All(server => server.State != HealthState.Starting))
         {
             yield return new Change(
@@ -71,9 +72,9 @@ internal static class ChangeEvents
     }
 
     /// <summary>Returns the events for a new plan. The node that made the plan records them.</summary>
-    public static IEnumerable<Change> Of(Plan before, Plan now)
+    public static IEnumerable<Change> Detect(Plan before, Plan now)
     {
-        var moved = now.Rankings.Where(pair => FirstOf(before, pair.Key) != FirstOf(now, pair.Key)).ToList();
+        var moved = now.Rankings.Where(pair => PlannedOwnerOf(before, pair.Key) != PlannedOwnerOf(now, pair.Key)).ToList();
         yield return new Change("plan", now.Epoch.ToString(System.Globalization.CultureInfo.InvariantCulture),
             $"{moved.Count} of {now.Rankings.Count} VIPs move to other nodes");
         foreach (var (vip, ranking) in moved)
@@ -90,7 +91,7 @@ internal static class ChangeEvents
     }
 
     /// <summary>Returns events for members that joined, left or became unreachable. The leader records them.</summary>
-    public static IEnumerable<Change> Of(Membership before, Membership now)
+    public static IEnumerable<Change> Detect(Membership before, Membership now)
     {
         foreach (var name in now.Nodes.Keys.Union(before.Nodes.Keys))
         {
@@ -108,11 +109,11 @@ internal static class ChangeEvents
         _ => null,
     };
 
-    private static string StateOf(NodeMember node) => node.Reachable ? DisplayText.Of(node.Status) : "unreachable";
+    private static string StateOf(NodeMember node) => node.Reachable ? DisplayText.Format(node.Status) : "unreachable";
 
     // Returns the node that the plan ranks first for the VIP. Null if the VIP is not planned yet. Empty if no node may own the VIP, which
     // also causes an event.
-    private static string? FirstOf(Plan plan, string vip) =>
+    private static string? PlannedOwnerOf(Plan plan, string vip) =>
         plan.Rankings.TryGetValue(vip, out var ranking) ? ranking.Nodes.FirstOrDefault() ?? "" : null;
 
     // Describes the cause in plain words. The Cause property keeps the terms of RFC 6527, because scripts read it.

@@ -39,7 +39,7 @@ internal sealed class EventBuffer(int capacity)
 
     /// <summary>The newest matching events, oldest first by the clocks of their nodes.</summary>
     /// <param name="after">Only events with a higher number.</param>
-    public IEnumerable<EventMessages.NodeEvent> Newest(int count, long after, Func<EventMessages.NodeEvent, bool> predicate) =>
+    public IEnumerable<EventMessages.NodeEvent> GetNewest(int count, long after, Func<EventMessages.NodeEvent, bool> predicate) =>
         _events.Values
             .Where(entry => entry.Number > after && predicate(entry.Event))
             .Select(entry => entry.Event)

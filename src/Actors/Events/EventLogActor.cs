@@ -23,7 +23,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
     private readonly string _node;
     private readonly TimeProvider _time;
     private readonly KernelDriftEvents _driftEvents;
-    private Action<KernelDriftEvents.Loss>? _listener;
+    private Action<KernelDriftEvents.Drift>? _listener;
     private readonly long _incarnation;
     private readonly EventBuffer _buffer;
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
@@ -50,7 +50,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         Receive<EventMessages.KernelStateRemoved>(taken => Record([new ChangeEvents.Change("system", taken.Subject, taken.Text)]));
         Receive<EventMessages.CommandExecuted>(ordered => Record([new ChangeEvents.Change("order", ordered.Subject, ordered.Text)]));
         Receive<TrafficMessages.FrontendWarning>(warning => Record([new ChangeEvents.Change("frontend", warning.Frontend, warning.Text)]));
-        Receive<ReleaseHeld>(_ => Record([]));
+        Receive<FlushHeldEvents>(_ => Record([]));
         Receive<GossipMessages.PlanMade>(made => OnPlanMade(made.Plan));
         Receive<EventMessages.GetEvents>(OnGetEvents);
     }
@@ -68,7 +68,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
     protected override void PostStop() => _driftEvents.Lost -= _listener;
 
-    protected override IEnumerable<EventMessages.NodeEvent> ReadAll() => [.. _buffer.Newest(int.MaxValue, 0, _ => true)];
+    protected override IEnumerable<EventMessages.NodeEvent> ReadAll() => [.. _buffer.GetNewest(int.MaxValue, 0, _ => true)];
 
     protected override bool IsValid(EventMessages.NodeEvent entry) =>
         entry.UnixMs >= 0 && entry.UnixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -87,7 +87,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
             return;
 
         if (_snapshot is { } before && snapshot.View.IsLeader)
-            Record(ChangeEvents.Of(before.View, snapshot.View));
+            Record(ChangeEvents.Detect(before.View, snapshot.View));
 
         // Keep the newer plan: a plan that this node has made reaches this actor before the snapshot that contains it.
         (_snapshot, _plan) = (snapshot, snapshot.Plan.Supersedes(_plan) ? snapshot.Plan : _plan);
@@ -95,7 +95,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
     private void OnVipChanged(VipMessages.VipStateChanged changed)
     {
-        if (ChangeEvents.Of(_vips.GetValueOrDefault(changed.Vip), changed) is { } change)
+        if (ChangeEvents.Detect(_vips.GetValueOrDefault(changed.Vip), changed) is { } change)
             Record([change]);
 
         _vips[changed.Vip] = changed;
@@ -103,13 +103,13 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
     private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
-        Record(ChangeEvents.Of(_backends.GetValueOrDefault(changed.Backend), changed));
+        Record(ChangeEvents.Detect(_backends.GetValueOrDefault(changed.Backend), changed));
         _backends[changed.Backend] = changed;
     }
 
     private void OnTrackChanged(TrackMessages.TrackChanged changed)
     {
-        if (ChangeEvents.Of(_tracks.GetValueOrDefault(changed.State.Name), changed.State) is { } change)
+        if (ChangeEvents.Detect(_tracks.GetValueOrDefault(changed.State.Name), changed.State) is { } change)
             Record([change]);
 
         _tracks[changed.State.Name] = changed.State;
@@ -117,7 +117,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
     private void OnPlanMade(Plan plan)
     {
-        Record(ChangeEvents.Of(_plan, plan));
+        Record(ChangeEvents.Detect(_plan, plan));
         _plan = plan;
     }
 
@@ -133,15 +133,15 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
         Merge(events);
         Publish(events);
-        if (_limiter.IsHolding && !Timers.IsTimerActive(nameof(ReleaseHeld)))
-            Timers.StartSingleTimer(nameof(ReleaseHeld), ReleaseHeld.Instance, ReleaseInterval);
+        if (_limiter.IsHolding && !Timers.IsTimerActive(nameof(FlushHeldEvents)))
+            Timers.StartSingleTimer(nameof(FlushHeldEvents), FlushHeldEvents.Instance, ReleaseInterval);
     }
 
     private void OnGetEvents(EventMessages.GetEvents query) => Sender.Tell(new EventMessages.EventTable(
         [
-            .. _buffer.Newest(query.Last, query.After, nodeEvent => IsAbout(nodeEvent, query.Subject))
+            .. _buffer.GetNewest(query.Last, query.After, nodeEvent => IsAbout(nodeEvent, query.Subject))
                 .Select(nodeEvent => new EventMessages.EventRow(
-                    DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(nodeEvent.UnixMs)),
+                    DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(nodeEvent.UnixMs)),
                     nodeEvent.Node,
                     nodeEvent.Kind,
                     nodeEvent.Subject,
@@ -155,8 +155,8 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         subject.Length == 0 || nodeEvent.Subject == subject || nodeEvent.Node == subject
         || (nodeEvent.Kind == "order" && subject.StartsWith($"{nodeEvent.Subject}/", StringComparison.Ordinal));
 
-    private sealed class ReleaseHeld : INodeMessage
+    private sealed class FlushHeldEvents : INodeMessage
     {
-        public static readonly ReleaseHeld Instance = new();
+        public static readonly FlushHeldEvents Instance = new();
     }
 }

@@ -32,7 +32,7 @@ internal sealed class EventRateLimiter
     public List<ChangeEvents.Change> Filter(IEnumerable<ChangeEvents.Change> changes, TimeSpan now)
     {
         List<ChangeEvents.Change> passed =
-            [.. _holding.Where(bucket => bucket.Due <= now).ToArray().Select(bucket => Release(bucket, now))];
+            [.. _holding.Where(bucket => bucket.Due <= now).ToArray().Select(bucket => ReleaseHeldEvent(bucket, now))];
         foreach (var change in changes)
             Add(change, BucketOf(change, now), now, passed);
         return passed;
@@ -44,7 +44,7 @@ internal sealed class EventRateLimiter
         if (isNewText || (bucket.Held == 0 && bucket.FullAt - now <= (Burst - 1) * RefillInterval))
         {
             if (bucket.Held > 0)
-                passed.Add(Release(bucket, now));
+                passed.Add(ReleaseHeldEvent(bucket, now));
             bucket.TakeToken(now);
             passed.Add(change);
             return;
@@ -56,7 +56,7 @@ internal sealed class EventRateLimiter
         bucket.Latest = change;
     }
 
-    private ChangeEvents.Change Release(Bucket bucket, TimeSpan now)
+    private ChangeEvents.Change ReleaseHeldEvent(Bucket bucket, TimeSpan now)
     {
         var count = bucket.Held == 1 ? "" : $"latest of {bucket.Held} repeats: ";
         _holding.Remove(bucket);
@@ -76,13 +76,13 @@ internal sealed class EventRateLimiter
         }
 
         // Plan epochs and session ids are subjects that never recur.
-        var key = (change.Kind, Subject: IsNumbered(change) ? "" : change.Subject);
+        var key = (change.Kind, Subject: HasNumberedSubject(change) ? "" : change.Subject);
         if (_buckets.Count >= MaxSubjects && !_buckets.ContainsKey(key))
             key.Subject = "";
         return _buckets.TryGetValue(key, out var bucket) ? bucket : _buckets[key] = new Bucket();
     }
 
-    private static bool IsNumbered(ChangeEvents.Change change) =>
+    private static bool HasNumberedSubject(ChangeEvents.Change change) =>
         change.Kind == "plan" ? change.Subject.All(char.IsAsciiDigit) : change.Subject.StartsWith("session ", StringComparison.Ordinal);
 
     private sealed class Bucket

@@ -53,9 +53,10 @@ internal sealed class NotifyActor : ReceiveActor
             return;
         }
 
-        _log.Warning("{0}: {1} failed: {2}", subject, key, DisplayText.Of(end));
-        _problems.Raise(ProblemKind, program, $"the program {key} of {subject} failed: {DisplayText.Of(end)}", lifetime: ProblemLifetime);
-        Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {DisplayText.Of(end)}"));
+        _log.Warning("{0}: {1} failed: {2}", subject, key, DisplayText.Format(end));
+        _problems.Raise(
+            ProblemKind, program, $"the program {key} of {subject} failed: {DisplayText.Format(end)}", lifetime: ProblemLifetime);
+        Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {DisplayText.Format(end)}"));
     }
 
     private sealed record ProgramExited(NotifyOutcome Outcome) : INodeMessage;

@@ -15,7 +15,7 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
     private long _lastResend;     // the last report that included an unchanged entry
 
     /// <summary>Returns the entries for the next report.</summary>
-    public List<T> Next(IEnumerable<T> table)
+    public List<T> SelectForNextReport(IEnumerable<T> table)
     {
         _report++;
         var old = new List<T>();
@@ -32,8 +32,8 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
 
         if (old.Count > 0
             && _report - _lastResend >= ReportsPerResend
-            && old.MinBy(ReportOf) is var oldest
-            && _report - ReportOf(oldest!) >= MinResendAge)
+            && old.MinBy(LastReportNumberOf) is var oldest
+            && _report - LastReportNumberOf(oldest!) >= MinResendAge)
         {
             next.Add(oldest!);
             _lastResend = _report;
@@ -44,10 +44,10 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
     }
 
     /// <summary>Marks all entries as unsent, for a new peer.</summary>
-    public void Forget() => _sent.Clear();
+    public void MarkAllUnsent() => _sent.Clear();
 
     /// <summary>Drops a removed entry, so that a later entry with the same name counts as changed.</summary>
-    public void Forget(string name) => _sent.Remove(name);
+    public void Remove(string name) => _sent.Remove(name);
 
-    private long ReportOf(T entry) => _sent[nameOf(entry)].Report;
+    private long LastReportNumberOf(T entry) => _sent[nameOf(entry)].Report;
 }

@@ -55,23 +55,23 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         Receive<GossipMessages.PlanMade>(made => OnLocalPlan(made.Plan));
         Receive<Plan>(OnPlanOffered);
         Receive<OperatorIntent>(OnIntentChanged);
-        Receive<VipMessages.VipStateChanged>(changed => UpdateFacts(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
+        Receive<VipMessages.VipStateChanged>(changed => UpdateLocalState(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
         Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<TrafficMessages.NodeTraffic>(traffic => _facts = _facts with { Traffic = traffic });
         Receive<TrackMessages.TrackChanged>(changed =>
-            UpdateFacts(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
+            UpdateLocalState(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
         Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
-        Receive<GossipMessages.NodeStopping>(_ => UpdateFacts(_facts with { Drained = true }));
+        Receive<GossipMessages.NodeStopping>(_ => UpdateLocalState(_facts with { Drained = true }));
         // Reported immediately, because clients wait until the peers know.
-        Receive<SpreadMessages.SpreadMembersChanged>(_ => Report());
+        Receive<SpreadMessages.SpreadMembersChanged>(_ => ReportToPeers());
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<StatusChanged>(_ => ScheduleReport());
         var actor = Self;
         _onStatusChanged = () => actor.Tell(new StatusChanged());
-        Receive<SendReports>(_ => Report());
+        Receive<SendReports>(_ => ReportToPeers());
         Receive<PublishSnapshot>(_ => PublishChange(_snapshot));
         Receive<Tick>(_ => OnTick());
-        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -83,7 +83,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     {
         _services.Sources.Changed += _onStatusChanged;
         ApplySettings(_facts.Settings);
-        Report();
+        ReportToPeers();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
 
@@ -101,7 +101,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
             var isNew = !known.TryGetValue(node.Name, out var before) || !before.IsUp || before.Incarnation != node.Incarnation;
             // A new member waits for this state before it acts. A member that was unreachable has missed updates.
             if (isNew || (node.Reachable && !before!.Reachable))
-                SendAll(Context.OnNode(node.Address));
+                SendFullState(Context.SelectOnNode(node.Address));
             if (isNew && wasIn)
                 _log.Info("{0} has joined the cluster from {1}", node.Name, node.Endpoint);
         }
@@ -148,7 +148,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         else if (_snapshot.HasNewerPlan(report))
         {
             // The peer has a newer plan. Send it this node's report: the peer sees the outdated plan in it and replies with its own.
-            Sender.Tell(OwnReport());
+            Sender.Tell(BuildOwnReport());
         }
     }
 
@@ -158,7 +158,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     private void RecordSender(string node, bool isSameProcess)
     {
         if (isSameProcess && _reportSenders.TryGetValue(node, out var last) && !last.Equals(Sender))
-            SendAll(Sender);
+            SendFullState(Sender);
         _reportSenders[node] = Sender;
     }
 
@@ -191,7 +191,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     private void OnHealthReport(ClusterMessages.HealthReport report)
     {
         // A node reports all its backends together, so one snapshot covers them.
-        var hasChanged = _snapshot.Health.PreviousOf(report) is not { } before || !report.IsEquivalentTo(before);
+        var hasChanged = _snapshot.Health.FindPreviousReport(report) is not { } before || !report.IsEquivalentTo(before);
         var merged = _snapshot.With(report);
         if (hasChanged && !ReferenceEquals(merged, _snapshot) && !Timers.IsTimerActive(nameof(PublishSnapshot)))
             Timers.StartSingleTimer(nameof(PublishSnapshot), PublishSnapshot.Instance, _timings.ReportDelay);
@@ -202,12 +202,12 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     {
         Adopt(plan);
         foreach (var peer in PeerAddresses())
-            Context.OnNode(peer).Tell(plan);
+            Context.SelectOnNode(peer).Tell(plan);
     }
 
     private void OnPlanOffered(Plan plan)
     {
-        if (Quorum.Endorses(_snapshot, plan))
+        if (Quorum.IsEndorsedByLeader(_snapshot, plan))
             Adopt(plan);
         else
             _offered = plan;
@@ -215,7 +215,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void AdoptIfEndorsed()
     {
-        if (_offered.Supersedes(_snapshot.Plan) && Quorum.Endorses(_snapshot, _offered))
+        if (_offered.Supersedes(_snapshot.Plan) && Quorum.IsEndorsedByLeader(_snapshot, _offered))
             Adopt(_offered);
     }
 
@@ -248,7 +248,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
     {
         ApplySettings(replaced.Next);
-        Report();
+        ReportToPeers();
     }
 
     /// <summary>
@@ -258,7 +258,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     {
         var backends = settings.Backends.Select(backend => backend.Name).ToImmutableHashSet();
         var former = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();
-        former.ForEach(_healthDeltas.Forget);
+        former.ForEach(_healthDeltas.Remove);
         var gone = _services.Memory.Backends.Except(backends)
             .Select(backend => KeyValuePair.Create(backend, new HealthMessages.BackendChanged(backend, false, [])));
         _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(former).SetItems(gone) };
@@ -266,7 +266,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         _services.Memory.Backends = backends;
     }
 
-    private void UpdateFacts(LocalNodeState facts)
+    private void UpdateLocalState(LocalNodeState facts)
     {
         _facts = facts;
         ScheduleReport();
@@ -284,19 +284,19 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
             .Where(heard => _services.Time.GetElapsedTime(heard.Value) > _timings.ReportTimeout)
             .Select(heard => heard.Key)
             .ToImmutableHashSet();
-        _snapshot = _snapshot.WithStale(stale);
+        _snapshot = _snapshot.WithStaleNodes(stale);
         foreach (var node in _reportSenders.Keys.Where(node => !_snapshot.Reports.ContainsKey(node)))
             _reportSenders.Remove(node);
-        Report();
+        ReportToPeers();
     }
 
-    private void Report()
+    private void ReportToPeers()
     {
-        var report = OwnReport();
-        var health = _healthDeltas.Next(_facts.Backends.Values)
-            .SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version))
+        var report = BuildOwnReport();
+        var health = _healthDeltas.SelectForNextReport(_facts.Backends.Values)
+            .SelectMany(backend => _facts.BuildHealthReports(backend, _incarnation, report.Version))
             .ToList();
-        var hasChanged = health.Any(each => _snapshot.Health.PreviousOf(each) is not { } before || !each.IsEquivalentTo(before));
+        var hasChanged = health.Any(each => _snapshot.Health.FindPreviousReport(each) is not { } before || !each.IsEquivalentTo(before));
         _snapshot = health.Aggregate(_snapshot.With(report, _services.Time.GetTimestamp()), (merged, each) => merged.With(each));
         _unchangedRounds = hasChanged || _published is null || !_snapshot.IsEquivalentTo(_published) ? 0 : _unchangedRounds + 1;
         if (_unchangedRounds < RoundsAfterChange || _unchangedRounds % RoundsPerRepublish == 0)
@@ -304,20 +304,20 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         else
             Context.Parent.Tell(new GossipMessages.UnchangedSnapshot(_snapshot));
         foreach (var peer in PeerAddresses())
-            Send(Context.OnNode(peer), report, health);
+            Send(Context.SelectOnNode(peer), report, health);
     }
 
     // The version must also increase across restarts of this actor, so it is based on the process clock.
-    private ClusterMessages.NodeReport OwnReport()
+    private ClusterMessages.NodeReport BuildOwnReport()
     {
         _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        return _services.Sources.Report(_facts, _snapshot, _incarnation, _version);
+        return _services.Sources.BuildReport(_facts, _snapshot, _incarnation, _version);
     }
 
-    private void SendAll(ICanTell peer)
+    private void SendFullState(ICanTell peer)
     {
-        var report = OwnReport();
-        Send(peer, report, _facts.Backends.Values.SelectMany(backend => _facts.HealthReports(backend, _incarnation, report.Version)));
+        var report = BuildOwnReport();
+        Send(peer, report, _facts.Backends.Values.SelectMany(backend => _facts.BuildHealthReports(backend, _incarnation, report.Version)));
     }
 
     private void Send(ICanTell peer, ClusterMessages.NodeReport report, IEnumerable<ClusterMessages.HealthReport> health)

@@ -4,4 +4,4 @@ using HaActors.Actors.Intent;
 namespace HaActors.Actors.Gossip;
 
 /// <summary>The dependencies of the gossip actor.</summary>
-public sealed record GossipServices(RetainedClusterState Memory, IntentMemory Intent, ReportSources Sources, TimeProvider Time);
+public sealed record GossipServices(RetainedClusterState Memory, IntentHolder Intent, ReportSources Sources, TimeProvider Time);

@@ -38,7 +38,8 @@ public sealed record LocalNodeState(
         false);
 
     /// <summary>Builds the node report.</summary>
-    public ClusterMessages.NodeReport Report(long incarnation, long version, Plan plan, Membership view, RedundancyCounters wire) => new(
+    public ClusterMessages.NodeReport BuildReport(long incarnation, long version, Plan plan, Membership view,
+        RedundancyCounters wire) => new(
         Settings.Node.Name,
         incarnation,
         version,
@@ -75,13 +76,14 @@ public sealed record LocalNodeState(
                     let foreign = vip.Foreign
                     where foreign is not null
                     let host = foreign.Address.ToString()
-                    where vacant.Contains(host) || !Settings.Seeds.Any(seed => HostText.IsOn(seed, host))
-                    select new ClusterMessages.ForeignVip(vip.Vip, host, DisplayText.Of(foreign.Protocol), foreign.Priority);
+                    where vacant.Contains(host) || !Settings.Seeds.Any(seed => HostText.IsOnHost(seed, host))
+                    select new ClusterMessages.ForeignVip(vip.Vip, host, DisplayText.Format(foreign.Protocol), foreign.Priority);
         return owned.ToImmutableArray() is { IsEmpty: false } some ? some : null;
     }
 
     /// <summary>Builds the health report for one backend, in pages that each fit in a frame.</summary>
-    public IEnumerable<ClusterMessages.HealthReport> HealthReports(HealthMessages.BackendChanged backend, long incarnation, long version) =>
+    public IEnumerable<ClusterMessages.HealthReport> BuildHealthReports(
+        HealthMessages.BackendChanged backend, long incarnation, long version) =>
         from piece in ClusterMessages.Piece.Of(ServersToReport(backend.Servers), ServersPerMessage)
         select new ClusterMessages.HealthReport(
             Settings.Node.Name, incarnation, version, backend.Backend, [.. piece.Entries.Select(ToServerHealth)])
@@ -91,12 +93,12 @@ public sealed record LocalNodeState(
     private static ImmutableArray<HealthMessages.BackendServer> ServersToReport(ImmutableArray<HealthMessages.BackendServer> servers)
     {
         var probed = servers.RemoveAll(server => server is { State: HealthState.Starting, Last.Code: ProbeCode.Unknown });
-        return InitialCheckPolicy.AreSummarized(servers.Length - probed.Length) ? probed : servers;
+        return InitialCheckPolicy.ShouldSummarize(servers.Length - probed.Length) ? probed : servers;
     }
 
     private static ClusterMessages.ServerHealth ToServerHealth(HealthMessages.BackendServer server) => new(
         server.Server,
-        DisplayText.Of(server.State),
+        DisplayText.Format(server.State),
         server.Last.Code.ToString(),
         server.Last.Detail,
         server.Last.Duration.TotalMilliseconds,

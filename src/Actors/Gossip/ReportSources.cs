@@ -18,8 +18,8 @@ public sealed class ReportSources(
         remove => status.Changed -= value;
     }
 
-    public ClusterMessages.NodeReport Report(LocalNodeState facts, ClusterSnapshot picture, long incarnation, long version) =>
-        status.AddTo(facts.Report(incarnation, version, picture.Plan, picture.View, engine.Counters), facts.Settings, picture) with
+    public ClusterMessages.NodeReport BuildReport(LocalNodeState facts, ClusterSnapshot picture, long incarnation, long version) =>
+        status.AddTo(facts.BuildReport(incarnation, version, picture.Plan, picture.View, engine.Counters), facts.Settings, picture) with
         {
             Absent = picture.Absent.Entries.IsEmpty ? null : [.. picture.Absent.Entries.Values],
             Leader = picture.View.Leader?.ToString() ?? "",

@@ -24,7 +24,7 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
     /// <summary>Delivers the guardian's current message. Returns false if it has no subscriber.</summary>
     public bool Route(object message)
     {
-        if (NodeActors.StateSubject(message) is { } subject)
+        if (NodeActors.GetReplayKey(message) is { } subject)
             _states[(message.GetType(), subject)] = message;
 
         var routes = RoutesOf(message.GetType());

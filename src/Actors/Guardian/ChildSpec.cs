@@ -52,7 +52,7 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
     /// Makes a fault of this child restart all children, because they hold state that only this child can correct. By default, only the
     /// failed child restarts.
     /// </summary>
-    public ChildSpec Critical()
+    public ChildSpec AsCritical()
     {
         IsCritical = true;
         return this;

@@ -22,7 +22,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         // forever.
         var previous = settings.Current;
         (settings.Current, settings.Pending) = (next, null);
-        settings.RemovedFrontends = settings.RemovedFrontends.Union(NamesOf(previous)).Except(NamesOf(next));
+        settings.RemovedFrontends = settings.RemovedFrontends.Union(FrontendNamesOf(previous)).Except(FrontendNamesOf(next));
         services.DataPlane.HoldBinds();
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
@@ -36,14 +36,15 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
 
     /// <summary>Updates the effective settings with the servers that are now discovered or added.</summary>
     public void UpdateServers() =>
-        settings.Effective = EffectiveServers.Of(settings.Pending ?? settings.Current, services.Intent.Current, services.Discovered);
+        settings.Effective = EffectiveServers.Compute(settings.Pending ?? settings.Current, services.Intent.Current, services.Discovered);
 
     /// <summary>Returns the update for actors that still have earlier settings, and discards the health of removed servers.</summary>
     /// <param name="restarted">Backends whose actors already have the effective settings.</param>
     public ServerMessages.ServersReplaced ServerChangesSince(ServiceSettings before, ImmutableHashSet<string> restarted)
     {
         var next = settings.Effective;
-        var changed = EffectiveServers.Changed(before, next).Where(backend => !restarted.Contains(backend.Name)).ToImmutableArray();
+        var changed =
+            EffectiveServers.FindChangedBackends(before, next).Where(backend => !restarted.Contains(backend.Name)).ToImmutableArray();
         if (!changed.IsEmpty)
             services.HealthStates.Prune(next, changed.Select(backend => backend.Name).ToHashSet());
         return new ServerMessages.ServersReplaced(next, changed);
@@ -67,5 +68,5 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
 
     private string Cause => $"it was removed in configuration revision {settings.Current.Revision}";
 
-    private static IEnumerable<string> NamesOf(ServiceSettings revision) => revision.Frontends.Select(frontend => frontend.Name);
+    private static IEnumerable<string> FrontendNamesOf(ServiceSettings revision) => revision.Frontends.Select(frontend => frontend.Name);
 }

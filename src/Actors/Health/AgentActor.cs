@@ -55,14 +55,14 @@ internal sealed class AgentActor : ReceiveActor
         if (!report.Last.Ok)
         {
             if (!_isFailing)
-                _log.Warning("{0}/{1}: agent check failed: {2}", _backend, _server.Name, DisplayText.Of(report.Last));
+                _log.Warning("{0}/{1}: agent check failed: {2}", _backend, _server.Name, DisplayText.Format(report.Last));
 
             _isFailing = true;
             return;
         }
 
         _isFailing = false;
-        var state = _state.After(report.Last.Detail);
+        var state = _state.ApplyReply(report.Last.Detail);
         if (state != _state)
         {
             _log.Info("{0}/{1}: its agent reports {2}", _backend, _server.Name, report.Last.Detail);

@@ -21,7 +21,7 @@ public sealed class HealthStateStore
     internal PerServerStore<LastServerState> LastStates { get; } = new();
 
     /// <summary>When each server entered its state.</summary>
-    internal PerServerStore<ServerTime> Times { get; } = new();
+    internal PerServerStore<ServerStateTime> Times { get; } = new();
 
     /// <summary>The history of each backend, by name.</summary>
     internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];

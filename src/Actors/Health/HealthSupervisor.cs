@@ -77,10 +77,10 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         foreach (var servers in all.GroupBy(each => each.backend.Name))
         {
             var starts = servers.Select((each, i) =>
-                new HealthCheckActor.CheckedServer(each.server, StartOf(first + i, all.Count, each.check.Inter)))
+                new HealthCheckActor.CheckedServer(each.server, GetStaggeredStart(first + i, all.Count, each.check.Inter)))
                 .ToImmutableArray();
             var props = HealthCheckActor.Props(
-                servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.AreSummarized(starts.Length));
+                servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.ShouldSummarize(starts.Length));
             _checks[servers.Key] = _children.Start(props, servers.Key, servers.Key);
             first += starts.Length;
         }
@@ -96,7 +96,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
                       select (backend.Name, server)).ToList();
         foreach (var (i, (backend, server)) in agents.Index())
         {
-            var props = AgentActor.Props(backend, server, _services, StartOf(i, agents.Count, server.Health.Agent!.Inter));
+            var props = AgentActor.Props(backend, server, _services, GetStaggeredStart(i, agents.Count, server.Health.Agent!.Inter));
             // Backend names contain no dots, so the actor name is unambiguous. The counter keeps it unique while the actor for the server's
             // previous address is still stopping.
             _agents[(backend, server.Identity())] = _children.Start(props, $"{backend}.agent-{server.Name}.{++_agentsStarted}", backend);
@@ -119,7 +119,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
             var servers = from each in backend.Servers.Index()
                           let check = backend.CheckOf(each.Item)
                           where check is not null
-                          select new HealthCheckActor.CheckedServer(each.Item, StartOf(each.Index, backend.Servers.Length, check.Inter));
+                          select new HealthCheckActor.CheckedServer(
+                              each.Item, GetStaggeredStart(each.Index, backend.Servers.Length, check.Inter));
             if (_checks.TryGetValue(backend.Name, out var checks))
                 checks.Tell(new HealthCheckActor.SetServers(backend, [.. servers]));
             else
@@ -146,7 +147,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Returns the start time of check i out of count.</summary>
-    private static CheckStart StartOf(int i, int count, TimeSpan inter)
+    private static CheckStart GetStaggeredStart(int i, int count, TimeSpan inter)
     {
         var longest = SpreadPerCheck * count > MinSpread ? SpreadPerCheck * count : MinSpread;
         var spread = inter < longest ? inter : longest;

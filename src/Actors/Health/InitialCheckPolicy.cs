@@ -20,9 +20,9 @@ internal static class InitialCheckPolicy
     public static bool ShouldDeferChecks(int checks) => checks > MaxChecksBeforeVips;
 
     /// <summary>Whether a backend is so large that its initially healthy servers are only reported as a count.</summary>
-    public static bool AreSummarized(int servers) => servers > MaxListedServers;
+    public static bool ShouldSummarize(int servers) => servers > MaxListedServers;
 
     /// <summary>Whether a server's first result is reported with the server's name.</summary>
     /// <param name="servers">The number of servers in its backend.</param>
-    public static bool IsReportedIndividually(HealthState first, int servers) => first != HealthState.Up || !AreSummarized(servers);
+    public static bool IsReportedIndividually(HealthState first, int servers) => first != HealthState.Up || !ShouldSummarize(servers);
 }

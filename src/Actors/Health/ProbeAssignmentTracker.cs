@@ -87,7 +87,7 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
     private ProbeAssignment AssignmentOf(ClusterSnapshot snapshot, ServerName server, string address, int count)
     {
         if (!_probers.TryGetValue(server, out var probers))
-            _probers[server] = probers = SharedProbing.Probers(server, _nodes, count);
+            _probers[server] = probers = SharedProbing.SelectProbingNodes(server, _nodes, count);
 
         // A node that is not yet a member has no peers to rely on.
         var isAssigned = count == 0 || !_nodes.Contains(_self) || probers.Contains(_self);

@@ -135,14 +135,14 @@ internal sealed class ServerCheck(
 
     private void Publish(HealthState state, ProbeResult last)
     {
-        if (state.Settled() != _state.Settled())
+        if (state.ToStableState() != _state.ToStableState())
         {
             _since = services.Time.GetUtcNow();
             if (_state != HealthState.Starting || InitialCheckPolicy.IsReportedIndividually(state, backend.Servers.Length))
             {
                 log.Info(
-                    "{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, DisplayText.Of(_state), DisplayText.Of(state),
-                    DisplayText.Of(last));
+                    "{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, DisplayText.Format(_state), DisplayText.Format(state),
+                    DisplayText.Format(last));
             }
         }
 

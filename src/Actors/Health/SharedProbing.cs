@@ -16,7 +16,7 @@ internal static class SharedProbing
     /// change alters it minimally.
     /// </summary>
     /// <param name="count">The number of nodes; 0 for all.</param>
-    public static ImmutableArray<string> Probers(ServerName server, IEnumerable<string> nodes, int count) => count == 0
+    public static ImmutableArray<string> SelectProbingNodes(ServerName server, IEnumerable<string> nodes, int count) => count == 0
         ? [.. nodes]
         : [.. nodes.OrderByDescending(node => Score(node, server)).ThenBy(node => node, StringComparer.Ordinal).Take(count)];
 
@@ -35,7 +35,7 @@ internal static class SharedProbing
         PeerCheckResult? best = null;
         foreach (var node in probers.Where(node => node != self && snapshot.HasCurrentReport(node)))
         {
-            var health = snapshot.Health.Of(node, server.Backend, server.Server);
+            var health = snapshot.Health.Find(node, server.Backend, server.Server);
             // A result without a probe code was itself copied from other nodes, so it does not count.
             if (health is null || (health.Address ?? address) != address || health.Check == nameof(ProbeCode.Unknown)
                 || DisplayText.ParseHealthState(health.State) is not { } state || state == HealthState.Starting)
@@ -55,7 +55,7 @@ internal static class SharedProbing
     // FNV-1a with the SplitMix64 finalizer. Unlike string.GetHashCode, it is the same on every machine and in every release.
     private static ulong Score(string node, ServerName server)
     {
-        var hash = StableHash.Fnv(Encoding.UTF8.GetBytes($"{node}\0{server.Backend}/{server.Server}"));
+        var hash = StableHash.ComputeFnv(Encoding.UTF8.GetBytes($"{node}\0{server.Backend}/{server.Server}"));
         hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9UL;
         hash = (hash ^ (hash >> 27)) * 0x94d049bb133111ebUL;
         return hash ^ (hash >> 31);

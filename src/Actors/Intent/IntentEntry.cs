@@ -46,7 +46,7 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
     };
 
     /// <summary>Creates the entry that supersedes <paramref name="previous"/>, even if this node's clock is behind.</summary>
-    public static IntentEntry After(IntentEntry? previous, IntentKey key, string value, long nowUnixMs, string node)
+    public static IntentEntry CreateNext(IntentEntry? previous, IntentKey key, string value, long nowUnixMs, string node)
     {
         ImmutableArray<IntentWrite> seen = previous is null
             ? []
@@ -56,13 +56,13 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
 
     /// <summary>A total order, so all nodes choose the same entry in whatever order they receive them.</summary>
     public bool Supersedes(IntentEntry other) =>
-        Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(Canonical(), other.Canonical()) > 0;
+        Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(ToCanonicalString(), other.ToCanonicalString()) > 0;
 
     /// <summary>True if this entry changes the value of <paramref name="loser"/>, and its writer did not know of that entry.</summary>
     public bool ConflictsWith(IntentEntry loser) =>
         Value != loser.Value && Node != loser.Node && !Seen.Any(write => write.Node == loser.Node && write.Stamp >= loser.Stamp);
 
-    private string Canonical() => $"{Node} {Value} {string.Join(' ', Seen)}";
+    private string ToCanonicalString() => $"{Node} {Value} {string.Join(' ', Seen)}";
 }
 
 /// <summary>Identifies an earlier <see cref="IntentEntry"/> of the same key.</summary>

@@ -35,7 +35,7 @@ internal static class LegacyIntent
         var pins = plan.Pins.Keys.Union(removable.Pins.Keys)
             .Select(vip => new IntentValue(new IntentKey(IntentKey.Pin, vip), plan.Pins.GetValueOrDefault(vip, "")));
         var marker = new IntentValue(Marker, string.Create(CultureInfo.InvariantCulture, $"{plan.Origin} {plan.Epoch} {plan.Leader}"));
-        return [.. Changes(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];
+        return [.. CreateChangedEntries(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];
     }
 
     /// <summary>Converts the override records that are newer than the intent to intent entries.</summary>
@@ -46,13 +46,14 @@ internal static class LegacyIntent
            let values = record.Backend.Length == 0
                ? [new IntentValue(new IntentKey(IntentKey.FrontendState, record.Name), record.State)]
                : OperatorIntent.ServerValues(record.Backend, record.Name, record.State, record.Weight)
-           from entry in Changes(intent, values, record.Stamp, record.Node)
+           from entry in CreateChangedEntries(intent, values, record.Stamp, record.Node)
            where entry.IsValid
            select entry,
     ];
 
-    private static IEnumerable<IntentEntry> Changes(OperatorIntent intent, IEnumerable<IntentValue> values, long stamp, string node) =>
+    private static IEnumerable<IntentEntry> CreateChangedEntries(
+        OperatorIntent intent, IEnumerable<IntentValue> values, long stamp, string node) =>
         from value in values
         where intent.ValueOf(value.Key) != value.Value
-        select IntentEntry.After(intent.Entries.GetValueOrDefault(value.Key), value.Key, value.Value, stamp, node);
+        select IntentEntry.CreateNext(intent.Entries.GetValueOrDefault(value.Key), value.Key, value.Value, stamp, node);
 }

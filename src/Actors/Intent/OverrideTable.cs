@@ -36,7 +36,7 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
     }
 
     /// <summary>Entries as messages for nodes of release 0.1.</summary>
-    public static IEnumerable<ClusterMessages.Overrides> Batches(IEnumerable<TrafficOverride> entries) =>
+    public static IEnumerable<ClusterMessages.Overrides> ToBatches(IEnumerable<TrafficOverride> entries) =>
         entries.Chunk(MaxPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
 
     /// <summary>Returns the effective admin state.</summary>
@@ -52,7 +52,7 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
 /// <summary>
 /// The last overrides known to this process. Outlives actor systems, so a node that was cut off continues with them. Thread-safe.
 /// </summary>
-public sealed class OverrideMemory
+public sealed class OverrideHolder
 {
     private volatile OverrideTable _last = OverrideTable.Empty;
 

@@ -12,6 +12,6 @@ public sealed class LoggingSetup(ILoggerFactory logs) : Akka.Actor.Setup.Setup
 {
     private readonly ILoggerFactory _logs = logs;
 
-    public static ILoggerFactory LogsOf(ActorSystem system) =>
+    public static ILoggerFactory GetLoggerFactory(ActorSystem system) =>
         system.Settings.Setup.Get<LoggingSetup>() is { HasValue: true } setup ? setup.Value._logs : NullLoggerFactory.Instance;
 }

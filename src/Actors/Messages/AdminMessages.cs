@@ -145,7 +145,7 @@ public static class AdminMessages
 
     /// <summary>The reply to <see cref="GetStickEntries"/>: at most 10000 entries, unordered.</summary>
     /// <param name="Failure">The error, or null on success.</param>
-    public sealed record StickEntries(ImmutableArray<StickRow> Rows, string? Failure) : Listing;
+    public sealed record StickEntries(ImmutableArray<StickRow> Rows, string? Failure) : RowLimitedReply;
 
     /// <summary>One entry.</summary>
     /// <param name="Expires">Seconds until it expires, unless it is used again.</param>
@@ -167,7 +167,7 @@ public static class AdminMessages
     }
 
     /// <summary>The reply to <see cref="GetSessions"/>: at most 10000 sessions, oldest first.</summary>
-    public sealed record SessionTable(ImmutableArray<SessionRow> Rows) : Listing;
+    public sealed record SessionTable(ImmutableArray<SessionRow> Rows) : RowLimitedReply;
 
     /// <summary>One open session of this node.</summary>
     /// <param name="Client">Address and port.</param>

@@ -35,7 +35,7 @@ public static class ClientMessages
     }
 
     /// <summary>The reply to <see cref="GetBans"/>: at most 10000 bans, newest first.</summary>
-    public sealed record BanTable(ImmutableArray<BanRow> Rows) : Listing;
+    public sealed record BanTable(ImmutableArray<BanRow> Rows) : RowLimitedReply;
 
     /// <summary>A network that is banned on all nodes.</summary>
     /// <param name="Until">UTC, ISO 8601.</param>

@@ -306,5 +306,5 @@ public static class ClusterMessages
     /// Replaces a message that this node cannot deserialize: an unknown manifest or version, or an excessive size. Receivers ignore it. It
     /// is published on the event stream to be counted.
     /// </summary>
-    public sealed record Unreadable(string Manifest) : INodeMessage;
+    public sealed record UnreadableMessage(string Manifest) : INodeMessage;
 }

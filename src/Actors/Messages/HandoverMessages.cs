@@ -57,16 +57,16 @@ public static class HandoverMessages
 
     /// <summary>
     /// Sent by the VIP actor when the plan ranks this node first, to request permission to take the VIP. The reply is
-    /// <see cref="MayTake"/>. It arrives within seconds, unless this node must first wait to learn the current owner.
+    /// <see cref="TakeoverPrepared"/>. It arrives within seconds, unless this node must first wait to learn the current owner.
     /// </summary>
     /// <param name="AwaitOwner">
     /// True if the node was off the network and may not know the current owner yet, so an unknown owner does not mean that there is none.
     /// </param>
-    public sealed record PrepareToTake(string Vip, bool AwaitOwner) : INodeMessage;
+    public sealed record PrepareTakeover(string Vip, bool AwaitOwner) : INodeMessage;
 
     /// <summary>The handover with the current owner is prepared or has been given up, so the VIP actor may proceed.</summary>
     /// <param name="IsAgreed">False if no owner has agreed, so this node must not preempt one.</param>
-    public sealed record MayTake(string Vip, bool IsAgreed = true) : INodeMessage;
+    public sealed record TakeoverPrepared(string Vip, bool IsAgreed = true) : INodeMessage;
 
     /// <summary>
     /// This node is stopping and offers its VIPs to the next nodes in their rankings. The reply is <see cref="OffersCompleted"/>, sent when

@@ -17,7 +17,7 @@ public sealed record HaproxyServerDetails(int InitialWeight, int AdminFlags)
     private const int InheritedDrain = 0x10;
 
     /// <param name="tables">The current state of the servers, by backend.</param>
-    public static ImmutableDictionary<ServerName, HaproxyServerDetails> Of(
+    public static ImmutableDictionary<ServerName, HaproxyServerDetails> BuildAll(
         ServiceSettings settings, IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables)
     {
         var states = tables

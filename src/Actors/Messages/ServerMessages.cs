@@ -27,7 +27,7 @@ public static class ServerMessages
     public sealed record ServerStatus(bool IsAdded, AdminState Admin) : INodeMessage;
 
     /// <summary>Tells the guardian that <see cref="DiscoveredServers"/> has changed.</summary>
-    public sealed record ListsChanged : INodeMessage;
+    public sealed record DiscoveredServersChanged : INodeMessage;
 
     /// <summary>The servers of some backends have changed without a reload. The actors of these backends keep running.</summary>
     public sealed record ServersReplaced(ServiceSettings Next, ImmutableArray<BackendSettings> Changed) : INodeMessage;
@@ -36,7 +36,7 @@ public static class ServerMessages
     public sealed record UpdateServers(BackendSettings Backend) : INodeMessage;
 
     /// <summary>Asks for <see cref="SourceTable"/>.</summary>
-    public sealed record GetSources : IDiscoveryQuery;
+    public sealed record GetDiscoverySources : IDiscoveryQuery;
 
     /// <summary>The sources of servers other than the configuration.</summary>
     public sealed record SourceTable(ImmutableArray<SourceRow> Rows) : INodeMessage;

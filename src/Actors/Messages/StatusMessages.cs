@@ -13,7 +13,7 @@ public static class StatusMessages
     /// <param name="SinceUnixMs">Milliseconds since 1970 by that node's clock; for display only.</param>
     public sealed record ReportedProblem(string Kind, string Subject, bool IsBad, string Text, long SinceUnixMs);
 
-    /// <summary>The part of a node's <see cref="WireView"/> that its peers need.</summary>
+    /// <summary>The part of a node's <see cref="SegmentSnapshot"/> that its peers need.</summary>
     /// <param name="Addresses">The source addresses of its heartbeats.</param>
     /// <param name="Silent">Addresses from which it no longer receives heartbeats.</param>
     /// <param name="Lossy">Addresses from which it receives heartbeats with gaps.</param>

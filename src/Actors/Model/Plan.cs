@@ -45,13 +45,13 @@ public sealed record Plan(
     public bool Supersedes(Plan other) => Stamp.IsLaterThan(other.Stamp);
 
     /// <summary>Whether both plans have the same effect on every node, ignoring epochs and reasons.</summary>
-    public bool SamePlacement(Plan other) =>
+    public bool HasSamePlacement(Plan other) =>
         Pins.SequenceEqual(other.Pins)
         && Drains.SetEquals(other.Drains)
         && (Rankings.IsEmpty || (Members ?? []).SetEquals(other.Members ?? []))
         && Rankings.Count == other.Rankings.Count
         && Rankings.All(pair => other.Rankings.TryGetValue(pair.Key, out var ranking)
-            && pair.Value.SamePlacement(ranking));
+            && pair.Value.HasSamePlacement(ranking));
 }
 
 /// <summary>The nodes in order of preference as a VIP's owner.</summary>
@@ -68,6 +68,6 @@ public sealed record VipRanking(ImmutableArray<string> Nodes, string Reason)
     public bool IsSpared { get; init; }
 
     /// <summary>Whether both rankings have the same effect on every node, ignoring reasons.</summary>
-    public bool SamePlacement(VipRanking other) =>
+    public bool HasSamePlacement(VipRanking other) =>
         IsRelief == other.IsRelief && IsSpared == other.IsSpared && Nodes.SequenceEqual(other.Nodes);
 }

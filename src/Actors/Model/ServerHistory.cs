@@ -12,7 +12,7 @@ public sealed record ServerHistory(long Changed, bool Serves, int Downs, TimeSpa
     /// <summary>Returns the total downtime up to now.</summary>
     public TimeSpan DownTime(TimeProvider time) => Serves ? PastDownTime : PastDownTime + time.GetElapsedTime(Changed);
 
-    internal static ServerHistory After(ServerHistory? before, bool serves, TimeProvider time) =>
+    internal static ServerHistory CreateNext(ServerHistory? before, bool serves, TimeProvider time) =>
         before is null ? new ServerHistory(time.GetTimestamp(), serves, 0, TimeSpan.Zero)
         : before.Serves == serves ? before
         : new ServerHistory(time.GetTimestamp(), serves, before.Downs + (serves ? 0 : 1), before.DownTime(time));

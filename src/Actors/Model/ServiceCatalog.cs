@@ -15,16 +15,17 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     public ImmutableArray<string>? Recent { get; init; }
 
     /// <summary>Whether a catalog from a peer is usable.</summary>
-    internal bool IsValid => IsList(Vips) && IsList(Listeners) && (Recent is not { } recent || IsList(recent))
+    internal bool IsValid => HasNoNulls(Vips) && HasNoNulls(Listeners) && (Recent is not { } recent || HasNoNulls(recent))
         && Vips.All(vip =>
-            vip.Weight is > 0 and <= 100 && IsList(vip.Addresses) && IsList(vip.Eligible) && IsList(vip.Requires) && IsList(vip.Track))
+            vip.Weight is > 0 and <= 100 && HasNoNulls(vip.Addresses) && HasNoNulls(vip.Eligible) && HasNoNulls(vip.Requires)
+            && HasNoNulls(vip.Track))
         && Vips.DistinctBy(vip => vip.Name).Count() == Vips.Length
-        && Listeners.All(listener => IsList(listener.Backends));
+        && Listeners.All(listener => HasNoNulls(listener.Backends));
 
     /// <summary>The catalog of a configuration, independent of the order in the file.</summary>
     /// <param name="isListening">False for the name of a frontend whose port could not be opened.</param>
-    public static ServiceCatalog Of(ServiceSettings settings, Func<string, bool> isListening) => new(
-        [.. settings.Vips.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select(CatalogVip.Of)],
+    public static ServiceCatalog From(ServiceSettings settings, Func<string, bool> isListening) => new(
+        [.. settings.Vips.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select(CatalogVip.From)],
         [
             .. settings.Frontends.Where(frontend => isListening(frontend.Name)).SelectMany(frontend => ListenersOf(frontend, settings))
                 .OrderBy(listener => listener.Key(), StringComparer.Ordinal),
@@ -44,7 +45,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
         CatalogListener Listener(IPEndPoint bind, bool isUdp) => new($"{bind.Address}", bind.Port, isUdp, backends);
     }
 
-    private static bool IsList<T>(ImmutableArray<T> items) => !items.IsDefault && items.All(item => item is not null);
+    private static bool HasNoNulls<T>(ImmutableArray<T> items) => !items.IsDefault && items.All(item => item is not null);
 }
 
 /// <summary>The part of <see cref="VipSettings"/> that the planner needs.</summary>
@@ -62,7 +63,7 @@ public sealed record CatalogVip(
     string? Apart = null,
     string? Together = null)
 {
-    internal static CatalogVip Of(VipSettings vip) => new(
+    internal static CatalogVip From(VipSettings vip) => new(
         vip.Name,
         [.. vip.Addresses.Select(address => $"{address}")],
         vip.Weight,
@@ -76,7 +77,7 @@ public sealed record CatalogVip(
     internal string KeyOf(string address) => $"{Name} {address}";
 
     /// <summary>Returns settings that are usable only for planning: they have no addresses and no interface.</summary>
-    internal VipSettings ForPlanning() => new(
+    internal VipSettings ToPlanningSettings() => new(
         Name, 0, [], "", default, default, Preempt, default, Home, Eligible, Weight, Requires, new GarpSettings(0, default, default))
     {
         AddressOwner = AddressOwner,

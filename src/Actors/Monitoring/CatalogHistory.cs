@@ -36,7 +36,7 @@ public sealed class CatalogHistory(TimeProvider time)
                 RecordAdditions(settings);
             if (isNew || !failedFrontends.SequenceEqual(_failed))
             {
-                var catalog = ServiceCatalog.Of(settings, frontend => !failedFrontends.Contains(frontend));
+                var catalog = ServiceCatalog.From(settings, frontend => !failedFrontends.Contains(frontend));
                 var bytes = JsonSerializer.SerializeToUtf8Bytes(catalog, WireJson.Default.ServiceCatalog);
                 _current = (bytes.Length > MaxBytes ? null : Convert.ToHexStringLower(SHA256.HashData(bytes), 0, 8), catalog);
             }
@@ -50,7 +50,7 @@ public sealed class CatalogHistory(TimeProvider time)
 
     private void RecordAdditions(ServiceSettings settings)
     {
-        var keys = ServiceCatalog.Of(settings, _ => true).Keys().ToHashSet();
+        var keys = ServiceCatalog.From(settings, _ => true).Keys().ToHashSet();
         var added = _settings is null ? [] : keys.Except(_keys).Select(key => KeyValuePair.Create(key, time.GetTimestamp()));
         _addedAt = _addedAt.Where(old => keys.Contains(old.Key)).Concat(added).ToDictionary();
         _keys = keys;

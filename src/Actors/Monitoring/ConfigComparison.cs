@@ -21,15 +21,16 @@ internal sealed class ConfigComparison
     // The number of path elements in an entry such as "ha.frontends.www". An entry that one side lacks is reported once, not key by key.
     private const int EntryDepth = 3;
 
-    private readonly Dictionary<string, Download> _downloads = [];
+    private readonly Dictionary<string, KeyDownload> _downloads = [];
 
     /// <summary>Returns the reply to a peer, or null if this node's configuration has changed since the request.</summary>
-    public static StatusMessages.ConfigKeys? Page(ConfigFingerprint? own, StatusMessages.GetConfigKeys request) => own?.Hash == request.Hash
+    public static StatusMessages.ConfigKeys? GetKeyPage(ConfigFingerprint? own,
+        StatusMessages.GetConfigKeys request) => own?.Hash == request.Hash
         ? new StatusMessages.ConfigKeys(own.Hash, request.Offset, own.Keys.Length, [.. own.Keys.Skip(request.Offset).Take(KeysPerPage)])
         : null;
 
     /// <summary>The paths with different digests, in order.</summary>
-    public static ImmutableArray<string> Differences(IReadOnlyCollection<KeyDigest> one, IReadOnlyCollection<KeyDigest> other)
+    public static ImmutableArray<string> FindDifferences(IReadOnlyCollection<KeyDigest> one, IReadOnlyCollection<KeyDigest> other)
     {
         var common = one.SelectMany(Prefixes).Intersect(other.SelectMany(Prefixes)).ToHashSet();
         var differing = one.Except(other).Concat(other.Except(one));
@@ -49,13 +50,13 @@ internal sealed class ConfigComparison
     }
 
     /// <summary>Forgets configurations that no node has any more, and returns the requests for those that are incomplete.</summary>
-    public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(Observation observation)
+    public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(ClusterObservation observation)
     {
-        var others = Others(observation).ToList();
+        var others = GroupDifferingNodes(observation).ToList();
         foreach (var hash in _downloads.Keys.Except(others.Select(same => same.Key)).ToList())
             _downloads.Remove(hash);
         foreach (var same in others)
-            _downloads.TryAdd(same.Key, new Download());
+            _downloads.TryAdd(same.Key, new KeyDownload());
 
         return [.. others.Where(same => !_downloads[same.Key].IsComplete)
             .Select(same => (same.First(), new StatusMessages.GetConfigKeys(same.Key, _downloads[same.Key].Keys.Count)))];
@@ -64,7 +65,7 @@ internal sealed class ConfigComparison
     /// <summary>
     /// Stores a page and returns the request for the next one. Returns null if there is none or the page was a duplicate.
     /// </summary>
-    public StatusMessages.GetConfigKeys? Add(StatusMessages.ConfigKeys page)
+    public StatusMessages.GetConfigKeys? AddPage(StatusMessages.ConfigKeys page)
     {
         if (!_downloads.TryGetValue(page.Hash, out var download) || download.IsComplete || page.Offset != download.Keys.Count)
             return null;
@@ -75,8 +76,8 @@ internal sealed class ConfigComparison
     }
 
     /// <summary>One row for each configuration that differs from this node's.</summary>
-    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
-        from same in Others(observation)
+    public IEnumerable<StatusMessages.ProblemRow> FindProblems(ClusterObservation observation) =>
+        from same in GroupDifferingNodes(observation)
         let own = observation.Settings.Fingerprint!
         let ours = observation.CurrentReports.Where(report => report.ConfigHash == own.Hash)
             .Select(report => report.Node)
@@ -85,8 +86,8 @@ internal sealed class ConfigComparison
         select new StatusMessages.ProblemRow(
             "config-differs",
             ProblemSeverity.Warning,
-            $"the configuration of {NameList.Of(same)} differs from that of "
-            + $"{NameList.Of(ours)}{(keys.IsEmpty ? "" : $" in {NameList.Of(keys, 10)}")}. "
+            $"the configuration of {NameList.Format(same)} differs from that of "
+            + $"{NameList.Format(ours)}{(keys.IsEmpty ? "" : $" in {NameList.Format(keys, 10)}")}. "
             + "Copy the same files to all nodes and reload.",
             "")
         {
@@ -94,7 +95,7 @@ internal sealed class ConfigComparison
         };
 
     /// <summary>The nodes with another configuration, by its hash.</summary>
-    private static IEnumerable<IGrouping<string, string>> Others(Observation observation) =>
+    private static IEnumerable<IGrouping<string, string>> GroupDifferingNodes(ClusterObservation observation) =>
         from report in observation.CurrentReports
         where report.Node != observation.Self
             && report.ConfigHash is not null
@@ -102,7 +103,7 @@ internal sealed class ConfigComparison
             && report.ConfigHash != own.Hash
         group report.Node by report.ConfigHash!;
 
-    private sealed class Download
+    private sealed class KeyDownload
     {
         private (string Hash, ImmutableArray<string> Keys)? _compared;
 
@@ -113,7 +114,7 @@ internal sealed class ConfigComparison
         public ImmutableArray<string> DifferencesFrom(ConfigFingerprint own)
         {
             if (IsComplete && _compared?.Hash != own.Hash)
-                _compared = (own.Hash, Differences(own.Keys, Keys));
+                _compared = (own.Hash, FindDifferences(own.Keys, Keys));
             return _compared?.Keys ?? [];
         }
     }

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Monitoring;
 
 /// <summary>The local observations that this process adds to its reports. All parts outlive reloads and actor systems.</summary>
 public sealed record LocalStatus(
-    NodeProblems Problems, WireMonitor Wire, CatalogHistory Catalog, MembershipClock Membership, ProviderRoutes Routes)
+    NodeProblems Problems, SegmentMonitor Wire, CatalogHistory Catalog, MembershipClock Membership, ProviderRoutes Routes)
 {
     /// <summary>The kind of problem whose subject is a frontend that cannot listen.</summary>
     public const string ListenProblem = "listen";
@@ -40,7 +40,7 @@ public sealed record LocalStatus(
             Catalog.Update(settings, [.. problems.Where(problem => problem.Kind == ListenProblem).Select(problem => problem.Subject)]);
         return report with
         {
-            Problems = ReportedProblems.ForReport(problems),
+            Problems = ReportedProblems.ToReported(problems),
             Observed = new StatusMessages.WireReport(
                 wire.OwnAddresses,
                 Peers(HeartbeatReception.Silent),
@@ -52,7 +52,7 @@ public sealed record LocalStatus(
             Routes = Routes.Current is { IsEmpty: false } routes ? routes : null,
             ConfigHash = settings.Fingerprint?.Hash,
             CatalogHash = catalog?.Hash,
-            Catalog = catalog is { } own && MayDiffer(report.Node, own.Hash, snapshot) ? own.Catalog : null,
+            Catalog = catalog is { } own && CatalogsMayDiffer(report.Node, own.Hash, snapshot) ? own.Catalog : null,
         };
 
         ImmutableArray<string> Peers(HeartbeatReception reception) =>
@@ -61,7 +61,7 @@ public sealed record LocalStatus(
 
     // True if a peer may serve different VIPs, ports or backends than this node. Always true while this node is joining, so that it sends
     // its catalog before the first plan includes the node.
-    private static bool MayDiffer(string self, string hash, ClusterSnapshot snapshot) =>
+    private static bool CatalogsMayDiffer(string self, string hash, ClusterSnapshot snapshot) =>
         !snapshot.View.SelfIsUp
         || snapshot.View.Nodes.Values.Any(node => node.Name != self && node.Reachable && !snapshot.HasReported(node))
         || snapshot.Reports.Values.Any(report => report.Node != self && report.CatalogHash is { } other && other != hash);

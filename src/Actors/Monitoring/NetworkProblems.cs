@@ -13,17 +13,17 @@ internal static class NetworkProblems
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(3);
 
     /// <param name="timeOutside">See <see cref="MembershipClock.TimeOutside"/>.</param>
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation, TimeSpan timeOutside) =>
+    public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation, TimeSpan timeOutside) =>
     [
-        .. BlockedPorts(observation, timeOutside),
-        .. Outside(observation, timeOutside),
-        .. Heartbeats("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
+        .. FindBlockedPorts(observation, timeOutside),
+        .. FindNotAMember(observation, timeOutside),
+        .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
             $"no heartbeats from {node} arrive at {observers}. It is dead, stalled or cut off."),
-        .. Heartbeats("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
+        .. BuildHeartbeatRows("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
             $"heartbeats from {node} to {observers} are being lost. Check the network between them."),
     ];
 
-    private static IEnumerable<StatusMessages.ProblemRow> BlockedPorts(Observation observation, TimeSpan timeOutside)
+    private static IEnumerable<StatusMessages.ProblemRow> FindBlockedPorts(ClusterObservation observation, TimeSpan timeOutside)
     {
         var view = observation.Snapshot.View;
         var alive = observation.Wire.Peers.Where(peer => !peer.IsSilent && observation.Time.GetElapsedTime(peer.Since) >= JoinTime)
@@ -31,7 +31,7 @@ internal static class NetworkProblems
             .OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
                where view.Nodes.ContainsKey(node) ? !observation.Snapshot.HasCurrentReport(node) : view.SelfIsUp || timeOutside >= JoinTime
-               select Row(
+               select BuildRow(
                    "cluster-port",
                    node,
                    $"{node} is running, but its cluster port cannot be reached. "
@@ -40,27 +40,27 @@ internal static class NetworkProblems
     }
 
     // Reports that this node is not a cluster member. Without heartbeats or cluster peers, it may own VIPs that other nodes own too.
-    private static IEnumerable<StatusMessages.ProblemRow> Outside(Observation observation, TimeSpan timeOutside)
+    private static IEnumerable<StatusMessages.ProblemRow> FindNotAMember(ClusterObservation observation, TimeSpan timeOutside)
     {
         var isCutOff = observation.Wire.Peers.Any(peer => peer.IsSilent && observation.NameOf(peer) is not null);
         if (!observation.Snapshot.View.SelfIsUp
             && !observation.Snapshot.IsStopping(observation.Self)
             && (timeOutside >= JoinTime || isCutOff))
         {
-            yield return Row(
+            yield return BuildRow(
                 "not-a-member",
                 observation.Self,
                 $"{observation.Self} is not a member of a cluster, so it does not know the state of the other nodes.");
         }
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> Heartbeats(
+    private static IEnumerable<StatusMessages.ProblemRow> BuildHeartbeatRows(
         string kind, IEnumerable<(string Sender, string Observer)> faults, Func<string, string, string> text) =>
         from fault in faults
         group fault.Observer by fault.Sender into observers
-        select Row(kind, observers.Key, text(observers.Key, NameList.Of(observers)));
+        select BuildRow(kind, observers.Key, text(observers.Key, NameList.Format(observers)));
 
-    private static IEnumerable<(string Sender, string Observer)> OneWay(Observation observation) =>
+    private static IEnumerable<(string Sender, string Observer)> OneWay(ClusterObservation observation) =>
         from peer in observation.Wire.Peers
         where peer.Reception == HeartbeatReception.OneWay
         let node = observation.NameOf(peer)
@@ -68,21 +68,21 @@ internal static class NetworkProblems
         select (observation.Self, node);
 
     private static IEnumerable<(string Sender, string Observer)> Reported(
-        Observation observation, Func<StatusMessages.WireReport, IEnumerable<string>> senders) =>
+        ClusterObservation observation, Func<StatusMessages.WireReport, IEnumerable<string>> senders) =>
         from report in observation.CurrentReports
         where report.Observed is not null
         from address in senders(report.Observed!)
-        let node = observation.NodeAt(address)
+        let node = observation.FindNodeByAddress(address)
         where node is not null && IsExpectedToSend(node, address, observation)
         select (node, report.Node);
 
     // A node sends no heartbeats while it takes part in no VIP election. Nodes of an earlier version do not report whether they send any,
     // so for them the plan's rankings decide.
-    private static bool IsExpectedToSend(string node, string address, Observation observation) =>
+    private static bool IsExpectedToSend(string node, string address, ClusterObservation observation) =>
         observation.Snapshot.View.Nodes.ContainsKey(node) && !observation.Snapshot.IsStopping(node)
         && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)
             ?? observation.Snapshot.Plan.Rankings.Values.Any(ranking => ranking.Nodes.Contains(node)));
 
-    private static StatusMessages.ProblemRow Row(string kind, string node, string text) =>
+    private static StatusMessages.ProblemRow BuildRow(string kind, string node, string text) =>
         new(kind, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 }

@@ -16,38 +16,39 @@ internal static class ObservedOwners
     /// <summary>
     /// Adds the VIPs that only other nodes have, and the owners that are known only from their adverts or their last reports.
     /// </summary>
-    public static ImmutableArray<AdminMessages.VipRow> Complete(ImmutableArray<AdminMessages.VipRow> rows, Observation observation)
+    public static ImmutableArray<AdminMessages.VipRow> CompleteRows(
+        ImmutableArray<AdminMessages.VipRow> rows, ClusterObservation observation)
     {
-        var others = CatalogComparison.Of(observation.Snapshot).Vips.ExceptBy(rows.Select(row => row.Name), vip => vip.Name)
+        var others = CatalogComparison.From(observation.Snapshot).Vips.ExceptBy(rows.Select(row => row.Name), vip => vip.Name)
             .Select(vip => RowOf(vip, observation.Snapshot));
         return
         [
             .. rows.Concat(others)
-                .Select(row => row.Owner.Length > 0 ? row : FromWire(row, observation))
+                .Select(row => row.Owner.Length > 0 ? row : WithObservedOwner(row, observation))
                 .OrderBy(row => row.Name, StringComparer.Ordinal),
         ];
     }
 
     /// <summary>The address of the router outside the cluster whose advertisements this node follows; null: there is none.</summary>
-    public static string? ForeignOwnerOf(string vip, Observation observation) =>
+    public static string? ForeignOwnerOf(string vip, ClusterObservation observation) =>
         observation.Wire.Owners.TryGetValue(vip, out var owner)
         && observation.Time.GetElapsedTime(owner.Since) >= ForeignAfter
-        && observation.SenderAt(owner.Address) is null
+        && observation.FindSendingNode(owner.Address) is null
             ? owner.Address
             : null;
 
-    private static AdminMessages.VipRow FromWire(AdminMessages.VipRow row, Observation observation)
+    private static AdminMessages.VipRow WithObservedOwner(AdminMessages.VipRow row, ClusterObservation observation)
     {
         if (ForeignOwnerOf(row.Name, observation) is { } foreign)
             return row with { Owner = foreign, Cause = "its advertisements come from outside the cluster" };
-        if (observation.Wire.Owners.TryGetValue(row.Name, out var owner) && observation.SenderAt(owner.Address) is { } node)
+        if (observation.Wire.Owners.TryGetValue(row.Name, out var owner) && observation.FindSendingNode(owner.Address) is { } node)
             return row with { Owner = node, Cause = "known from its advertisements" };
 
         // If this node takes no part in the VIP's election, take the owner from the last report of a node that still sends heartbeats.
         var last = observation.Snapshot.Reports.Values.Concat(observation.Snapshot.LastReports.Values)
             .FirstOrDefault(report => !observation.Snapshot.HasCurrentReport(report.Node)
             && report.Owned.Any(owned => owned.Vip == row.Name) && observation.PeersOf(report.Node).Any(peer => !peer.IsSilent));
-        return last is null || row.State != DisplayText.Of(VipState.Initialize)
+        return last is null || row.State != DisplayText.Format(VipState.Initialize)
             ? row
             : row with { Owner = last.Node, Cause = "known from its last report" };
     }
@@ -56,7 +57,7 @@ internal static class ObservedOwners
         vip.Name,
         string.Join(' ', vip.Addresses),
         snapshot.Owners().GetValueOrDefault(vip.Name, ""),
-        DisplayText.Of(VipState.Initialize),
+        DisplayText.Format(VipState.Initialize),
         0,
         string.Join(' ', snapshot.Plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes ?? []),
         "",

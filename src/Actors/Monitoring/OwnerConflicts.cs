@@ -28,9 +28,9 @@ internal sealed class OwnerConflicts
             .ToDictionary(claims => claims.Key, claims => _since.GetValueOrDefault(claims.Key, now));
 
     /// <summary>One row for each set of owners.</summary>
-    public IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation)
+    public IEnumerable<StatusMessages.ProblemRow> FindProblems(ClusterObservation observation)
     {
-        var reports = observation.CurrentReports.Where(report => IsFresh(report.Node, observation)).ToList();
+        var reports = observation.CurrentReports.Where(report => HasFreshReport(report.Node, observation)).ToList();
         var reported = from conflict in _since
                        where observation.Time.GetElapsedTime(conflict.Value) >= Grace
                        from report in reports
@@ -41,8 +41,8 @@ internal sealed class OwnerConflicts
                        from owner in new[]
                        {
                            report.Node,
-                           observation.SenderAt(conflictingHost.Address)
-                               ?? observation.NodeAt(conflictingHost.Address) ?? conflictingHost.Address,
+                           observation.FindSendingNode(conflictingHost.Address)
+                               ?? observation.FindNodeByAddress(conflictingHost.Address) ?? conflictingHost.Address,
                        }
                        select (conflictingHost.Vip, Owner: owner);
         return from claim in reported.Concat(observed).Distinct().OrderBy(claim => claim.Vip, StringComparer.Ordinal)
@@ -53,7 +53,7 @@ internal sealed class OwnerConflicts
                select new StatusMessages.ProblemRow(
                    "several-owners",
                    ProblemSeverity.Bad,
-                   $"several owners of {NameList.Of(same)}: {NameList.Of(owners)}. Check that they receive each other's advertisements.",
+                   $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. Check that they receive each other's advertisements.",
                    "")
                {
                    Nodes = [.. owners.Where(observation.Snapshot.Reports.ContainsKey)],
@@ -64,7 +64,7 @@ internal sealed class OwnerConflicts
     private static bool Owns(ClusterMessages.NodeReport report, string vip) => report.Owned.Any(owned => owned.Vip == vip);
 
     // A node that has just died still claims its VIPs in its last report.
-    private static bool IsFresh(string node, Observation observation) => node == observation.Self
+    private static bool HasFreshReport(string node, ClusterObservation observation) => node == observation.Self
         || (observation.Snapshot.ReceivedAt.TryGetValue(node, out var receivedAt)
             && observation.Time.GetElapsedTime(receivedAt) < MaxReportAge
             && !observation.PeersOf(node).Any(peer => peer.IsSilent && peer.Since > receivedAt));

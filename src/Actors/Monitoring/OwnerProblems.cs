@@ -9,11 +9,12 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Finds VIPs whose owner is outside the cluster or cannot serve them, and nodes that cannot take a VIP over. Pure.</summary>
 internal static class OwnerProblems
 {
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
-        Foreign(observation).Concat(Incomplete(observation)).Concat(WithoutServers(observation)).Concat(Idle(observation));
+    public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
+        FindForeignOwners(observation).Concat(FindIncompleteOwners(observation)).Concat(FindOwnersWithoutServers(observation))
+            .Concat(FindNodesUnableToOwn(observation));
 
     // Finds VIPs owned by an external router. Only a warning, because during a migration that router may serve the clients correctly.
-    private static IEnumerable<StatusMessages.ProblemRow> Foreign(Observation observation)
+    private static IEnumerable<StatusMessages.ProblemRow> FindForeignOwners(ClusterObservation observation)
     {
         var reported = observation.Snapshot.ExternalMasters();
         return from vip in observation.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
@@ -23,7 +24,7 @@ internal static class OwnerProblems
                select new StatusMessages.ProblemRow(
                    "foreign-owner",
                    ProblemSeverity.Warning,
-                   $"{owned.Key} owns {NameList.Of(owned)} and is not a node of this cluster. Stop that router, "
+                   $"{owned.Key} owns {NameList.Format(owned)} and is not a node of this cluster. Stop that router, "
                    + "or give it another id and address.",
                    "")
                {
@@ -31,15 +32,15 @@ internal static class OwnerProblems
                };
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> Incomplete(Observation observation)
+    private static IEnumerable<StatusMessages.ProblemRow> FindIncompleteOwners(ClusterObservation observation)
     {
-        var catalogs = CatalogComparison.Of(observation.Snapshot);
+        var catalogs = CatalogComparison.From(observation.Snapshot);
         return from vip in catalogs.Vips
                let owner = observation.Snapshot.Owners().GetValueOrDefault(vip.Name)
-               let gap = owner is null ? null : catalogs.GapOf(owner, vip.Name)
+               let gap = owner is null ? null : catalogs.FindMissingItems(owner, vip.Name)
                where gap is not null
                group vip.Name by (Owner: owner, Gap: gap) into owned
-               select Row(
+               select BuildRow(
                    "incomplete-owner",
                    owned.Key.Gap.IsEstablished ? ProblemSeverity.Bad : ProblemSeverity.Warning,
                    owned.Key.Owner,
@@ -48,22 +49,22 @@ internal static class OwnerProblems
     }
 
     // Finds owners that cannot use a backend that another node can. A backend that no node can use is reported from the server table.
-    private static IEnumerable<StatusMessages.ProblemRow> WithoutServers(Observation observation)
+    private static IEnumerable<StatusMessages.ProblemRow> FindOwnersWithoutServers(ClusterObservation observation)
     {
         var (health, nodes) = (observation.Snapshot.Health, observation.CurrentReports.Select(report => report.Node).ToList());
         return from node in nodes
                from backend in observation.Settings.Backends.Select(backend => backend.Name)
-               where health.HasFailed(node, backend) && nodes.Exists(other => health.HasUsable(other, backend))
+               where health.AreAllServersDown(node, backend) && nodes.Exists(other => health.HasUsableServer(other, backend))
                let vips = VipsServing(backend, observation)
                    .Where(vip => observation.Snapshot.Owners().GetValueOrDefault(vip) == node)
                    .ToImmutableArray()
                where !vips.IsEmpty
-               select Row(
+               select BuildRow(
                    "owner-without-servers", ProblemSeverity.Bad, node, vips,
                        $"has no usable server in {backend}, although other nodes do. See pbm health show.");
     }
 
-    private static IEnumerable<string> VipsServing(string backend, Observation observation)
+    private static IEnumerable<string> VipsServing(string backend, ClusterObservation observation)
     {
         var binds = observation.Settings.Frontends.Where(frontend => frontend.Serves(backend))
             .SelectMany(frontend => frontend.Binds.AddRange(frontend.Kernel?.UdpBinds ?? [])).ToList();
@@ -74,19 +75,19 @@ internal static class OwnerProblems
                select vip.Name;
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> Idle(Observation observation) =>
+    private static IEnumerable<StatusMessages.ProblemRow> FindNodesUnableToOwn(ClusterObservation observation) =>
         from report in observation.CurrentReports
-        where report.Load is { Idle.IsEmpty: false } && !observation.Snapshot.IsWithdrawn(report.Node)
+        where report.Load is { Idle.IsEmpty: false } && !observation.Snapshot.IsDrainedOrStopping(report.Node)
         select new StatusMessages.ProblemRow(
             "cannot-own",
             ProblemSeverity.Warning,
-            $"{report.Node} cannot take {NameList.Of(report.Load!.Idle)}. See the cause in pbm vip show on that node.",
+            $"{report.Node} cannot take {NameList.Format(report.Load!.Idle)}. See the cause in pbm vip show on that node.",
             "")
         {
             Nodes = [report.Node],
         };
 
-    private static StatusMessages.ProblemRow Row(
+    private static StatusMessages.ProblemRow BuildRow(
         string kind, ProblemSeverity severity, string owner, ImmutableArray<string> vips, string fault) =>
-        new(kind, severity, $"{owner} owns {NameList.Of(vips)} but {fault}", "") { Nodes = [owner], Vips = vips };
+        new(kind, severity, $"{owner} owns {NameList.Format(vips)} but {fault}", "") { Nodes = [owner], Vips = vips };
 }

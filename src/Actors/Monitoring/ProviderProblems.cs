@@ -7,14 +7,16 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Finds VIPs that a provider does not route to their owner, and nodes that cannot call their provider. Pure.</summary>
 internal static class ProviderProblems
 {
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(Observation observation) =>
+    public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
         from report in observation.CurrentReports
         from route in report.Routes ?? []
         let isUnrouted = !route.IsRouted && report.Owned.Any(owned => owned.Vip == route.Vip)
         where isUnrouted || route.Error.Length > 0
-        select (isUnrouted ? Unrouted(observation, report.Node, route) : Failing(report.Node, route)) with { Nodes = [report.Node] };
+        select (isUnrouted
+            ? UnroutedVipRow(observation, report.Node, route)
+            : FailingProviderRow(report.Node, route)) with { Nodes = [report.Node] };
 
-    private static StatusMessages.ProblemRow Unrouted(Observation observation, string owner, RouteStatus route)
+    private static StatusMessages.ProblemRow UnroutedVipRow(ClusterObservation observation, string owner, RouteStatus route)
     {
         // In a planned move the previous owner still serves the clients.
         var isMoving = observation.CurrentReports.Any(report => report.Node != owner && report.Kept?.Contains(route.Vip) == true);
@@ -22,6 +24,6 @@ internal static class ProviderProblems
         return new("provider-route", isMoving ? ProblemSeverity.Warning : ProblemSeverity.Bad, text, "") { Vips = [route.Vip] };
     }
 
-    private static StatusMessages.ProblemRow Failing(string node, RouteStatus route) =>
+    private static StatusMessages.ProblemRow FailingProviderRow(string node, RouteStatus route) =>
         new("provider-api", ProblemSeverity.Warning, $"{node} cannot use provider {route.Provider}: {route.Error}", "");
 }

@@ -10,13 +10,13 @@ namespace HaActors.Actors.Monitoring;
 internal static class ReportedProblems
 {
     /// <summary>Converts problems for the node report. Returns null if there are none.</summary>
-    public static ImmutableArray<StatusMessages.ReportedProblem>? ForReport(ImmutableArray<Problem> problems) => !problems.IsEmpty
+    public static ImmutableArray<StatusMessages.ReportedProblem>? ToReported(ImmutableArray<Problem> problems) => !problems.IsEmpty
         ? [.. problems.Select(problem => new StatusMessages.ReportedProblem(
             problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds()))]
         : null;
 
     /// <summary>One row per problem; nodes that report the same text share a row.</summary>
-    public static IEnumerable<StatusMessages.ProblemRow> Rows(ClusterSnapshot snapshot) =>
+    public static IEnumerable<StatusMessages.ProblemRow> BuildRows(ClusterSnapshot snapshot) =>
         from report in snapshot.Reports.Values
         from problem in report.Problems ?? []
         group (report.Node, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
@@ -25,7 +25,7 @@ internal static class ReportedProblems
             same.Key.Kind,
             same.Key.IsBad ? ProblemSeverity.Bad : ProblemSeverity.Warning,
             $"{string.Join(", ", nodes)}: {same.Key.Text}",
-            DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
+            DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
         {
             Nodes = nodes,
         };

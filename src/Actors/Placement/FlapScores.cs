@@ -35,7 +35,7 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
         foreach (var (name, node) in before.View.Nodes)
         {
             if (node.IsUp && node.Reachable && HasNewFailure(name, node, before, after))
-                Add(_nodes, name);
+                RecordFlap(_nodes, name);
         }
 
         if (ReferenceEquals(before.Reports, after.Reports))
@@ -48,7 +48,7 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
             if (owners.TryGetValue(vip, out var now) && now != owner && after.RankOf(vip, now) != 0
                 && !before.IsStopping(owner) && !after.IsStopping(owner))
             {
-                Add(_vips, vip);
+                RecordFlap(_vips, vip);
             }
         }
     }
@@ -73,7 +73,7 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
     {
         foreach (var (name, score) in scores.ToList())
         {
-            var value = Decayed(score);
+            var value = GetDecayedValue(score);
             if (value < MinScore)
                 scores.Remove(name);
             else if (score.IsFlapping && value < settings.FlapThreshold / 2.0)
@@ -83,14 +83,14 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
         return [.. scores.Where(pair => pair.Value.IsFlapping).Select(pair => pair.Key)];
     }
 
-    private void Add(Dictionary<string, Score> scores, string name)
+    private void RecordFlap(Dictionary<string, Score> scores, string name)
     {
         var before = scores.GetValueOrDefault(name);
-        var value = (before is null ? 0 : Decayed(before)) + 1;
+        var value = (before is null ? 0 : GetDecayedValue(before)) + 1;
         scores[name] = new Score(value, time.GetTimestamp(), before?.IsFlapping == true || value > settings.FlapThreshold - Tolerance);
     }
 
-    private double Decayed(Score score) =>
+    private double GetDecayedValue(Score score) =>
         score.Value * Math.Pow(0.5, time.GetElapsedTime(score.At) / settings.FlapHalfLife);
 
     private sealed record Score(double Value, long At, bool IsFlapping);

@@ -18,7 +18,7 @@ internal sealed class MoveBudget(PlacementSettings settings, TimeProvider time)
         }
     }
 
-    public void Spend(int moves)
+    public void RecordMoves(int moves)
     {
         if (moves > 0)
             _spent.Enqueue((time.GetTimestamp(), moves));

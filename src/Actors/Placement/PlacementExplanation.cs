@@ -32,17 +32,18 @@ internal sealed class PlacementExplanation
 
     /// <param name="slots">The nodes that serve the VIP, if it is spread.</param>
     /// <param name="route">The owner's status, if the VIP has a provider.</param>
-    public static AdminMessages.ExplainTable Of(
+    public static AdminMessages.ExplainTable Build(
         string vip, PlannerInput input, IEnumerable<SpreadMessages.SlotShare>? slots = null, RouteStatus? route = null) =>
         input.Vips.FirstOrDefault(known => known.Name == vip) is { } settings
             ? new AdminMessages.ExplainTable(
-                [.. new PlacementExplanation(input, settings).Rows(), .. (slots ?? []).Select(Row), .. Rows(route)], null)
+                [.. new PlacementExplanation(input, settings).BuildRows(), .. (slots ?? [])
+                    .Select(BuildShareRow), .. BuildProviderRows(route)], null)
             : new AdminMessages.ExplainTable([], $"there is no VIP {vip}");
 
-    private static AdminMessages.ExplainRow[] Rows(RouteStatus? route) =>
+    private static AdminMessages.ExplainRow[] BuildProviderRows(RouteStatus? route) =>
         route is null ? [] : [new("provider", "", "", null, null, route.Describe())];
 
-    private static AdminMessages.ExplainRow Row(SpreadMessages.SlotShare share) => new(
+    private static AdminMessages.ExplainRow BuildShareRow(SpreadMessages.SlotShare share) => new(
         "slots",
         "",
         share.Node,
@@ -51,13 +52,13 @@ internal sealed class PlacementExplanation
         $"{(share.Fault is null ? $"serves {share.Slots} of {SlotRouting.Count} slots" : $"serves no slots: {share.Fault}")}; connections: "
         + $"{share.Connections}");
 
-    private ImmutableArray<AdminMessages.ExplainRow> Rows()
+    private ImmutableArray<AdminMessages.ExplainRow> BuildRows()
     {
         var rule = _ranking is null
             ? "no plan yet: nodes use the ranking from the configuration"
             : $"plan {_input.Last.Epoch}: {_ranking.Reason}";
         if (_foreign is not null)
-            rule += $"; {_foreign.Address} owns it, {DisplayText.Of(_foreign)}";
+            rule += $"; {_foreign.Address} owns it, {DisplayText.Format(_foreign)}";
         else if (_ranking?.Nodes.FirstOrDefault() is { } planned && planned != _owner?.Name)
             rule += $"; {(_owner is null ? "it currently has no owner" : $"{_owner.Name} owns it until {planned} takes over")}";
 
@@ -65,13 +66,13 @@ internal sealed class PlacementExplanation
         [
             new AdminMessages.ExplainRow("rule", "", _owner?.Name ?? "", RankOf(_owner?.Name), null, rule),
             .. _input.Nodes.OrderBy(node => RankOf(node.Name) ?? int.MaxValue).ThenBy(node => node.Name, StringComparer.Ordinal)
-                .Select(node => new AdminMessages.ExplainRow("node", "", node.Name, RankOf(node.Name), null, WhyNot(node))),
+                .Select(node => new AdminMessages.ExplainRow("node", "", node.Name, RankOf(node.Name), null, ExplainNode(node))),
         ];
     }
 
     private int? RankOf(string? node) => node is not null && _ranking?.Nodes.IndexOf(node) is { } rank and >= 0 ? rank : null;
 
-    private string WhyNot(PlannerNode node)
+    private string ExplainNode(PlannerNode node)
     {
         if (node == _owner)
             return $"owns it (total load: {DescribeLoad(node)}){(node.FaultFor(_vip) is { } but ? $"; but {but}" : "")}";

@@ -11,7 +11,7 @@ internal static class PlanReason
     public static string NoEligibleNode(VipSettings vip) =>
         $"no eligible node: no cluster member is listed in ha.vips.{vip.Name}.eligible ({string.Join(", ", vip.Eligible)})";
 
-    public static string For(
+    public static string Describe(
         VipSettings vip, PlannerNode owner, PlannerNode? holder, ImmutableSortedDictionary<string, string> pins)
     {
         if (!owner.Reachable)

@@ -55,7 +55,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         Receive<ClusterMessages.DrainNode>(Context.Parent.Tell);
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
         Receive<AdminMessages.WhatIf>(query => Sender.Tell(Simulate(query)));
-        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -92,8 +92,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
             return;
         }
 
-        var trigger = TriggerOf(snapshot);
-        if (snapshot.Plan.Epoch > 0 && !PlanConstraints.Of(snapshot.Intent).AreFollowedBy(snapshot.Plan))
+        var trigger = GetReplanKey(snapshot);
+        if (snapshot.Plan.Epoch > 0 && !PlanConstraints.From(snapshot.Intent).AreFollowedBy(snapshot.Plan))
         {
             // The plan does not yet reflect a drain or pin. An operator is waiting for it, so the hold-down is skipped.
             MakePlan();
@@ -104,18 +104,18 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
             _pendingTrigger = null;
             Timers.Cancel(nameof(PlanNow));
         }
-        else if (!_upAtLastPlan.IsSupersetOf(UpNodes(snapshot)) && PlanningPolicy.IsComplete(snapshot, _settings))
+        else if (!_upAtLastPlan.IsSupersetOf(UpNodes(snapshot)) && PlanningPolicy.HaveAllNodesReported(snapshot, _settings))
         {
             // The last missing node has joined.
             MakePlan();
         }
         else if (trigger != _pendingTrigger)
         {
-            HoldDown(trigger);
+            StartHoldDown(trigger);
         }
     }
 
-    private void HoldDown(string trigger)
+    private void StartHoldDown(string trigger)
     {
         if (_pendingTrigger is null)
             _changedAt = _time.GetTimestamp();
@@ -130,7 +130,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         // Wait for seed nodes that are about to join. Otherwise the first plan would give their VIPs to other nodes, and only max-moves
         // VIPs could be moved back at a time.
         if (_pendingTrigger is { } trigger && _snapshot?.Plan == Plan.None && _outside.AreJoining && CanExtendHoldDown)
-            HoldDown(trigger);
+            StartHoldDown(trigger);
         else
             MakePlan();
     }
@@ -159,16 +159,16 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         if (!ReferenceEquals(plan, input.Last))
         {
             Publish(snapshot, input.Last, plan);
-            _budget.Spend(decision.Moves);
+            _budget.RecordMoves(decision.Moves);
         }
 
         _upAtLastPlan = [.. UpNodes(snapshot)];
         _unreachableAtLastPlan = [.. input.Nodes.Where(node => !node.Reachable).Select(node => node.Name)];
-        (_plannedTrigger, _pendingTrigger) = (TriggerOf(_snapshot!), null);
+        (_plannedTrigger, _pendingTrigger) = (GetReplanKey(_snapshot!), null);
     }
 
-    private string TriggerOf(ClusterSnapshot snapshot) =>
-        PlanningPolicy.Trigger(InputFrom(snapshot), _settings.Revision, _unreachableAtLastPlan);
+    private string GetReplanKey(ClusterSnapshot snapshot) =>
+        PlanningPolicy.BuildReplanKey(InputFrom(snapshot), _settings.Revision, _unreachableAtLastPlan);
 
     private void Publish(ClusterSnapshot snapshot, Plan last, Plan plan)
     {
@@ -199,14 +199,14 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private PlannerInput InputFrom(ClusterSnapshot snapshot)
     {
         var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandoverTimeout;
-        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.Of(snapshot.Intent), _flaps, isMoving) with
+        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.From(snapshot.Intent), _flaps, isMoving) with
         {
             Now = _time.GetUtcNow(),
         };
     }
 
     private AdminMessages.ExplainTable Explain(string vip) => _snapshot is { } snapshot
-        ? PlacementExplanation.Of(
+        ? PlacementExplanation.Build(
             vip,
             InputFrom(snapshot),
             SpreadMembers.WithConnectionCounts(vip, snapshot, _slots.GetValueOrDefault(vip, [])),
@@ -214,7 +214,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         : new AdminMessages.ExplainTable([], NoSnapshotError);
 
     private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query) => _snapshot is { } snapshot
-        ? WhatIf.Simulate(query.Change, query.Node, WhatIf.Reconfigured(InputFrom(snapshot), query.Settings))
+        ? WhatIfSimulator.Simulate(query.Change, query.Node, WhatIfSimulator.WithSettings(InputFrom(snapshot), query.Settings))
         : new AdminMessages.WhatIfTable([], NoSnapshotError);
 
     private sealed class PlanNow : INodeMessage

@@ -29,9 +29,10 @@ internal sealed class PlannerState
             || input.Owners.ContainsKey(vip.Name)
             || input.ExternalMasters.ContainsKey(vip.Name)
             || input.Last.Rankings.ContainsKey(vip.Name));
-        Vips = [.. placed.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select((vip, i) => CreatePlacement(vip, i, fitness.Of(vip)))];
+        Vips =
+            [.. placed.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select((vip, i) => CreatePlacement(vip, i, fitness.GetRow(vip)))];
         foreach (var placement in Vips.Where(placement => placement.Frozen))
-            Freeze(placement);
+            KeepLastRanking(placement);
     }
 
     public ImmutableArray<PlannerNode> Nodes { get; }
@@ -50,7 +51,7 @@ internal sealed class PlannerState
     /// <summary>Indices of the nodes that may be ranked first.</summary>
     public static List<int> OwnerCandidates(VipPlacement placement)
     {
-        var fittest = FitnessTable.Fittest(placement.Fitness);
+        var fittest = FitnessTable.FindFittestNodes(placement.Fitness);
         if (placement.StaysWithHolder && fittest.Contains(placement.Holder))
             return [placement.Holder];
 
@@ -79,22 +80,22 @@ internal sealed class PlannerState
         }
 
         var holder = placement.Holder >= 0 ? Nodes[placement.Holder] : null;
-        return new VipRanking(nodes.ToImmutable(), PlanReason.For(placement.Vip, Nodes[placement.Owner], holder, _input.Pins))
+        return new VipRanking(nodes.ToImmutable(), PlanReason.Describe(placement.Vip, Nodes[placement.Owner], holder, _input.Pins))
         {
-            IsRelief = IsRelief(placement),
-            IsSpared = IsSpared(placement),
+            IsRelief = IsForcedMove(placement),
+            IsSpared = IsSoleNodeUnfit(placement),
         };
     }
 
     // True if this node is the only member and is unfit to own the VIP. It never applies with a second member: then either that member is
     // the better owner, or no node is better.
-    private bool IsSpared(VipPlacement placement) =>
+    private bool IsSoleNodeUnfit(VipPlacement placement) =>
         _input.IsAlone
         && !placement.Vip.AddressOwner
         && !Nodes.Where((node, i) => node.Reachable && placement.Fitness[i] < Fitness.Unhealthy).Any();
 
     // Without preemption, a VIP moves only if its owner must release it or if its sync group is split.
-    private bool IsRelief(VipPlacement placement) => placement switch
+    private bool IsForcedMove(VipPlacement placement) => placement switch
     {
         { Vip.Preempt: true } or { Vip.AddressOwner: true } => false,
         { Frozen: false } when _input.SplitGroups.Contains(placement.Vip.Name) => true,
@@ -158,13 +159,13 @@ internal sealed class PlannerState
 
     private int SuccessorOf(int holder, Fitness[] fitness, ImmutableArray<string> last)
     {
-        var fittest = FitnessTable.Fittest(fitness);
+        var fittest = FitnessTable.FindFittestNodes(fitness);
         return fittest.Contains(holder) ? holder : last.Select(IndexOf).Where(fittest.Contains).DefaultIfEmpty(holder).First();
     }
 
     private int IndexOf(string? name) => name is not null && _nodeByName.TryGetValue(name, out var node) ? node : -1;
 
-    private void Freeze(VipPlacement placement)
+    private void KeepLastRanking(VipPlacement placement)
     {
         foreach (var name in _input.Last.Rankings[placement.Vip.Name].Nodes)
         {

@@ -15,7 +15,7 @@ internal static class PlanningPolicy
     public static bool MayPlan(ClusterSnapshot snapshot, bool waited) =>
         snapshot.View.IsLeader
         && snapshot.View.SelfIsUp
-        && Quorum.Leader(snapshot) is not null
+        && Quorum.FindLeader(snapshot) is not null
         && !LegacyIntent.NeedsImport(snapshot.Intent, snapshot.Plan)
         && (waited || IsInSync(snapshot));
 
@@ -30,7 +30,7 @@ internal static class PlanningPolicy
     /// Whether all expected nodes are present and have reported everything that affects a plan, so the hold-down can be skipped. Always
     /// false without seeds, because the expected nodes are then unknown.
     /// </summary>
-    public static bool IsComplete(ClusterSnapshot snapshot, ServiceSettings settings)
+    public static bool HaveAllNodesReported(ClusterSnapshot snapshot, ServiceSettings settings)
     {
         var nodes = snapshot.View.Nodes;
         var addresses = nodes.Values.Select(node => node.Endpoint).ToHashSet();
@@ -43,7 +43,7 @@ internal static class PlanningPolicy
                 node.IsUp && node.Reachable && snapshot.HasReported(node) && required.All(backend => HasCheckResult(node.Name, backend)));
 
         bool HasCheckResult(string node, string backend) =>
-            snapshot.Reports[node].FailedBackends.Contains(backend) || snapshot.Health.HasUsable(node, backend);
+            snapshot.Reports[node].FailedBackends.Contains(backend) || snapshot.Health.HasUsableServer(node, backend);
     }
 
     /// <summary>Builds the planner input from a snapshot.</summary>
@@ -80,15 +80,16 @@ internal static class PlanningPolicy
 
     /// <summary>Returns this node's VIPs and those that only other members have. The latter are usable only for planning.</summary>
     public static ImmutableArray<VipSettings> VipsOf(ClusterSnapshot snapshot, ServiceSettings settings) =>
-        CatalogComparison.Of(snapshot).Vips is { IsEmpty: false } all
-            ? settings.Vips.AddRange(all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ForPlanning()))
+        CatalogComparison.From(snapshot).Vips is { IsEmpty: false } all
+            ? settings.Vips.AddRange(
+                all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ToPlanningSettings()))
             : settings.Vips;
 
     // A node that has not sent its list of VIPs (its catalog) is assumed to be configured with this node's VIPs and with those that it
     // owns.
     private static PlannerNode WithUnknownVipsMissing(PlannerNode node, ClusterSnapshot snapshot, ServiceSettings settings)
     {
-        var catalogs = CatalogComparison.Of(snapshot);
+        var catalogs = CatalogComparison.From(snapshot);
         var assumed = settings.Vips.Select(vip => vip.Name).Concat(snapshot.Reports[node.Name].Owned.Select(owned => owned.Vip));
         return catalogs.Vips.IsEmpty || catalogs.HasCatalog(node.Name)
             ? node
@@ -100,14 +101,14 @@ internal static class PlanningPolicy
     {
         var report = snapshot.Reports[node.Name];
         var stopping = snapshot.IsStopping(node.Name);
-        var catalogs = CatalogComparison.Of(snapshot);
+        var catalogs = CatalogComparison.From(snapshot);
         return new PlannerNode(node.Name, report.Weight, stopping || drains.Contains(node.Name), node.Reachable, [.. report.FailedBackends])
         {
             Stopping = stopping,
             FailedTracks = [.. report.FailedTracks ?? []],
             UnavailableVips = [.. report.Load?.Idle ?? []],
             MissingVips = catalogs.MissingVips(node.Name),
-            Gaps = catalogs.EstablishedGaps(node.Name),
+            Gaps = catalogs.MissingItemsByVip(node.Name),
         };
     }
 
@@ -137,7 +138,7 @@ internal static class PlanningPolicy
     /// <param name="missed">
     /// The nodes that were unreachable at the last plan, which left their VIPs unchanged. Their return changes the key.
     /// </param>
-    public static string Trigger(PlannerInput input, int revision, ImmutableHashSet<string> missed) =>
+    public static string BuildReplanKey(PlannerInput input, int revision, ImmutableHashSet<string> missed) =>
         $"{revision}|{string.Join(';', input.Nodes.Select(node =>
             $"{node.Name},{node.Weight},{node.Drained},{node.IsFlapping},{node.Reachable && missed.Contains(node.Name)},"
             + $"{string.Join('+', node.FailedBackends.Order(StringComparer.Ordinal))},"

@@ -24,9 +24,9 @@ internal static class RankPriority
     /// <summary>Priority of a rank in a plan: 254 for the first, then at most 248, and never below 101.</summary>
     /// <param name="rank">From 0.</param>
     /// <param name="nodes">Length of the ranking.</param>
-    public static byte Planned(int rank, int nodes)
+    public static byte ForPlannedRank(int rank, int nodes)
     {
-        var priority = Spread(rank, nodes, HighestPlanned, LowestPlanned);
+        var priority = MapRankToRange(rank, nodes, HighestPlanned, LowestPlanned);
         return rank == 0 ? priority : (byte)Math.Max(LowestPlanned, Math.Min(priority, OwnerPriority.MaxBackup + 1 - rank));
     }
 
@@ -37,15 +37,15 @@ internal static class RankPriority
     public const byte Spared = RedundancyMachine.MinPriority;
 
     /// <summary>The priority for a rank when there is no plan. It starts at 100 for the first rank and is never below 2.</summary>
-    public static byte Fallback(int rank, int nodes) => Spread(rank, nodes, HighestFallback, RedundancyMachine.MinPriority);
+    public static byte ForFallbackRank(int rank, int nodes) => MapRankToRange(rank, nodes, HighestFallback, RedundancyMachine.MinPriority);
 
-    private static byte Spread(int rank, int nodes, int highest, int lowest)
+    private static byte MapRankToRange(int rank, int nodes, int highest, int lowest)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(rank);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(rank, nodes);
-        return (byte)Math.Max(lowest, highest - (rank * Step(nodes, highest, lowest)));
+        return (byte)Math.Max(lowest, highest - (rank * GetStepSize(nodes, highest, lowest)));
     }
 
-    private static int Step(int nodes, int highest, int lowest) =>
+    private static int GetStepSize(int nodes, int highest, int lowest) =>
         nodes <= 1 ? MaxStep : Math.Clamp((highest - lowest) / (nodes - 1), 1, MaxStep);
 }

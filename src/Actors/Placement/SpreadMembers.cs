@@ -10,7 +10,7 @@ internal static class SpreadMembers
 {
     /// <summary>Returns every node of the cluster, in name order.</summary>
     /// <param name="isAlive">Whether a node can serve.</param>
-    public static ImmutableArray<Member> Of(VipSettings vip, ClusterSnapshot snapshot, Func<string, bool> isAlive)
+    public static ImmutableArray<Member> Find(VipSettings vip, ClusterSnapshot snapshot, Func<string, bool> isAlive)
     {
         var nodes = snapshot.View.Nodes.Values.Where(node => node.IsFullMember && snapshot.HasReported(node))
             .Select(node =>

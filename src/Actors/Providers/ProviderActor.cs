@@ -54,7 +54,7 @@ internal sealed class ProviderActor : ReceiveActor
         {
             var state = string.Join(' ', peers.Select(peer => (peer.Incarnation, snapshot.RouteOf(vip, peer.Name)?.Claims)));
             if (_peerStates.GetValueOrDefault(vip) != state)
-                _routes.Suspect(vip);
+                _routes.RecheckRoutes(vip);
             _peerStates[vip] = state;
         }
     }

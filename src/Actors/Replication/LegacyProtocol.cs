@@ -63,11 +63,11 @@ internal static class LegacyProtocol
         message => message is EventMessages.EventBatch batch ? new LegacyInput<EventMessages.NodeEvent>(batch.Events) : null);
 
     /// <summary>Returns the protocol for a table, or null if the table is not exchanged with old nodes.</summary>
-    public static LegacyProtocol<TEntry>? For<TEntry>() =>
+    public static LegacyProtocol<TEntry>? ForEntryType<TEntry>() =>
         new object[] { Bans, Stick, Events }.OfType<LegacyProtocol<TEntry>>().SingleOrDefault();
 
     /// <summary>An acknowledgement on behalf of an old node, which has no sessions.</summary>
-    public static ReplicationMessages.Ack Ack(long page) => new(Session: 0, page);
+    public static ReplicationMessages.Ack CreateAck(long page) => new(Session: 0, page);
 
     private static IEnumerable<ClusterMessages.StickBatch> ToBatches(IEnumerable<StickEntry> entries) =>
         from backend in entries.GroupBy(entry => entry.Backend)

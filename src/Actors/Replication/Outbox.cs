@@ -37,7 +37,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
     private bool HasUnsent => IsCopying || _backlog.Count > 0;
 
     /// <summary>Schedules a full copy. A copy in progress finishes first, so that frequent requests cannot starve it.</summary>
-    public void ScheduleCopy() => _needsCopy = true;
+    public void ScheduleFullCopy() => _needsCopy = true;
 
     /// <summary>Queues a change. Returns false if the backlog was full and has been replaced by a full copy.</summary>
     public bool Enqueue(byte[] entry)
@@ -50,7 +50,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
         _backlog.Clear();
         _backlog.TrimExcess();
         _backlogBytes = 0;
-        ScheduleCopy();
+        ScheduleFullCopy();
         return false;
     }
 
@@ -63,7 +63,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
         // Changes and the copy alternate, so neither can starve the other.
         _isCopyTurn = IsCopying && (_backlog.Count == 0 || !_isCopyTurn);
         var entries = new ArrayBufferWriter<byte>();
-        while (entries.WrittenCount < PageBytes && (_isCopyTurn ? NextOfCopy() : NextChange()) is { } entry)
+        while (entries.WrittenCount < PageBytes && (_isCopyTurn ? NextFullCopyEntry() : NextChange()) is { } entry)
         {
             entries.Write(entry);
             entries.Write("\n"u8);
@@ -99,7 +99,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
         return entry;
     }
 
-    private byte[]? NextOfCopy()
+    private byte[]? NextFullCopyEntry()
     {
         if (_copy is null)
             (_copy, _needsCopy) = (readAll().GetEnumerator(), false);

@@ -30,7 +30,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     private readonly ReplicationContext _context;
     private readonly Dictionary<string, long> _boundLoggedAt = [];
     private readonly Replicator _replicator;
-    private readonly LegacyProtocol<TEntry>? _legacy = LegacyProtocol.For<TEntry>();
+    private readonly LegacyProtocol<TEntry>? _legacy = LegacyProtocol.ForEntryType<TEntry>();
     private Dictionary<string, NodeMember> _members = [];
     private bool _hasLoggedInvalidEntry;
 
@@ -51,8 +51,8 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         Receive<ReplicationMessages.Page>(OnPage);
         Receive<ReplicationMessages.Ack>(ack => OnAck(SenderId, ack));
         Receive<Retransmit>(_ => OnRetransmit());
-        Receive<ClusterMessages.Unreadable>(_ => { });
-        Receive<AssumedAck>(assumed => OnAck(assumed.Peer, LegacyProtocol.Ack(assumed.Number)));
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
+        Receive<AssumedAck>(assumed => OnAck(assumed.Peer, LegacyProtocol.CreateAck(assumed.Number)));
         Receive<IClusterMessage>(TryHandleLegacy);
     }
 
@@ -86,7 +86,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
         foreach (var peer in _replicator.Publish(Encode(entries)))
         {
-            ReportBound(
+            ReportLimitReached(
                 _members[peer].Name,
                 $"Replication of {_table} to {_members[peer].Name} fell more than {_context.Settings.MaxBacklogBytes >> 20} MB behind, "
                 + "so the whole table is sent again. Check that node's load and network, or raise ha.replication.max-backlog-mb.");
@@ -96,9 +96,9 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     }
 
     /// <summary>Makes all peers send their tables again. Call it when this node can store entries that it discarded earlier.</summary>
-    protected void RequestCopies()
+    protected void RequestFullCopies()
     {
-        _replicator.RequestCopies();
+        _replicator.RequestFullCopies();
         Flush();
     }
 
@@ -106,7 +106,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     /// Reports in the status, the log and the events that a size limit was reached. Call it repeatedly while the condition lasts.
     /// </summary>
     /// <param name="subject">The name of the node, frontend or backend concerned.</param>
-    protected void ReportBound(string subject, string text)
+    protected void ReportLimitReached(string subject, string text)
     {
         _context.Problems.Raise(ProblemKind, $"{_table}: {subject}", text, lifetime: BoundLifetime);
         if (_boundLoggedAt.TryGetValue(subject, out var loggedAt) && _context.Time.GetElapsedTime(loggedAt) < BoundLifetime)
@@ -132,7 +132,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         if (_legacy?.CopyRequest is { } request)
         {
             foreach (var node in _members.Values.Except(previous.Values).Where(node => node.IsLegacy && IsPeer(node)))
-                Context.OnNode(node.Address).Tell(request);
+                Context.SelectOnNode(node.Address).Tell(request);
         }
 
         Flush();
@@ -199,14 +199,14 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
             if (_members[to].IsLegacy)
                 SendLegacy(to, page);
             else
-                Context.OnNode(_members[to].Address).Tell(page);
+                Context.SelectOnNode(_members[to].Address).Tell(page);
         }
     }
 
     private void SendLegacy(string to, ReplicationMessages.Page page)
     {
         foreach (var message in _legacy!.Encode(page.Number, [.. EntryCodec<TEntry>.Decode(page.Entries.Span).OfType<TEntry>()]))
-            Context.OnNode(_members[to].Address).Tell(message);
+            Context.SelectOnNode(_members[to].Address).Tell(message);
 
         var assumed = new AssumedAck(to, page.Number);
         if (!_legacy.Acknowledges)
@@ -222,7 +222,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         if (input.Reply is { } reply)
             Sender.Tell(reply);
         if (input.AcknowledgedPage is { } number)
-            OnAck(SenderId, LegacyProtocol.Ack(number));
+            OnAck(SenderId, LegacyProtocol.CreateAck(number));
         return true;
     }
 

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Replication;
 /// The only repair is a full copy of the table. A peer receives one when:
 /// <list type="bullet">
 /// <item>it becomes reachable: it joined, restarted, or a partition healed;</item>
-/// <item>its session changes: its actor restarted, or it called <see cref="RequestCopies"/>;</item>
+/// <item>its session changes: its actor restarted, or it called <see cref="RequestFullCopies"/>;</item>
 /// <item>its backlog overflows;</item>
 /// <item>another member is removed, because that member's last changes may have reached only some nodes.</item>
 /// </list>
@@ -36,7 +36,7 @@ internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll
         if (!previous.IsSubsetOf(_members))
         {
             foreach (var peer in _peers.Values)
-                peer.Outbox.ScheduleCopy();
+                peer.Outbox.ScheduleFullCopy();
         }
 
         var reachable = members.Where(member => member.IsReachable).ToList();
@@ -63,7 +63,7 @@ internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll
     }
 
     /// <summary>Starts a new session, which makes all peers send their tables again. For a table that had to discard entries.</summary>
-    public void RequestCopies()
+    public void RequestFullCopies()
     {
         _session++;
         foreach (var peer in _peers.Values)

@@ -15,8 +15,8 @@ namespace HaActors.Actors.Serialization;
 
 /// <summary>
 /// Serializes cluster messages as UTF-8 JSON with custom manifests, each a type code and a version. Unreadable bytes become
-/// <see cref="ClusterMessages.Unreadable"/> and are logged once per manifest, because a newer peer or a damaged frame must not end the
-/// association. Bound to <see cref="IClusterMessage"/> in the host's configuration.
+/// <see cref="ClusterMessages.UnreadableMessage"/> and are logged once per manifest, because a newer peer or a damaged frame must not end
+/// the association. Bound to <see cref="IClusterMessage"/> in the host's configuration.
 /// </summary>
 /// <remarks>
 /// An optional field can be added within a version: older readers skip it, and newer ones tolerate its absence. For any other change, ship
@@ -113,7 +113,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         StatusMessages.GetConfigKeys request => JsonSerializer.SerializeToUtf8Bytes(request, WireJson.Default.GetConfigKeys),
         StatusMessages.ConfigKeys page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.ConfigKeys),
         ClusterMessages.HealthReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.HealthReport),
-        Intent.IntentShard shard => IntentBody.Write(shard),
+        Intent.IntentShard shard => IntentShardCodec.Write(shard),
         ClusterMessages.PinVip pin => JsonSerializer.SerializeToUtf8Bytes(pin, WireJson.Default.PinVip),
         ClusterMessages.UnpinVip unpin => JsonSerializer.SerializeToUtf8Bytes(unpin, WireJson.Default.UnpinVip),
         EventMessages.EventBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.EventBatch),
@@ -153,8 +153,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
                 Read(bytes, manifest, WireJson.Default.HealthReport, report => HasNoNulls(report.Servers) && report.Piece.IsValid),
             Plan => Read(bytes, manifest, WireJson.Default.PlanBody, body => body.IsValid) is PlanBody body
                 ? body.ToPlan() ?? Reject(manifest, "not a plan")
-                : new ClusterMessages.Unreadable(manifest),
-            IntentShard => IntentBody.Read(bytes) ?? RejectShard(manifest),
+                : new ClusterMessages.UnreadableMessage(manifest),
+            IntentShard => IntentShardCodec.Read(bytes) ?? RejectShard(manifest),
             PinVip => Read(bytes, manifest, WireJson.Default.PinVip, _ => true),
             UnpinVip => Read(bytes, manifest, WireJson.Default.UnpinVip, _ => true),
             EventBatch =>
@@ -173,7 +173,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
             // Limit counts and traffic reports of release 0.1 are expected during an upgrade, and ignored without a warning.
-            "LC1" or "TR1" => new ClusterMessages.Unreadable(manifest),
+            "LC1" or "TR1" => new ClusterMessages.UnreadableMessage(manifest),
             BansTaken => Read(bytes, manifest, WireJson.Default.BansTaken, _ => true),
             Bans => Read(
                 bytes, manifest, WireJson.Default.Bans, message => HasNoNulls(message.Entries) && message.Entries.All(ban => ban.IsValid)),
@@ -258,7 +258,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         if (_logged.Count < MaxLoggedManifests && _logged.TryAdd(manifest, true))
             system.Log.Warning("Ignoring cluster messages with manifest {0}: {1}", manifest, reason);
 
-        var unreadable = new ClusterMessages.Unreadable(manifest);
+        var unreadable = new ClusterMessages.UnreadableMessage(manifest);
         system.EventStream.Publish(unreadable);
         return unreadable;
     }

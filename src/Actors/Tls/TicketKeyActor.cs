@@ -22,7 +22,7 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
         : base("ticket keys", context)
     {
         (_table, _period, _isClusterAuthenticated) = (table, period, isClusterAuthenticated);
-        Receive<Tick>(_ => Advance());
+        Receive<Tick>(_ => RotateIfDue());
     }
 
     /// <param name="period">How long a key encrypts new tickets.</param>
@@ -31,7 +31,7 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
 
     protected override void PreStart()
     {
-        Advance();
+        RotateIfDue();
         Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _period / TicksPerPeriod);
     }
 
@@ -47,9 +47,9 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
             _table.Merge(entries);
     }
 
-    private void Advance()
+    private void RotateIfDue()
     {
-        var created = _table.Advance(_period);
+        var created = _table.RotateIfDue(_period);
         if (_isClusterAuthenticated && created.Count > 0)
             Publish(created);
     }

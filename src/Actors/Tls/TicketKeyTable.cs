@@ -30,7 +30,7 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
 
     /// <summary>Rotates if that is due, and deletes expired keys. Call it several times per period.</summary>
     /// <returns>The keys that it created, for the peers.</returns>
-    public IReadOnlyList<SharedTicketKey> Advance(TimeSpan period)
+    public IReadOnlyList<SharedTicketKey> RotateIfDue(TimeSpan period)
     {
         var created = new List<SharedTicketKey>();
         if (period != _period || Now >= _rotatesAt)
@@ -47,14 +47,14 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
             (_period, _rotatesAt) = (period, Now + period);
         }
 
-        Apply();
+        UpdateKeyRing();
         return created;
     }
 
     /// <summary>
     /// Returns all keys that have not expired. Peers' keys are included, because a restarted node needs to get its earlier keys back.
     /// </summary>
-    public IReadOnlyList<SharedTicketKey> Export() => [.. _keys.Values.Select(Share).Where(key => key.LifetimeMs > 0)];
+    public IReadOnlyList<SharedTicketKey> Export() => [.. _keys.Values.Select(ToSharedKey).Where(key => key.LifetimeMs > 0)];
 
     /// <summary>Adds keys from a peer. Receiving a key again never extends its life.</summary>
     public void Merge(IEnumerable<SharedTicketKey> keys)
@@ -66,14 +66,14 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
                 _keys.TryAdd(key.Id, new Entry(key, Now + TimeSpan.FromMilliseconds(Math.Clamp(shared.LifetimeMs, 0, maxLifetimeMs))));
         }
 
-        Apply();
+        UpdateKeyRing();
     }
 
-    private SharedTicketKey Add(TicketKey key, TimeSpan lifetime) => Share(_keys[key.Id] = new Entry(key, Now + lifetime));
+    private SharedTicketKey Add(TicketKey key, TimeSpan lifetime) => ToSharedKey(_keys[key.Id] = new Entry(key, Now + lifetime));
 
-    private SharedTicketKey Share(Entry entry) => new(entry.Key.Export(), (long)(entry.ExpiresAt - Now).TotalMilliseconds);
+    private SharedTicketKey ToSharedKey(Entry entry) => new(entry.Key.Export(), (long)(entry.ExpiresAt - Now).TotalMilliseconds);
 
-    private void Apply()
+    private void UpdateKeyRing()
     {
         var now = Now;
         var byPriority = _keys.Values.OrderByDescending(entry => entry.Key == _current || entry.Key == _next)

@@ -39,7 +39,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.CountersRead>(OnCountersRead);
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<ServerMessages.UpdateServers>(update => UpdateServers(latest.Value = update.Backend));
-        Receive<DrainTimedOut>(_ => EndDrain(Kill()));
+        Receive<DrainTimedOut>(_ => EndDrain(KillSessions()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -134,7 +134,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(DrainTimedOut), DrainTimedOut.Instance, drain.Limit);
     }
 
-    private long Kill()
+    private long KillSessions()
     {
         var open = OpenSessions;
         if (open > 0)

@@ -11,7 +11,7 @@ internal sealed class Http2Warnings(TimeProvider time)
     private readonly FaultLogThrottle _logged = new(time);
 
     /// <param name="timestamp">The time of the reading, from <see cref="TimeProvider.GetTimestamp"/>.</param>
-    public IEnumerable<string> Select(IEnumerable<ViolationReport> reports, long timestamp)
+    public IEnumerable<string> GetDueWarnings(IEnumerable<ViolationReport> reports, long timestamp)
     {
         foreach (var report in reports)
         {

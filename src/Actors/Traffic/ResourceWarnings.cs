@@ -19,7 +19,7 @@ internal sealed class ResourceWarnings(TimeProvider time)
 
     /// <summary>Returns the warnings that are due for one frontend.</summary>
     /// <param name="timestamp">The time of the reading, from <see cref="TimeProvider.GetTimestamp"/>.</param>
-    public IEnumerable<string> Of(FrontendCounters frontend, DataPlaneCounters all, long timestamp)
+    public IEnumerable<string> GetFrontendWarnings(FrontendCounters frontend, DataPlaneCounters all, long timestamp)
     {
         if (_slots.TryReport(frontend.Frontend, frontend.FullPauses, "", timestamp))
         {
@@ -39,7 +39,7 @@ internal sealed class ResourceWarnings(TimeProvider time)
                 + "Check fs.file-max, fs.epoll.max_user_watches and net.ipv4.tcp_mem";
         }
 
-        var evicted = frontend.OutcomeOf(SessionOutcome.Evicted);
+        var evicted = frontend.GetOutcomeCount(SessionOutcome.Evicted);
         if (_evictions.TryReport(frontend.Frontend, evicted, "", timestamp))
         {
             yield return $"evicted {evicted} clients that sent no request, because such clients held half of the "
@@ -48,7 +48,7 @@ internal sealed class ResourceWarnings(TimeProvider time)
     }
 
     /// <summary>Returns the warnings that are due for the whole node.</summary>
-    public IEnumerable<string> OfNode(DataPlaneCounters all, long timestamp)
+    public IEnumerable<string> GetNodeWarnings(DataPlaneCounters all, long timestamp)
     {
         var kernel = all.Kernel;
         if (_node.TryReport("cookies", kernel.Cookies, "", timestamp))

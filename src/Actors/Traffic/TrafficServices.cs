@@ -12,7 +12,7 @@ public sealed record TrafficServices(
     IDataPlane DataPlane,
     IHostNames Names,
     HealthStateStore HealthStates,
-    OverrideMemory Overrides,
+    OverrideHolder Overrides,
     NotifyQueues Notify,
     NodeProblems Problems,
     TimeProvider Time);

@@ -67,10 +67,10 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<TrafficMessages.SessionsDrained>(OnSessionsDrained);
-        Receive<ClusterSnapshot>(snapshot => SetStopping(snapshot.IsWithdrawn(_settings.Node.Name)));
+        Receive<ClusterSnapshot>(snapshot => SetStopping(snapshot.IsDrainedOrStopping(_settings.Node.Name)));
         Receive<ReadCounters>(_ => PollCounters());
-        Receive<AdminMessages.GetSessions>(List);
-        Receive<AdminMessages.KillSessions>(Kill);
+        Receive<AdminMessages.GetSessions>(ListSessions);
+        Receive<AdminMessages.KillSessions>(ForwardKill);
         Receive<AdminMessages.ResetPeaks>(_ => ResetPeaks());
         Receive<ReloadMessages.StopBackends>(OnStopBackends);
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
@@ -96,7 +96,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     /// <summary>Starts the actors of these backends, and the listeners that are missing.</summary>
     private void StartChildren(IEnumerable<BackendSettings> backends)
     {
-        var before = _services.DataPlane.Read();
+        var before = _services.DataPlane.ReadCounters();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
         foreach (var backend in backends)
         {
@@ -120,7 +120,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             if ((open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port))) && _unchecked.Any(frontend.Serves))
                 _waiting.Add(frontend);
             else
-                Listen(frontend);
+                StartListener(frontend);
         }
 
         NotifyIfListenersReady();
@@ -168,7 +168,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Listen(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
+    private void StartListener(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
         ListenerActor.Props(
             frontend, _services.DataPlane, _services.Problems, _services.Overrides.Last.StateOf("", frontend.Name) != AdminState.Ready),
         $"listener-{frontend.Name}",
@@ -184,14 +184,14 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
                 .ToList())
             {
                 _waiting.Remove(frontend);
-                Listen(frontend);
+                StartListener(frontend);
             }
         }
     }
 
     private void StartWaitingListeners()
     {
-        _waiting.ForEach(Listen);
+        _waiting.ForEach(StartListener);
         _waiting.Clear();
         _unchecked.Clear();
     }
@@ -257,21 +257,21 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void PollCounters()
     {
         var timestamp = _services.Time.GetTimestamp();
-        var counters = _services.DataPlane.Read();
+        var counters = _services.DataPlane.ReadCounters();
         Context.Parent.Tell(new TrafficMessages.NodeTraffic(
             counters.Frontends.Sum(frontend => frontend.Sessions),
             counters.Frontends.Sum(frontend => frontend.BytesIn),
             counters.Frontends.Sum(frontend => frontend.BytesOut)));
         foreach (var frontend in counters.Frontends)
         {
-            foreach (var shortage in _resourceWarnings.Of(frontend, counters, timestamp))
+            foreach (var shortage in _resourceWarnings.GetFrontendWarnings(frontend, counters, timestamp))
                 WarnFrontend(frontend.Frontend, shortage);
         }
 
-        foreach (var shortage in _resourceWarnings.OfNode(counters, timestamp))
+        foreach (var shortage in _resourceWarnings.GetNodeWarnings(counters, timestamp))
             WarnNode(shortage);
         // Logged only. Any client can cause these, so they stay out of the event history.
-        foreach (var warning in _http2Warnings.Select(counters.Http2Violations, timestamp))
+        foreach (var warning in _http2Warnings.GetDueWarnings(counters.Http2Violations, timestamp))
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
         Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
@@ -298,23 +298,23 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Context.Parent.Tell(new EventMessages.WarningRaised(_settings.Node.Name, text));
     }
 
-    private void List(AdminMessages.GetSessions query)
+    private void ListSessions(AdminMessages.GetSessions query)
     {
-        var sessions = _services.DataPlane.Sessions(query.Which, Listing.MaxRows + 1);
-        var rows = sessions.Take(Listing.MaxRows).Select(session => new AdminMessages.SessionRow(
+        var sessions = _services.DataPlane.ListSessions(query.Which, RowLimitedReply.MaxRows + 1);
+        var rows = sessions.Take(RowLimitedReply.MaxRows).Select(session => new AdminMessages.SessionRow(
             session.Id,
             session.Client.ToString(),
             session.Frontend,
             session.Backend,
             session.Server,
-            DisplayText.Of(session.Phase),
+            DisplayText.Format(session.Phase),
             Math.Round(session.Age.TotalSeconds, 1),
             session.BytesIn,
             session.BytesOut));
-        Sender.Tell(new AdminMessages.SessionTable([.. rows]) { IsTruncated = sessions.Length > Listing.MaxRows });
+        Sender.Tell(new AdminMessages.SessionTable([.. rows]) { IsTruncated = sessions.Length > RowLimitedReply.MaxRows });
     }
 
-    private void Kill(AdminMessages.KillSessions command)
+    private void ForwardKill(AdminMessages.KillSessions command)
     {
         var killed = _services.DataPlane.KillSessions(command.Which);
         _log.Info("{0} sessions ended by an operator: {1}", killed, command.Which);

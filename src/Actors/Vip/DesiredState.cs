@@ -22,13 +22,13 @@ public sealed record DesiredState
     public VipCommand? Command { get; private init; }
 
     /// <summary>The progress of the handover with the current owner.</summary>
-    public Preparation Preparation { get; private init; }
+    public PreparationState Preparation { get; private init; }
 
     /// <summary>True if this node is Master and gives the VIP up unless a handover happens in time.</summary>
     public bool IsYieldPending => State == VipState.Master && Preference is { YieldsOnTimeout: true } && !HasYielded;
 
     /// <summary>True if the last preparation did not lead to a move although the VIP has a known owner.</summary>
-    public bool IsRetryPending => Preparation == Preparation.NotAgreed && Preference?.Owner is not null;
+    public bool IsRetryPending => Preparation == PreparationState.NotAgreed && Preference?.Owner is not null;
 
     /// <summary>True if the node lost its link since it last took part in the election, so it may not know the current owner yet.</summary>
     public bool WasCutOff { get; private init; }
@@ -61,14 +61,14 @@ public sealed record DesiredState
             HasYielded = HasYielded && preference.YieldsOnTimeout,
             IsElectionOpen = IsElectionOpen && preference.Priority == Preference?.Priority,
             Preparation = preference.UntilPrepared is null || preference.MustWait || IsOutdatedBy(preference)
-                ? Preparation.NotRequested
+                ? PreparationState.NotRequested
                 : Preparation,
             HasBeenMaster = State == VipState.Master,
         }).Recompute();
 
     /// <summary>Handles a transition of the VIP's state machine.</summary>
     /// <param name="isDelayed">Whether <c>preempt-delay</c> runs from now on.</param>
-    /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="ElectionClosed"/> must follow.</param>
+    /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="OnElectionClosed"/> must follow.</param>
     public DesiredState OnStateEntered(VipState state, bool isDelayed, bool isFailover = false)
     {
         var next = this with
@@ -85,13 +85,13 @@ public sealed record DesiredState
             ? next
             : next with
             {
-                Preparation = Preparation.NotRequested,
+                Preparation = PreparationState.NotRequested,
                 WasCutOff = state == VipState.Initialize && Command?.Priority is not null,
             }).Recompute();
     }
 
     /// <summary>Ends the wait after a failover, once every better-ranked successor has had time to take over.</summary>
-    public DesiredState ElectionClosed() => (this with { IsElectionOpen = false }).Recompute();
+    public DesiredState OnElectionClosed() => (this with { IsElectionOpen = false }).Recompute();
 
     /// <summary>Handles the expiry of <c>preempt-delay</c>.</summary>
     public DesiredState OnPreemptDelayElapsed() => (this with { IsDelayed = false }).Recompute();
@@ -100,16 +100,17 @@ public sealed record DesiredState
     /// Handles the end of the handover preparation. An agreement counts only if the VIP's owner is known, because an unknown owner could be
     /// outside the cluster.
     /// </summary>
-    public DesiredState OnPrepared(bool isAgreed) => Preparation == Preparation.Requested
-        ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? Preparation.Agreed : Preparation.NotAgreed }).Recompute()
+    public DesiredState OnPrepared(bool isAgreed) => Preparation == PreparationState.Requested
+        ? (this with { Preparation = isAgreed && Preference?.Owner is not null ? PreparationState.Agreed : PreparationState.NotAgreed })
+            .Recompute()
         : this;
 
     /// <summary>The owner did not reply in time, or the agreed move did not happen before the agreement expired.</summary>
     public DesiredState OnPreparationTimeout() =>
-        Preparation == Preparation.NotRequested ? this : (this with { Preparation = Preparation.NotAgreed }).Recompute();
+        Preparation == PreparationState.NotRequested ? this : (this with { Preparation = PreparationState.NotAgreed }).Recompute();
 
     /// <summary>Starts another handover request if a retry is pending.</summary>
-    public DesiredState OnRetryDue() => IsRetryPending ? (this with { Preparation = Preparation.NotRequested }).Recompute() : this;
+    public DesiredState OnRetryDue() => IsRetryPending ? (this with { Preparation = PreparationState.NotRequested }).Recompute() : this;
 
     /// <summary>No handover happened in time.</summary>
     public DesiredState OnHandoverTimeout() => (this with { HasYielded = IsYieldPending }).Recompute();
@@ -120,7 +121,7 @@ public sealed record DesiredState
     // A finished handover preparation is valid only for the owner that it was made with. If preemption is off, it may also have expired
     // long ago.
     private bool IsOutdatedBy(VipMessages.SetPreference next) =>
-        Preparation != Preparation.Requested && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
+        Preparation != PreparationState.Requested && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 
     private DesiredState Recompute()
     {
@@ -128,12 +129,12 @@ public sealed record DesiredState
             return this;
 
         var isMaster = State == VipState.Master;
-        var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != Preparation.Agreed;
+        var isUnprepared = !isMaster && preference.UntilPrepared is not null && Preparation != PreparationState.Agreed;
         var priority = (isMaster, isUnprepared) switch
         {
             (true, _) when IsElectionOpen && preference.Priority is { } ranked => Math.Min(ranked, OwnerPriority.Claiming),
             (true, _) when !HasYielded => preference.WhileMaster,
-            (_, true) => Preparation == Preparation.NotAgreed ? OwnerPriority.Claiming : preference.UntilPrepared,
+            (_, true) => Preparation == PreparationState.NotAgreed ? OwnerPriority.Claiming : preference.UntilPrepared,
             _ => preference.Priority,
         };
 
@@ -145,7 +146,8 @@ public sealed record DesiredState
         var canTake = State == VipState.Backup && !IsDelayed && !preference.MustWait;
         return this with
         {
-            Preparation = isUnprepared && canTake && Preparation == Preparation.NotRequested ? Preparation.Requested : Preparation,
+            Preparation = isUnprepared && canTake
+                && Preparation == PreparationState.NotRequested ? PreparationState.Requested : Preparation,
             Command = Command is { } command && (command.Priority, command.IsRelief) == (priority, isRelief)
                 ? command
                 : new VipCommand(priority, preference.Cause) { IsRelief = isRelief },
@@ -162,7 +164,7 @@ public sealed record VipCommand(byte? Priority, string Cause)
 }
 
 /// <summary>The progress of preparing a move to this node.</summary>
-public enum Preparation
+public enum PreparationState
 {
     /// <summary>Preparation is not needed or not yet possible.</summary>
     NotRequested,

@@ -31,14 +31,14 @@ internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
 /// <summary>Adjusts a preference so that a healthy owner loses its VIP only by a handover. See <see cref="OwnerPriority"/>.</summary>
 internal static class OwnerProtection
 {
-    public static VipMessages.SetPreference ForPlan(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
+    public static VipMessages.SetPreference ApplyToPlanned(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
     {
         // A node that is alone and unfit has a low priority so that third-party routers can take the VIP. Another HaActors node would take
         // it without a handover, so raise the priority if one may be present.
         if (ranking.IsSpared && planned.Priority is not null)
         {
             var isProtected = condition.IsHealthy && (condition.HasLivePeer || condition.HasClientsOfLostPeer);
-            return isProtected ? planned with { WhileMaster = WithoutPlan(condition) } : planned;
+            return isProtected ? planned with { WhileMaster = PriorityWithoutPlan(condition) } : planned;
         }
 
         var isFirst = planned.Priority == OwnerPriority.Planned;
@@ -49,13 +49,13 @@ internal static class OwnerProtection
         };
     }
 
-    public static VipMessages.SetPreference ForFallback(VipMessages.SetPreference fallback, OwnerCondition condition) =>
+    public static VipMessages.SetPreference ApplyToFallback(VipMessages.SetPreference fallback, OwnerCondition condition) =>
         fallback.Priority is null
             ? fallback
             : fallback with
             {
                 Priority = condition is { IsHealthy: true, IsDrained: false } ? fallback.Priority : RankPriority.Spared,
-                WhileMaster = condition.IsHealthy ? WithoutPlan(condition) : RankPriority.Spared,
+                WhileMaster = condition.IsHealthy ? PriorityWithoutPlan(condition) : RankPriority.Spared,
             };
 
     /// <summary>
@@ -67,5 +67,5 @@ internal static class OwnerProtection
         : hasClients ? preference with { WhileMaster = Math.Min(backupPriority, preference.WhileMaster ?? backupPriority) }
         : new(RankPriority.Spared, RankPriority.Spared, "this node receives nothing from its peers or from clients");
 
-    private static byte WithoutPlan(OwnerCondition condition) => Math.Min(OwnerPriority.Provisional, condition.MaxPriority);
+    private static byte PriorityWithoutPlan(OwnerCondition condition) => Math.Min(OwnerPriority.Provisional, condition.MaxPriority);
 }

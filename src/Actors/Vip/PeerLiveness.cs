@@ -20,9 +20,9 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
     public PeerLiveness With(NodeLiveness life) =>
         new(Phases.SetItems(life.Addresses.Select(address => KeyValuePair.Create(address.ToString(), life.Phase))));
 
-    public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !HasEnded(address);
+    public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !IsGoneOrDead(address);
 
-    public bool HasEnded(string address) => Phases.TryGetValue(address, out var phase) && phase is PeerPhase.Gone or PeerPhase.Dead;
+    public bool IsGoneOrDead(string address) => Phases.TryGetValue(address, out var phase) && phase is PeerPhase.Gone or PeerPhase.Dead;
 
     /// <summary>True if the machines of more than half of the members do not respond. The cluster takes seconds to notice that.</summary>
     public bool IsCutOff(Membership view) =>

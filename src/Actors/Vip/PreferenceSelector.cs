@@ -12,13 +12,13 @@ namespace HaActors.Actors.Vip;
 /// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
 internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClusterState memory, OutsideNodes outside)
 {
-    private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.For(settings);
+    private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.Compute(settings);
     private readonly string _self = settings.Node.Name;
     private ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign =
         ImmutableDictionary<string, ClusterMessages.ForeignVip>.Empty;
     private HashSet<string> _possiblyOutside = [];
     private ClusterSnapshot? _snapshot;
-    private SiteShare _share;
+    private ReachableShare _share;
 
     public ServiceSettings Settings { get; set; } = settings;
 
@@ -30,15 +30,15 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
     private byte MaxOwnerPriority => (_share, memory.Clients.HasClients) switch
     {
         (_, var hasClients) when memory.IsCutOff => hasClients ? OwnerPriority.Uncertain : OwnerPriority.Isolated,
-        (SiteShare.Majority, _) or (not SiteShare.Minority, true) => OwnerPriority.Planned,
-        (SiteShare.Minority, true) => OwnerPriority.Provisional,
-        (not SiteShare.Minority, false) when memory.HadMajority => OwnerPriority.Uncertain,
+        (ReachableShare.Majority, _) or (not ReachableShare.Minority, true) => OwnerPriority.Planned,
+        (ReachableShare.Minority, true) => OwnerPriority.Provisional,
+        (not ReachableShare.Minority, false) when memory.HadMajority => OwnerPriority.Uncertain,
         _ => OwnerPriority.Isolated,
     };
 
     // True if this node may be unable to receive. The peers of such a node still receive its adverts, so it could hold VIPs that it cannot
     // serve. A pair is exempt, because silence is the normal state of its survivor.
-    private bool MayBeDeaf => Peers.IsSilent && (memory.IsCutOff || (_share == SiteShare.Minority && Settings.Seeds.Length > 2));
+    private bool MayBeDeaf => Peers.IsSilent && (memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2));
 
     /// <param name="bytesIn">Received from clients since the process started.</param>
     /// <returns>True if preferences may have changed.</returns>
@@ -59,8 +59,8 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
             ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.ArePresent ? snapshot.Owners().Keys : _foreign.Keys)]
             : [];
 
-        _share = Quorum.Share(snapshot, Settings.Seeds);
-        memory.HadMajority |= _share is SiteShare.Majority or SiteShare.MajorityOfRemaining;
+        _share = Quorum.GetReachableShare(snapshot, Settings.Seeds);
+        memory.HadMajority |= _share is ReachableShare.Majority or ReachableShare.MajorityOfRemaining;
     }
 
     /// <param name="followsPlan">False while this node is not a settled member.</param>
@@ -82,16 +82,16 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
             && (ranking.IsSpared || isMaster || !_possiblyOutside.Contains(vip.Name)))
         {
             var planned =
-                TakeoverReadiness.DeferUntilReady(vip, RankPreference.Planned(plan, ranking, _self), isMaster, Settings, snapshot);
+                TakeoverReadiness.DeferUntilReady(vip, RankPreference.FromPlan(plan, ranking, _self), isMaster, Settings, snapshot);
             var hasWeightedSuccessor = ranking.Nodes is [var first, ..] && snapshot.HasCurrentReport(first) && HasWeightedTrack(vip);
-            return OwnerProtection.ForPlan(
+            return OwnerProtection.ApplyToPlanned(
                 isMaster || planned.Priority != RankPriority.HighestPlanned ? planned : WithOwner(planned, vip, snapshot),
                 ranking,
                 condition with { HasWeightedSuccessor = hasWeightedSuccessor });
         }
 
-        return OwnerProtection.ForFallback(
-            RankPreference.Fallback(LastPlan.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), condition);
+        return OwnerProtection.ApplyToFallback(
+            RankPreference.FromFallbackRanking(LastPlan.Rankings.GetValueOrDefault(vip.Name), _derived[vip.Name], _self), condition);
     }
 
     private VipMessages.SetPreference WithOwner(VipMessages.SetPreference first, VipSettings vip, ClusterSnapshot snapshot)

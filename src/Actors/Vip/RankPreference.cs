@@ -10,7 +10,7 @@ namespace HaActors.Actors.Vip;
 internal static class RankPreference
 {
     /// <summary>Returns the preference under a plan. A node that is not ranked stays out of the election.</summary>
-    public static VipMessages.SetPreference Planned(Plan plan, VipRanking ranking, string self)
+    public static VipMessages.SetPreference FromPlan(Plan plan, VipRanking ranking, string self)
     {
         var (rank, nodes) = (ranking.Nodes.IndexOf(self), ranking.Nodes.Length);
         if (ranking.IsSpared && rank >= 0)
@@ -24,26 +24,28 @@ internal static class RankPreference
             < 0 => new VipMessages.SetPreference(
                 null, nodes == 0 ? null : OwnerPriority.Holding, $"plan {plan.Epoch} does not rank {self}"),
             0 => new VipMessages.SetPreference(
-                RankPriority.Planned(0, nodes), RankPriority.Planned(0, nodes), $"plan {plan.Epoch}: rank 0 of {nodes}, {ranking.Reason}")
+                RankPriority.ForPlannedRank(0, nodes), RankPriority.ForPlannedRank(0, nodes),
+                $"plan {plan.Epoch}: rank 0 of {nodes}, {ranking.Reason}")
             {
                 // Until the handover is prepared, use the second-ranked node's priority, so that neither node preempts the other just after
                 // a takeover.
-                UntilPrepared = RankPriority.Planned(1, Math.Max(2, nodes)),
+                UntilPrepared = RankPriority.ForPlannedRank(1, Math.Max(2, nodes)),
                 IsRelief = ranking.IsRelief,
             },
             _ => new VipMessages.SetPreference(
-                RankPriority.Planned(rank, nodes), OwnerPriority.Holding, $"plan {plan.Epoch}: rank {rank} of {nodes}, {ranking.Reason}"),
+                RankPriority.ForPlannedRank(rank, nodes), OwnerPriority.Holding,
+                $"plan {plan.Epoch}: rank {rank} of {nodes}, {ranking.Reason}"),
         };
     }
 
     /// <summary>Returns the preference without a cluster plan, from the last known ranking or else from the settings.</summary>
-    public static VipMessages.SetPreference Fallback(
+    public static VipMessages.SetPreference FromFallbackRanking(
         VipRanking? remembered, ImmutableArray<string> derived, string self)
     {
         var nodes = remembered is not null && remembered.Nodes.Contains(self) ? remembered.Nodes : derived;
         var rank = nodes.IndexOf(self);
         var source = nodes == derived ? "the configuration" : "the last plan";
-        byte? priority = rank < 0 ? null : RankPriority.Fallback(rank, nodes.Length);
+        byte? priority = rank < 0 ? null : RankPriority.ForFallbackRank(rank, nodes.Length);
         return new VipMessages.SetPreference(
             priority,
             priority,

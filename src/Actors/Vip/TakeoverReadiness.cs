@@ -26,11 +26,12 @@ internal static class TakeoverReadiness
     {
         var unready = vip.Requires.FirstOrDefault(backend => !Serves(settings.Node.Name, backend));
         return unready is not null
-            && snapshot.Owners().GetValueOrDefault(vip.Name) is { } owner && owner != settings.Node.Name && !snapshot.IsWithdrawn(owner)
+            && snapshot.Owners().GetValueOrDefault(vip.Name) is { } owner && owner != settings.Node.Name
+            && !snapshot.IsDrainedOrStopping(owner)
             && vip.Requires.All(backend => Serves(owner, backend)) ? unready : null;
 
         // True if at least one server passed its last check.
         bool Serves(string node, string backend) => settings.Backends.First(each => each.Name == backend).Servers
-            .Any(server => snapshot.Health.Of(node, backend, server.Name)?.State == DisplayText.Of(HealthState.Up));
+            .Any(server => snapshot.Health.Find(node, backend, server.Name)?.State == DisplayText.Format(HealthState.Up));
     }
 }

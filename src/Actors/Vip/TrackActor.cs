@@ -38,7 +38,7 @@ internal sealed class TrackActor : ReceiveActor
         var (state, before) = (changed.State, _states.GetValueOrDefault(changed.State.Name));
         _states[state.Name] = state;
         if (!state.IsPending && (before is null || before.IsPending || before.Effect != state.Effect))
-            _log.Info("track {0}: {1}: {2}", state.Name, DisplayText.Of(state), state.Detail);
+            _log.Info("track {0}: {1}: {2}", state.Name, DisplayText.Format(state), state.Detail);
 
         Context.Parent.Tell(changed);
     }

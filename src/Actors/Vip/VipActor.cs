@@ -30,7 +30,7 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ILogger _debug = LoggingSetup.LogsOf(Context.System).CreateLogger("ha/vips");
+    private readonly ILogger _debug = LoggingSetup.GetLoggerFactory(Context.System).CreateLogger("ha/vips");
     private readonly VipSettings _vip;
     private readonly IRedundancyEngine _engine;
     private readonly IActorRef _handover;
@@ -48,10 +48,10 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
         Receive<VipMessages.SetPreference>(SetPreference);
         Receive<VipMessages.VipTransitioned>(stepped => OnTransition(stepped.Transition));
         Receive<VipMessages.ReleaseVips>(release => Apply(_desired.OnReleased(release.Cause)));
-        Receive<HandOverTimedOut>(_ => Apply(_desired.OnHandoverTimeout()));
-        Receive<HandoverMessages.MayTake>(may => Apply(_desired.OnPrepared(may.IsAgreed)));
+        Receive<HandoverTimedOut>(_ => Apply(_desired.OnHandoverTimeout()));
+        Receive<HandoverMessages.TakeoverPrepared>(may => Apply(_desired.OnPrepared(may.IsAgreed)));
         Receive<PreparationTimedOut>(_ => Apply(_desired.OnPreparationTimeout()));
-        Receive<ElectionOver>(_ => Apply(_desired.ElectionClosed()));
+        Receive<ElectionOver>(_ => Apply(_desired.OnElectionClosed()));
         Receive<RetryDue>(_ => Apply(_desired.OnRetryDue()));
         Receive<PreemptDelayOver>(_ => Apply(_desired.OnPreemptDelayElapsed()));
     }
@@ -86,9 +86,9 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
             OnPreparationChanged(next.Preparation);
 
         if (!next.IsYieldPending)
-            Timers.Cancel(nameof(HandOverTimedOut));
+            Timers.Cancel(nameof(HandoverTimedOut));
         else if (!before.IsYieldPending)
-            Timers.StartSingleTimer(nameof(HandOverTimedOut), HandOverTimedOut.Instance, _handoverTimeout);
+            Timers.StartSingleTimer(nameof(HandoverTimedOut), HandoverTimedOut.Instance, _handoverTimeout);
 
         if (!next.IsRetryPending)
             Timers.Cancel(nameof(RetryDue));
@@ -101,15 +101,15 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
 
     private TimeSpan NextRetryDelay() => _handoverTimeout / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings));
 
-    private void OnPreparationChanged(Preparation preparation)
+    private void OnPreparationChanged(PreparationState preparation)
     {
         Timers.Cancel(nameof(PreparationTimedOut));
-        if (preparation == Preparation.Requested)
+        if (preparation == PreparationState.Requested)
         {
             Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout);
-            _handover.Tell(new HandoverMessages.PrepareToTake(_vip.Name, AwaitOwner: _desired.WasCutOff));
+            _handover.Tell(new HandoverMessages.PrepareTakeover(_vip.Name, AwaitOwner: _desired.WasCutOff));
         }
-        else if (preparation == Preparation.Agreed && (_vip.Preempt || _desired.Command?.IsRelief == true))
+        else if (preparation == PreparationState.Agreed && (_vip.Preempt || _desired.Command?.IsRelief == true))
         {
             Timers.StartSingleTimer(
                 nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout + (AdvertsPerMove * _vip.AdvertInterval));
@@ -179,11 +179,11 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
         public static readonly PreemptDelayOver Instance = new();
     }
 
-    private sealed class HandOverTimedOut : INodeMessage
+    private sealed class HandoverTimedOut : INodeMessage
     {
-        public static readonly HandOverTimedOut Instance = new();
+        public static readonly HandoverTimedOut Instance = new();
     }
 
     [LoggerMessage(LogLevel.Debug, "{Vip}: requesting priority {Priority} (move prepared: {Preparation}): {Cause}")]
-    private static partial void LogRequest(ILogger logger, string vip, string priority, Preparation preparation, string cause);
+    private static partial void LogRequest(ILogger logger, string vip, string priority, PreparationState preparation, string cause);
 }

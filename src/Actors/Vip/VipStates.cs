@@ -17,7 +17,7 @@ internal sealed class VipStates(TimeProvider time)
     public bool AreAllStopped => _states.Values.All(state => state.State == VipState.Initialize);
 
     /// <summary>Returns the VIP's state, or null if its state machine has not reported.</summary>
-    public VipState? Of(string vip) => _states.GetValueOrDefault(vip)?.State;
+    public VipState? GetState(string vip) => _states.GetValueOrDefault(vip)?.State;
 
     /// <summary>Returns the VIP's last transition, for an actor that missed it. Null if there was none.</summary>
     public VipMessages.VipTransitioned? LastTransitionOf(string vip) => _transitions.GetValueOrDefault(vip);
@@ -34,15 +34,15 @@ internal sealed class VipStates(TimeProvider time)
 
         return _states[step.Vip] = before?.State == step.To
             ? before with { Priority = step.Priority, Foreign = step.Foreign }
-            : Entered(step);
+            : ToStateChange(step);
     }
 
-    private VipMessages.VipStateChanged Entered(VipTransition step) =>
+    private VipMessages.VipStateChanged ToStateChange(VipTransition step) =>
         new(step.Vip, step.To, step.Priority, time.GetUtcNow() - time.GetElapsedTime(step.Timestamp), step.Cause)
         {
             Trigger = step.Trigger,
             Foreign = step.Foreign,
-            Timing = DisplayText.Of(step.Timing, step.Detect),
+            Timing = DisplayText.Format(step.Timing, step.Detect),
             GapMs = step.OwnerSilence is { } silence ? Math.Round(silence.TotalMilliseconds, 1) : -1,
         };
 }

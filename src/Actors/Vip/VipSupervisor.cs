@@ -29,14 +29,14 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ILogger _debug = LoggingSetup.LogsOf(Context.System).CreateLogger("ha/vips");
+    private readonly ILogger _debug = LoggingSetup.GetLoggerFactory(Context.System).CreateLogger("ha/vips");
     private readonly VipServices _services;
     private readonly NodeTimings _timings;
     private readonly PreferenceSelector _preferences;
     private readonly Dictionary<string, VipSettings> _vipSettings;
     private readonly Dictionary<string, IActorRef> _vips = [];
     private readonly Dictionary<string, VipMessages.SetPreference> _sentPreferences = [];      // the last one sent to each VIP actor
-    private readonly Succession _succession = new();
+    private readonly SuccessorSelector _succession = new();
     private readonly VipStates _states;
     private readonly HashSet<string> _offered = [];     // offered during a graceful stop
     private ServiceSettings _settings;
@@ -44,7 +44,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private IActorRef _handover = ActorRefs.Nobody;
     private IActorRef _spread = ActorRefs.Nobody;       // Nobody if there are no spread VIPs
     private ClusterSnapshot? _snapshot;
-    private Source _source = Source.None;
+    private RankingSource _source = RankingSource.None;
     private int _expectedPeers = -1;
     private IDisposable? _subscription;
     private IDisposable? _peerWatch;
@@ -73,7 +73,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
         Receive<PlanTimedOut>(_ => OnPlanTimeout());
-        Receive<HandoverMessages.MayTake>(may => _vips[may.Vip].Tell(may));
+        Receive<HandoverMessages.TakeoverPrepared>(may => _vips[may.Vip].Tell(may));
         Receive<VipMessages.ReleaseVips>(Release);
         Receive<HandoverMessages.OffersCompleted>(_ => OnOffersCompleted());
         Receive<HandoverMessages.DrainKeptConnections>(end => _handover.Tell(end));
@@ -86,7 +86,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<Terminated>(ChildSupervision.Escalate);
     }
 
-    private enum Source
+    private enum RankingSource
     {
         None,
         Fallback,
@@ -111,7 +111,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         {
             _vips[vip.Name] = Context.Watch(Context.ActorOf(
                 VipActor.Props(vip, _services.Redundancy, IsSpread(vip) ? _spread : _handover, _services.Time, _timings.HandoverTimeout),
-                $"vip-{ChildSupervision.PathElement(vip.Name)}"));
+                $"vip-{ChildSupervision.EscapeActorName(vip.Name)}"));
         }
 
         // Subscribes directly, because each actor hop costs milliseconds on busy processors, as when the clients of a failed node
@@ -146,11 +146,14 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             return;
         }
 
-        var before = _states.Of(step.Vip);
+        var before = _states.GetState(step.Vip);
         if (_states.Update(stepped) is { } changed)
         {
             if (before != changed.State)
-                _log.Info("{0}: {1} to {2}: {3}", step.Vip, DisplayText.Of(before ?? step.From), DisplayText.Of(step.To), step.Cause);
+            {
+                _log.Info(
+                    "{0}: {1} to {2}: {3}", step.Vip, DisplayText.Format(before ?? step.From), DisplayText.Format(step.To), step.Cause);
+            }
 
             _handover.Tell(changed);
             Context.Parent.Tell(changed);
@@ -159,7 +162,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
         vip.Tell(stepped);
         if ((before == VipState.Master) != (step.To == VipState.Master))
-            Apply(step.Vip);
+            ApplyPreference(step.Vip);
 
         ReplyIfReleased();
     }
@@ -170,7 +173,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             Sender.Tell(present);
 
         _sentPreferences.Remove(started.Vip);
-        Apply(started.Vip);
+        ApplyPreference(started.Vip);
     }
 
     private void OnInitialStatesReceived()
@@ -197,10 +200,10 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         _spread.Tell(snapshot);
         // If other nodes are about to join, the founding node waits for a plan. Otherwise it would take all VIPs and then hand most over.
         var staysAlone = snapshot.View.IsAlone && !_services.Outside.AreJoining;
-        if (_source != Source.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
-            UseSource(Source.Plan);
+        if (_source != RankingSource.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
+            UseSource(RankingSource.Plan);
         else
-            ApplyAll();
+            ApplyAllPreferences();
     }
 
     private void OnPeerChanged(NodeLiveness life)
@@ -208,13 +211,13 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         _preferences.Peers = _preferences.Peers.With(life);
         _handover.Tell(_preferences.Peers);
         WatchForCutOff();
-        ApplyAll();
+        ApplyAllPreferences();
     }
 
     private void OnTrafficRead(TrafficMessages.NodeTraffic traffic)
     {
         if (_preferences.OnTrafficRead(traffic.BytesIn))
-            ApplyAll();
+            ApplyAllPreferences();
     }
 
     private void WatchForCutOff()
@@ -238,7 +241,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private void SetCutOff(bool isCutOff)
     {
         _services.Memory.IsCutOff = isCutOff;
-        ApplyAll();
+        ApplyAllPreferences();
     }
 
     /// <summary>
@@ -260,7 +263,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
         var orphans = _succession.OnDisconnected(gone.Node, snapshot, _settings.Node.Name);
         foreach (var vip in orphans)
-            _services.Redundancy.Suspect(vip);
+            _services.Redundancy.SuspectOwner(vip);
 
         if (!orphans.IsEmpty)
             LogProbing(_debug, gone.Node, string.Join(", ", orphans));
@@ -268,36 +271,38 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnPlanTimeout()
     {
-        if (_source == Source.None)
+        if (_source == RankingSource.None)
         {
-            var source = _snapshot is { } snapshot && snapshot.View.SelfIsUp && snapshot.Plan != Plan.None ? Source.Plan : Source.Fallback;
+            var source = _snapshot is { } snapshot && snapshot.View.SelfIsUp
+                && snapshot.Plan != Plan.None ? RankingSource.Plan : RankingSource.Fallback;
             _log.Info(
                 "No plan within {0}: placing VIPs by {1}",
                 _timings.FallbackAfter,
-                source == Source.Plan ? "the last plan" : "fallback rankings");
+                source == RankingSource.Plan ? "the last plan" : "fallback rankings");
             UseSource(source);
         }
     }
 
-    private void UseSource(Source source)
+    private void UseSource(RankingSource source)
     {
         _source = source;
-        ApplyAll();
+        ApplyAllPreferences();
         Stash.UnstashAll();
     }
 
-    private void ApplyAll()
+    private void ApplyAllPreferences()
     {
         foreach (var vip in _vips.Keys)
-            Apply(vip);
+            ApplyPreference(vip);
     }
 
-    private void Apply(string vip)
+    private void ApplyPreference(string vip)
     {
-        if (_source == Source.None || _releaseRequester is not null)
+        if (_source == RankingSource.None || _releaseRequester is not null)
             return;
 
-        var preference = _preferences.Select(_vipSettings[vip], _states.Of(vip) == VipState.Master, followsPlan: _source == Source.Plan);
+        var preference =
+            _preferences.Select(_vipSettings[vip], _states.GetState(vip) == VipState.Master, followsPlan: _source == RankingSource.Plan);
         if (preference.IsEquivalentTo(_sentPreferences.GetValueOrDefault(vip)))
             return;
 
@@ -313,20 +318,20 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         (_releaseRequester, _releaseCause, _isReleased) = (Sender, release.Cause, false);
 
         // Just after a reload, this node's VIPs and their successors may not be known yet.
-        if (!_hasInitialStates || (_source == Source.None && _states.Masters.Any()))
+        if (!_hasInitialStates || (_source == RankingSource.None && _states.Masters.Any()))
         {
             Stash.Stash();
             return;
         }
 
-        Offer([.. _states.Masters]);
+        SendVipOffers([.. _states.Masters]);
     }
 
-    private void Offer(string[] vips)
+    private void SendVipOffers(string[] vips)
     {
         _offered.UnionWith(vips);
         _handover.Tell(new HandoverMessages.OfferVips([.. vips.Select(vip => new HandoverMessages.Offer(
-            vip, _snapshot is { } snapshot ? Succession.CandidatesFor(vip, snapshot, _settings.Node.Name) : []))]));
+            vip, _snapshot is { } snapshot ? SuccessorSelector.CandidatesFor(vip, snapshot, _settings.Node.Name) : []))]));
     }
 
     // While the offers were pending, another stopping node may have handed a VIP to this node. That VIP must be offered too.
@@ -334,7 +339,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         if (_states.Masters.Except(_offered).ToArray() is { Length: > 0 } more)
         {
-            Offer(more);
+            SendVipOffers(more);
             return;
         }
 

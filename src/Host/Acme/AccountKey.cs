@@ -10,7 +10,7 @@ namespace HaActors.Host.Acme;
 internal sealed class AccountKey(string pem)
 {
     /// <summary>RFC 7638.</summary>
-    public string Thumbprint => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(PublicKey().ToJsonString())));
+    public string Thumbprint => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(ExportPublicJwk().ToJsonString())));
 
     /// <param name="accountUrl">Null for the request that registers the key.</param>
     /// <param name="payload">Null for POST-as-GET.</param>
@@ -18,20 +18,20 @@ internal sealed class AccountKey(string pem)
     {
         var header = new JsonObject { ["alg"] = "ES256", ["nonce"] = nonce, ["url"] = url };
         if (accountUrl is null)
-            header["jwk"] = PublicKey();
+            header["jwk"] = ExportPublicJwk();
         else
             header["kid"] = accountUrl;
-        using var key = Import();
-        return Envelope(header, payload, input => key.SignData(input, HashAlgorithmName.SHA256));
+        using var key = ImportKey();
+        return CreateJws(header, payload, input => key.SignData(input, HashAlgorithmName.SHA256));
     }
 
     /// <summary>Binds the key to an account that the CA created beforehand (RFC 8555 section 7.3.4).</summary>
-    public JsonObject Bind(string url, string keyId, Password secret) => Envelope(
+    public JsonObject SignAccountBinding(string url, string keyId, Password secret) => CreateJws(
         new JsonObject { ["alg"] = "HS256", ["kid"] = keyId, ["url"] = url },
-        PublicKey(),
+        ExportPublicJwk(),
         input => HMACSHA256.HashData(Base64Url.DecodeFromChars(secret.Text), input));
 
-    private static JsonObject Envelope(JsonObject header, JsonObject? payload, Func<byte[], byte[]> sign)
+    private static JsonObject CreateJws(JsonObject header, JsonObject? payload, Func<byte[], byte[]> sign)
     {
         var (head, body) = (Encode(header), Encode(payload));
         var signature = Base64Url.EncodeToString(sign(Encoding.ASCII.GetBytes($"{head}.{body}")));
@@ -41,15 +41,15 @@ internal sealed class AccountKey(string pem)
     }
 
     // Keep the JSON members in this order: the key's thumbprint (RFC 7638) depends on it.
-    private JsonObject PublicKey()
+    private JsonObject ExportPublicJwk()
     {
-        using var key = Import();
+        using var key = ImportKey();
         var point = key.ExportParameters(includePrivateParameters: false).Q;
         var (x, y) = (Base64Url.EncodeToString(point.X), Base64Url.EncodeToString(point.Y));
         return new() { ["crv"] = "P-256", ["kty"] = "EC", ["x"] = x, ["y"] = y };
     }
 
-    private ECDsa Import()
+    private ECDsa ImportKey()
     {
         var key = ECDsa.Create();
         key.ImportFromPem(pem);

@@ -39,22 +39,22 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     /// <summary>Returns the account's URL. Registering a key again returns its existing account.</summary>
     public async Task<string> RegisterAsync(AcmeAccount account)
     {
-        var url = (await DirectoryAsync()).NewAccount;
+        var url = (await GetDirectoryAsync()).NewAccount;
         var request = new JsonObject { ["termsOfServiceAgreed"] = true };
         if (settings.Email.Length > 0)
             request["contact"] = new JsonArray($"mailto:{settings.Email}");
         if (settings.EabSecret is { } secret)
-            request["externalAccountBinding"] = new AccountKey(account.Key).Bind(url, settings.EabKeyId, secret);
+            request["externalAccountBinding"] = new AccountKey(account.Key).SignAccountBinding(url, settings.EabKeyId, secret);
         return LocationOf(await PostAsync(account, url, request));
     }
 
     /// <summary>Returns the new order's URL.</summary>
     public async Task<string> CreateOrderAsync(AcmeAccount account, AcmeCertificate? replaced)
     {
-        var directory = await DirectoryAsync();
+        var directory = await GetDirectoryAsync();
         var identifiers = settings.Names.Select(name => new JsonObject { ["type"] = "dns", ["value"] = name });
         var request = new JsonObject { ["identifiers"] = new JsonArray([.. identifiers]) };
-        if (directory.RenewalInfo is not null && replaced is not null && RenewalId(replaced) is { } id)
+        if (directory.RenewalInfo is not null && replaced is not null && RenewalIdOf(replaced) is { } id)
             request["replaces"] = id;
         try
         {
@@ -68,8 +68,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     }
 
     /// <summary>Requests the renewal window (RFC 9773). Returns null if the CA offers none.</summary>
-    public async Task<AcmeResponse?> RenewalInfoAsync(AcmeCertificate certificate) =>
-        (await DirectoryAsync()).RenewalInfo is { } url && RenewalId(certificate) is { } id
+    public async Task<AcmeResponse?> GetRenewalInfoAsync(AcmeCertificate certificate) =>
+        (await GetDirectoryAsync()).RenewalInfo is { } url && RenewalIdOf(certificate) is { } id
             ? await SendAsync(HttpMethod.Get, $"{url.TrimEnd('/')}/{id}")
             : null;
 
@@ -79,7 +79,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         for (var retries = 0; ; retries++)
         {
             if (_nonce is null)
-                await SendAsync(HttpMethod.Head, (await DirectoryAsync()).NewNonce);
+                await SendAsync(HttpMethod.Head, (await GetDirectoryAsync()).NewNonce);
             var signed = new AccountKey(account.Key)
                 .Sign(url, _nonce ?? throw new AcmeException("the CA sent no nonce"), account.Url, payload);
             _nonce = null;
@@ -100,7 +100,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         response.Location ?? throw new AcmeException("the CA sent no Location header");
 
     // RFC 9773 section 4.1.
-    private static string? RenewalId(AcmeCertificate certificate)
+    private static string? RenewalIdOf(AcmeCertificate certificate)
     {
         using var leaf = X509Certificate2.CreateFromPem(certificate.Pem.Chain);
         return leaf.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } issuer
@@ -108,12 +108,12 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
             : null;
     }
 
-    private static AcmeException Refusal(HttpStatusCode status, AcmeResponse response)
+    private static AcmeException CreateException(HttpStatusCode status, AcmeResponse response)
     {
         AcmeResources.Error error;
         try
         {
-            error = response.As<AcmeResources.Error>();
+            error = response.Deserialize<AcmeResources.Error>();
         }
         catch (JsonException)
         {
@@ -129,8 +129,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         };
     }
 
-    private async Task<AcmeResources.DirectoryUrls> DirectoryAsync() =>
-        _directory ??= (await SendAsync(HttpMethod.Get, settings.Directory)).As<AcmeResources.DirectoryUrls>();
+    private async Task<AcmeResources.DirectoryUrls> GetDirectoryAsync() =>
+        _directory ??= (await SendAsync(HttpMethod.Get, settings.Directory)).Deserialize<AcmeResources.DirectoryUrls>();
 
     private async Task<AcmeResponse> SendAsync(HttpMethod method, string url, JsonObject? body = null)
     {
@@ -151,7 +151,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
                 await message.Content.ReadAsStringAsync(cancel),
                 headers.Location is { } location ? new Uri(target, location).OriginalString : null,
                 wait > MaxRetryAfter ? MaxRetryAfter : wait);
-            return message.IsSuccessStatusCode ? response : throw Refusal(message.StatusCode, response);
+            return message.IsSuccessStatusCode ? response : throw CreateException(message.StatusCode, response);
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
         {

@@ -36,9 +36,9 @@ internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, 
         while (true)
         {
             var peers = Table.Peers;
-            if (peers.Obstacle(Time) is not null)
+            if (peers.ReasonNotToOrder(Time) is not null)
                 start = Time.GetTimestamp();
-            else if (peers.AgreeWith(Table.Digest) || Time.GetElapsedTime(start) > AgreementTimeout)
+            else if (peers.AreInSyncWith(Table.Digest) || Time.GetElapsedTime(start) > AgreementTimeout)
                 return;
             await Task.Delay(PollInterval, Time, cancel);
         }

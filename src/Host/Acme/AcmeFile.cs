@@ -47,7 +47,8 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
             catch (Exception error) when (IsFileError(error) || error is JsonException or NotSupportedException or CryptographicException)
             {
                 var reason = error is JsonException json ? $"invalid JSON in line {json.LineNumber + 1}" : error.Message.TrimEnd('.');
-                var text = $"Cannot load {path}: {reason}. {SetAside()} Certificates are fetched from the other nodes or ordered again.";
+                var text =
+                    $"Cannot load {path}: {reason}. {RenameRejectedFile()} Certificates are fetched from the other nodes or ordered again.";
                 LogFailure(logger, text);
                 problems.Raise("state", Name, text, lifetime: TimeSpan.FromHours(12));
             }
@@ -89,7 +90,7 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
         return [.. content.Entries.OfType<AcmeEntry>()];
     }
 
-    private string SetAside()
+    private string RenameRejectedFile()
     {
         try
         {

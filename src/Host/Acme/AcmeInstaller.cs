@@ -24,13 +24,13 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     /// <summary>Called by one thread at a time.</summary>
     public void Update(ServiceSettings services)
     {
-        var wanted = AcmeSettings.AllOf(services).DistinctBy(settings => settings.Id).ToList();
+        var wanted = AcmeSettings.ListAll(services).DistinctBy(settings => settings.Id).ToList();
         InstallCertificates();
         _standing = context.Table.Peers.OrderDelay > TimeSpan.Zero
-            ? [.. wanted.SelectMany(each => StandingChallenges(each, services))]
+            ? [.. wanted.SelectMany(each => GetStatelessChallenges(each, services))]
             : [];
         InstallChallenges();
-        var status = live.Status = wanted.ToImmutableDictionary(settings => settings.Id, Report);
+        var status = live.Status = wanted.ToImmutableDictionary(settings => settings.Id, GetRenewalStatus);
         context.Problems.Clear(ProblemKind, id => !status.ContainsKey(id));
     }
 
@@ -50,7 +50,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     /// Returns the challenges that this node responds to even if it knows of no order. They are needed because a node that is cut off from
     /// the ordering node may still own the VIP. An HTTP-01 response needs only the account key, so the node can respond to any token.
     /// </summary>
-    private IEnumerable<Challenge> StandingChallenges(AcmeSettings settings, ServiceSettings services)
+    private IEnumerable<Challenge> GetStatelessChallenges(AcmeSettings settings, ServiceSettings services)
     {
         if (!settings.ChallengeTypes(services.Frontends).Contains(AcmeSettings.Http01)
             || context.Table.Find<AcmeAccount>(settings.AccountId) is not { } account)
@@ -76,12 +76,12 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
             LogInstalled(context.Logger, each.Names[0], each.NotAfter);
     }
 
-    private RenewalStatus Report(AcmeSettings settings)
+    private RenewalStatus GetRenewalStatus(AcmeSettings settings)
     {
         var (id, name) = (settings.Id, settings.Names[0]);
         var (renewal, current) = (context.Table.RenewalOf(id), context.Table.Find<AcmeCertificate>(id));
-        var due = RenewalPolicy.DueAt(current, renewal, context.Time.GetUtcNow());
-        var error = (due <= context.Time.GetUtcNow() ? context.Table.Peers.Obstacle(context.Time) : null) ?? renewal.Error;
+        var due = RenewalPolicy.GetDueTime(current, renewal, context.Time.GetUtcNow());
+        var error = (due <= context.Time.GetUtcNow() ? context.Table.Peers.ReasonNotToOrder(context.Time) : null) ?? renewal.Error;
         if (current is null)
         {
             var severity = renewal.Failures > 0 ? ProblemSeverity.Bad : ProblemSeverity.Warning;

@@ -15,23 +15,24 @@ internal static class AcmeResources
         string? Certificate = null,
         Error? Error = null);
 
-    internal sealed record Authorization(string Status, Identifier Identifier, Offer[]? Challenges = null);
+    internal sealed record Authorization(string Status, Identifier Identifier, OfferedChallenge[]? Challenges = null);
 
     internal sealed record Identifier(string Value);
 
-    internal sealed record Offer(string Type, string Url, string Status, string Token = "", Error? Error = null);
+    internal sealed record OfferedChallenge(string Type, string Url, string Status, string Token = "", Error? Error = null);
 
     internal sealed record Error(string Type = "", string Detail = "");
 
-    internal sealed record RenewalInfo(Window SuggestedWindow);
+    internal sealed record RenewalInfo(RenewalWindow SuggestedWindow);
 
-    internal sealed record Window(DateTimeOffset Start, DateTimeOffset End);
+    internal sealed record RenewalWindow(DateTimeOffset Start, DateTimeOffset End);
 }
 
 /// <summary>A successful response from the CA.</summary>
 internal sealed record AcmeResponse(string Body, string? Location, TimeSpan? RetryAfter)
 {
-    public T As<T>() => (T?)JsonSerializer.Deserialize(Body, typeof(T), AcmeJson.Default) ?? throw new JsonException("The body is null.");
+    public T Deserialize<T>() =>
+        (T?)JsonSerializer.Deserialize(Body, typeof(T), AcmeJson.Default) ?? throw new JsonException("The body is null.");
 }
 
 /// <summary>An attempt has failed. The message is for the operator.</summary>

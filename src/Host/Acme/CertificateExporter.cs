@@ -23,7 +23,7 @@ internal sealed class CertificateExporter(AcmeContext context)
     {
         var previous = _checked;
         _checked = [];
-        foreach (var settings in AcmeSettings.AllOf(services).DistinctBy(each => each.ExportFolder))
+        foreach (var settings in AcmeSettings.ListAll(services).DistinctBy(each => each.ExportFolder))
         {
             var folder = settings.ExportFolder;
             if (folder.Length == 0 || context.Table.Find<AcmeCertificate>(settings.Id) is not { } certificate)

@@ -32,7 +32,7 @@ internal sealed partial class OrderAttempt(
     private readonly AcmeCertificate? _current = context.Table.Find<AcmeCertificate>(settings.Id);
     private AcmeRenewal _renewal = renewal;
     private AcmeAccount _account = context.Table.Find<AcmeAccount>(settings.AccountId)
-        ?? new AcmeAccount(settings.AccountId, CertificateFactory.NewKey(isRsa: false), null);
+        ?? new AcmeAccount(settings.AccountId, CertificateFactory.GenerateKeyPem(isRsa: false), null);
 
     /// <summary>Another node has taken the order over, or has obtained a certificate.</summary>
     private bool IsSuperseded => context.Table.RenewalOf(settings.Id) is var latest
@@ -64,7 +64,7 @@ internal sealed partial class OrderAttempt(
             _account = context.Store(_account with { Url = await client.RegisterAsync(_account) });
         if (_renewal.OrderUrl is null)
         {
-            var key = CertificateFactory.NewKey(settings.UsesRsa);
+            var key = CertificateFactory.GenerateKeyPem(settings.UsesRsa);
             await CommitAsync(_renewal with { Key = key, OrderUrl = await client.CreateOrderAsync(_account, _current) });
         }
 
@@ -74,19 +74,19 @@ internal sealed partial class OrderAttempt(
         if (order.Status == "ready")
         {
             await CommitAsync(_renewal with { Challenges = [] });
-            var request = Base64Url.EncodeToString(CertificateFactory.SigningRequest(settings, _renewal.Key!));
+            var request = Base64Url.EncodeToString(CertificateFactory.CreateSigningRequest(settings, _renewal.Key!));
             await client.PostAsync(_account, order.FinalizeUrl, new JsonObject { ["csr"] = request });
         }
 
         order = await PollWhileAsync("ready", "processing");
         if (order is not { Status: "valid", Certificate: { } url })
-            throw new AcmeException(await ExplainAsync(order));
+            throw new AcmeException(await DescribeFailureAsync(order));
         return Validate(new PemPair((await client.PostAsync(_account, url)).Body, _renewal.Key!));
     }
 
     private async Task<AcmeResources.Order> AuthorizeAsync(AcmeResources.Order order, string type)
     {
-        var open = new List<(AcmeResources.Offer Offer, Challenge Challenge)>();
+        var open = new List<(AcmeResources.OfferedChallenge Offer, Challenge Challenge)>();
         foreach (var url in order.Authorizations.Take(settings.Names.Length))
         {
             if (await ReadAsync<AcmeResources.Authorization>(url) is { Status: "pending" } authorization)
@@ -121,7 +121,7 @@ internal sealed partial class OrderAttempt(
         }
     }
 
-    private (AcmeResources.Offer, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string type)
+    private (AcmeResources.OfferedChallenge, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string type)
     {
         // The name and the token are passed to programs and used in responses, so the CA's values are validated first.
         var name = authorization.Identifier.Value;
@@ -134,7 +134,7 @@ internal sealed partial class OrderAttempt(
             : throw new AcmeException($"the CA sent an invalid token for {name}");
     }
 
-    private async Task RequestValidationAsync(AcmeResources.Offer offer)
+    private async Task RequestValidationAsync(AcmeResources.OfferedChallenge offer)
     {
         try
         {
@@ -145,7 +145,7 @@ internal sealed partial class OrderAttempt(
             // Fail only if the order and its challenge are both still pending. Otherwise the node that began the order has already
             // requested validation, or the validation of another name has ended the order.
             if ((await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!)).Status == "pending"
-                && (await ReadAsync<AcmeResources.Offer>(offer.Url)).Status == "pending")
+                && (await ReadAsync<AcmeResources.OfferedChallenge>(offer.Url)).Status == "pending")
             {
                 throw;
             }
@@ -164,7 +164,7 @@ internal sealed partial class OrderAttempt(
         for (var waited = TimeSpan.Zero; ;)
         {
             var response = await client.PostAsync(_account, _renewal.OrderUrl!);
-            var order = response.As<AcmeResources.Order>();
+            var order = response.Deserialize<AcmeResources.Order>();
             if (!states.Contains(order.Status))
                 return order;
             var pause = new[] { FirstPollInterval, waited / 2, response.RetryAfter ?? default }.Max();
@@ -174,7 +174,7 @@ internal sealed partial class OrderAttempt(
         }
     }
 
-    private async Task<string> ExplainAsync(AcmeResources.Order order)
+    private async Task<string> DescribeFailureAsync(AcmeResources.Order order)
     {
         foreach (var url in order.Authorizations.Take(settings.Names.Length))
         {
@@ -204,15 +204,15 @@ internal sealed partial class OrderAttempt(
             context.Store(_account with { Url = null });
         var failures = _renewal.Failures + 1;
         var now = context.Time.GetUtcNow();
-        var retryAt = now + new[] { RenewalPolicy.Backoff(_current, failures), error.RetryAfter ?? default }.Max();
-        var text = Printable.Of(error.Message[..Math.Min(error.Message.Length, NodeProblems.MaxTextLength)]).TrimEnd('.');
+        var retryAt = now + new[] { RenewalPolicy.GetBackoff(_current, failures), error.RetryAfter ?? default }.Max();
+        var text = PrintableText.From(error.Message[..Math.Min(error.Message.Length, NodeProblems.MaxTextLength)]).TrimEnd('.');
         var next = _renewal with { IsOrdering = false, Failures = failures, Error = text, FailedAt = now, RetryAt = retryAt };
         var keepsOrder = error.IsTransient && failures % MaxAttemptsPerOrder != 0;
         context.Store(keepsOrder ? next : next with { OrderUrl = null, Key = null, Challenges = [] });
         LogFailure(context.Logger, settings.Names[0], text, retryAt);
     }
 
-    private async Task<T> ReadAsync<T>(string url) => (await client.PostAsync(_account, url)).As<T>();
+    private async Task<T> ReadAsync<T>(string url) => (await client.PostAsync(_account, url)).Deserialize<T>();
 
     private async Task CommitAsync(AcmeRenewal next)
     {

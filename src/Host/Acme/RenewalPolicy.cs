@@ -11,13 +11,13 @@ internal static class RenewalPolicy
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromHours(1);
 
     /// <summary>The time of the next attempt.</summary>
-    public static DateTimeOffset DueAt(AcmeCertificate? current, AcmeRenewal renewal, DateTimeOffset now)
+    public static DateTimeOffset GetDueTime(AcmeCertificate? current, AcmeRenewal renewal, DateTimeOffset now)
     {
         // A node whose clock is far ahead must not postpone the renewal for all others.
         var retryAt = renewal.FailedAt > now + MaxClockSkew ? default : renewal.RetryAt;
         if (current is null)
             return retryAt;
-        var twoThirds = current.NotBefore + (Lifetime(current) * 2 / 3);
+        var twoThirds = current.NotBefore + (LifetimeOf(current) * 2 / 3);
         var planned = renewal.SuggestedAt is { } suggested && suggested < twoThirds ? suggested : twoThirds;
         // Keep a minimum time between orders. Otherwise a renewal time from the CA that is always in the past, or a clock that is ahead,
         // would cause endless orders.
@@ -27,18 +27,18 @@ internal static class RenewalPolicy
     }
 
     /// <param name="failures">Consecutive failures, from 1.</param>
-    public static TimeSpan Backoff(AcmeCertificate? current, int failures) =>
+    public static TimeSpan GetBackoff(AcmeCertificate? current, int failures) =>
         TimeSpan.FromSeconds(Math.Min(FirstBackoffSeconds * Math.Pow(4, failures - 1), MaxBackoffSeconds(current)));
 
     /// <summary>
     /// Picks an arbitrary time in the renewal window that the CA suggests (RFC 9773 section 4.2). The result is the same on every call.
     /// </summary>
-    public static DateTimeOffset Pick(AcmeCertificate current, DateTimeOffset start, DateTimeOffset end) =>
+    public static DateTimeOffset PickTimeInWindow(AcmeCertificate current, DateTimeOffset start, DateTimeOffset end) =>
         start + ((end - start) * (current.Stamp % 1000 / 1000.0));
 
     // The backoff is limited so that at least six attempts fit into the last third of the certificate's lifetime.
     private static double MaxBackoffSeconds(AcmeCertificate? current) =>
-        current is null ? HourSeconds : Math.Clamp(Lifetime(current).TotalSeconds / 20, MinBackoffSeconds, HourSeconds);
+        current is null ? HourSeconds : Math.Clamp(LifetimeOf(current).TotalSeconds / 20, MinBackoffSeconds, HourSeconds);
 
-    private static TimeSpan Lifetime(AcmeCertificate certificate) => certificate.NotAfter - certificate.NotBefore;
+    private static TimeSpan LifetimeOf(AcmeCertificate certificate) => certificate.NotAfter - certificate.NotBefore;
 }

@@ -14,7 +14,7 @@ internal sealed partial class Renewer(AcmeContext context)
     /// <summary>Makes one pass over the certificates.</summary>
     public async Task RunAsync(ServiceSettings services, CancellationToken cancel)
     {
-        foreach (var settings in AcmeSettings.AllOf(services).DistinctBy(each => each.Id))
+        foreach (var settings in AcmeSettings.ListAll(services).DistinctBy(each => each.Id))
         {
             if (FindWork(settings.Id) is null)
                 continue;
@@ -28,31 +28,31 @@ internal sealed partial class Renewer(AcmeContext context)
             if (isDue)
                 await new OrderAttempt(context, settings, renewal, client, cancel).RunAsync(types[renewal.Failures % types.Length]);
             else
-                await UpdateSuggestionAsync(client, current!, renewal);
+                await UpdateRenewalWindowAsync(client, current!, renewal);
         }
     }
 
     private (AcmeRenewal Renewal, AcmeCertificate? Current, bool IsDue)? FindWork(string id)
     {
         var (renewal, current, peers) = (context.Table.RenewalOf(id), context.Table.Find<AcmeCertificate>(id), context.Table.Peers);
-        if (peers.Obstacle(context.Time) is not null || peers.Orderer(context.Node, renewal) != context.Node)
+        if (peers.ReasonNotToOrder(context.Time) is not null || peers.SelectOrderingNode(context.Node, renewal) != context.Node)
             return null;
         var now = context.Time.GetUtcNow();
-        var isDue = RenewalPolicy.DueAt(current, renewal, now) <= now;
+        var isDue = RenewalPolicy.GetDueTime(current, renewal, now) <= now;
         return isDue || (current is not null && renewal.Failures == 0 && renewal.NextSuggestionAt <= now)
             ? (renewal, current, isDue)
             : null;
     }
 
-    private async Task UpdateSuggestionAsync(AcmeClient client, AcmeCertificate current, AcmeRenewal renewal)
+    private async Task UpdateRenewalWindowAsync(AcmeClient client, AcmeCertificate current, AcmeRenewal renewal)
     {
         TimeSpan? wait;
         try
         {
-            var response = await client.RenewalInfoAsync(current);
+            var response = await client.GetRenewalInfoAsync(current);
             wait = response?.RetryAfter;
-            if (response?.As<AcmeResources.RenewalInfo>().SuggestedWindow is { } window && window.Start < window.End)
-                renewal = renewal with { SuggestedAt = RenewalPolicy.Pick(current, window.Start, window.End) };
+            if (response?.Deserialize<AcmeResources.RenewalInfo>().SuggestedWindow is { } window && window.Start < window.End)
+                renewal = renewal with { SuggestedAt = RenewalPolicy.PickTimeInWindow(current, window.Start, window.End) };
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {

@@ -15,7 +15,7 @@ namespace HaActors.Host.Admin;
 /// The listeners of <c>ha.admin</c>: pbm, HAProxy's socket and the web server. They outlive actor systems, and a reload reconfigures them.
 /// One per process. Thread-safe.
 /// </summary>
-internal sealed class AdminEndpoints(Reloader reloader, IntentMemory intent, EventTally tally, ILoggerFactory logs) : IAsyncDisposable
+internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, EventTally tally, ILoggerFactory logs) : IAsyncDisposable
 {
     private readonly Lock _lock = new();
     private readonly string _name = reloader.Current.Services.Node.Name;
@@ -47,15 +47,15 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentMemory intent, Eve
     }
 
     /// <summary>Lets pbm clients reach a node that is still starting.</summary>
-    public void ServePbm(ManagedNode node) => _pbm!.Serve(node);
+    public void AttachNodeToPbm(ManagedNode node) => _pbm!.AttachNode(node);
 
     /// <summary>Directs all later requests to this actor system.</summary>
-    public void Serve(ManagedNode node)
+    public void AttachNode(ManagedNode node)
     {
         lock (_lock)
         {
             _inService = node;
-            ServePbm(node);
+            AttachNodeToPbm(node);
             _pages?.Console = node.Console;
             _socket?.Server.Console = node.Console;
         }
@@ -84,7 +84,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentMemory intent, Eve
     {
         if (settings is not null && _pages?.TryReconfigure(settings) == true)
             return;
-        _pages?.Retire();
+        _pages?.StopInBackground();
         _pages = null;
         if (settings is null)
             return;

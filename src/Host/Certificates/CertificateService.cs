@@ -56,9 +56,9 @@ internal sealed class CertificateService : IDisposable
             var settings = _settings();
             Update(settings);
             if (_usesAcme && renewing.IsCompleted)
-                renewing = ObserveAsync(renewer.RunAsync(settings, _stop.Token));
+                renewing = ReportIfFailsAsync(renewer.RunAsync(settings, _stop.Token));
             if (_usesAcme && exporting.IsCompleted)
-                exporting = ObserveAsync(exporter.RunAsync(settings, _stop.Token));
+                exporting = ReportIfFailsAsync(exporter.RunAsync(settings, _stop.Token));
         }
     }
 
@@ -66,11 +66,11 @@ internal sealed class CertificateService : IDisposable
     {
         try
         {
-            _usesAcme = _usesAcme || _acme.Table.Digest.Hash.Length > 0 || AcmeSettings.AllOf(settings).Any();
+            _usesAcme = _usesAcme || _acme.Table.Digest.Hash.Length > 0 || AcmeSettings.ListAll(settings).Any();
             if (_usesAcme)
             {
                 _acme.File.Load(_acme.Table);
-                _acme.Table.SetWanted([.. AcmeSettings.AllOf(settings).Select(each => each.Id).Distinct()]);
+                _acme.Table.SetWantedCertificates([.. AcmeSettings.ListAll(settings).Select(each => each.Id).Distinct()]);
                 _acme.File.Save(_acme.Table);
                 _installer.Update(settings);
             }
@@ -79,11 +79,11 @@ internal sealed class CertificateService : IDisposable
         }
         catch (Exception error)
         {
-            Report(error);
+            ReportFailure(error);
         }
     }
 
-    private async Task ObserveAsync(Task task)
+    private async Task ReportIfFailsAsync(Task task)
     {
         try
         {
@@ -91,12 +91,12 @@ internal sealed class CertificateService : IDisposable
         }
         catch (Exception error)
         {
-            Report(error);
+            ReportFailure(error);
         }
     }
 
     // The next pass tries again, and raises the problem again if it lasts.
-    private void Report(Exception error)
+    private void ReportFailure(Exception error)
     {
         if (!_stop.IsCancellationRequested)
             _acme.Problems.Raise("certificate-update", "", $"Cannot update the certificates: {error.Message}", lifetime: Interval * 5);

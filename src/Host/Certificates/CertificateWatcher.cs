@@ -17,7 +17,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private const string ProblemKind = "certificate-file";
 
     private ServiceSettings? _settings;
-    private List<Watched> _watched = [];
+    private List<WatchedCertificate> _watched = [];
     private bool _hasChanges;
 
     /// <summary>Loads the files that have changed and have then stayed the same since the previous call.</summary>
@@ -26,7 +26,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         if (!ReferenceEquals(settings, _settings))
         {
             _hasChanges |= _watched.Exists(each => each.Current != each.Configured);
-            (_settings, _watched) = (settings, [.. TlsCertificate.FilesOf(settings).DistinctBy(KeyOf).Select(each => new Watched(each))]);
+            (_settings, _watched) =
+                (settings, [.. TlsCertificate.ListFileBased(settings).DistinctBy(KeyOf).Select(each => new WatchedCertificate(each))]);
             problems.Clear(ProblemKind, _ => true);
         }
 
@@ -60,7 +61,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         }
     }
 
-    private void Load(Watched watched)
+    private void Load(WatchedCertificate watched)
     {
         watched.IsLoaded = true;
         var file = watched.Configured.ChainFile;
@@ -88,7 +89,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
     private readonly record struct FileVersion(DateTime Written, long Length);
 
-    private sealed class Watched(TlsCertificate configured)
+    private sealed class WatchedCertificate(TlsCertificate configured)
     {
         public TlsCertificate Configured { get; } = configured;
 

@@ -19,18 +19,18 @@ internal static class CheckCommand
         if (result.Settings is not { } settings)
             return ExitStatus.BadConfiguration;
         if (settings.AllowsUnauthenticatedPeers)
-            errors.WriteLine($"note: {ConfigWarnings.UnauthenticatedClusterPort(settings)}");
+            errors.WriteLine($"note: {ConfigWarnings.FormatNoAuthWarning(settings)}");
         foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow)
-            .Concat(ExposedFiles.Warnings(settings, result.Written)).Concat(result.Warnings))
+            .Concat(ExposedFiles.FindWarnings(settings, result.Written)).Concat(result.Warnings))
         {
             errors.WriteLine($"note: {note}");
         }
 
         output.WriteLine(
-            $"{file} is good: {Count(settings.Services.Vips.Length, "VIP")}, {Count(settings.Services.Frontends.Length, "frontend")}, "
-            + $"{Count(settings.Services.Backends.Length, "backend")}");
+            $"{file} is good: {FormatCount(settings.Services.Vips.Length, "VIP")}, {FormatCount(settings.Services.Frontends.Length, "frontend")}, "
+            + $"{FormatCount(settings.Services.Backends.Length, "backend")}");
         return ExitStatus.Success;
     }
 
-    private static string Count(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
+    private static string FormatCount(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
 }

@@ -29,7 +29,7 @@ internal static class HandOverCommand
     /// <returns>The exit status of <paramref name="stop"/>, or a failure status if it was not run.</returns>
     public static int Run(string file, string[] stop, TextWriter errors)
     {
-        var interfaces = Interfaces.OfThisMachine();
+        var interfaces = Interfaces.ReadLocal();
         var result = new HaConfigReader(interfaces, Environment.MachineName).ReadFile(file, revision: 1);
         foreach (var error in result.Errors)
             errors.WriteLine(error);
@@ -45,16 +45,16 @@ internal static class HandOverCommand
     {
         var node = settings.Services.Node;
         using var warnings = new ProcessLog(errors, journal: false, TimeProvider.System) { Level = LogLevel.Warning };
-        using var akkaErrors = ProcessLog.OnConsole(LogLevel.Error, settings.LogFormat);
+        using var akkaErrors = ProcessLog.CreateForConsole(LogLevel.Error, settings.LogFormat);
         using var network = new HandoverNetwork(node.Interface, node.Address, warnings.CreateLogger("handover"));
         await using var client = new ClusterQueryClient(settings, akkaErrors);
-        var members = await MembersAsync(settings, client);
+        var members = await QueryMembersAsync(settings, client);
         if (members.IsEmpty)
             return Fail("no other seed belongs to a cluster that is compatible with this version", errors);
 
         foreach (var vip in vips)
         {
-            if (await network.KeepAsync(vip, vip.DrainTimeout + LifetimeMargin) is not { } own)
+            if (await network.KeepAddressesAsync(vip, vip.DrainTimeout + LifetimeMargin) is not { } own)
                 return Fail($"{vip.Name}: its connections cannot be kept", errors);
 
             var message =
@@ -83,7 +83,7 @@ internal static class HandOverCommand
         }
     }
 
-    private static async Task<ImmutableArray<string>> MembersAsync(HostSettings settings, ClusterQueryClient client)
+    private static async Task<ImmutableArray<string>> QueryMembersAsync(HostSettings settings, ClusterQueryClient client)
     {
         var own = new HostPort(settings.Services.Node.Address.ToString(), settings.Cluster.Port);
         var found = await Task.WhenAll(

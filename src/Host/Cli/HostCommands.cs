@@ -35,7 +35,7 @@ internal static class HostCommands
 
     private static int Invoke(string[] args, TextWriter output, TextWriter errors)
     {
-        var parsed = Build(output, errors).Parse(args);
+        var parsed = CreateRootCommand(output, errors).Parse(args);
         if (parsed.Errors.Count == 0)
         {
             return parsed.Invoke(
@@ -54,34 +54,34 @@ internal static class HostCommands
         return ExitStatus.Usage;
     }
 
-    public static RootCommand Build(TextWriter output, TextWriter errors)
+    public static RootCommand CreateRootCommand(TextWriter output, TextWriter errors)
     {
         var root = new RootCommand(
             "A high-availability load balancer with virtual IP failover, health checks, and TCP and HTTP proxying.\n\n" + ExitStatusHelp);
-        root.Add(WithConfig("node", "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it "
+        root.Add(CreateCommand("node", "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it "
             + "gracefully; a second signal stops it immediately.",
-            file => NodeCommand.Run(ConfigSource.File(file), errors)));
-        root.Add(WithConfig("check", "Validates a configuration and reports all errors.",
-            file => CheckCommand.Run(file, Interfaces.OfThisMachine(), output, errors)));
+            file => NodeCommand.Run(ConfigSource.FromFile(file), errors)));
+        root.Add(CreateCommand("check", "Validates a configuration and reports all errors.",
+            file => CheckCommand.Run(file, Interfaces.ReadLocal(), output, errors)));
         root.Add(ExplainCommand.Create(output, errors));
-        root.Add(ClusterKey(output, errors));
+        root.Add(CreateClusterKeyCommand(output, errors));
         var stop = new Argument<string[]>("COMMAND")
         {
             Description = "The command that stops the running node, with its arguments.",
             Arity = ArgumentArity.OneOrMore,
         };
-        var handOver = WithConfig("hand-over",
+        var handOver = CreateCommand("hand-over",
             "Stops a node whose older version is incompatible with the cluster, and preserves its connections until COMMAND exits.",
             (file, parsed) => HandOverCommand.Run(file, parsed.GetRequiredValue(stop), errors));
         handOver.Add(stop);
         root.Add(handOver);
         root.Add(ProxyCommand.Create(output, errors));
         root.Add(InitCommand.Create(Console.IsInputRedirected ? null : Console.In, output, errors));
-        root.Add(Import(output, errors));
+        root.Add(CreateImportCommand(output, errors));
         var version = new Command("version", "Shows the versions of this program, its runtime and its libraries.");
         version.SetAction(_ =>
         {
-            foreach (var line in VersionLines.All())
+            foreach (var line in VersionInfo.GetLines())
                 output.WriteLine(line);
             return ExitStatus.Success;
         });
@@ -93,7 +93,7 @@ internal static class HostCommands
         return root;
     }
 
-    private static Command ClusterKey(TextWriter output, TextWriter errors)
+    private static Command CreateClusterKeyCommand(TextWriter output, TextWriter errors)
     {
         var file = new Argument<string>("FILE")
         {
@@ -106,7 +106,7 @@ internal static class HostCommands
         return command;
     }
 
-    private static Command Import(TextWriter output, TextWriter errors)
+    private static Command CreateImportCommand(TextWriter output, TextWriter errors)
     {
         var keepalived = From("--keepalived", "keepalived.conf: VRRP instances, scripts, virtual servers.");
         var haproxy = new Option<string[]>("--haproxy")
@@ -133,10 +133,10 @@ internal static class HostCommands
         static Option<string?> From(string name, string description) => new(name) { Description = description, HelpName = "FILE" };
     }
 
-    private static Command WithConfig(string name, string description, Func<string, int> run) =>
-        WithConfig(name, description, (file, _) => run(file));
+    private static Command CreateCommand(string name, string description, Func<string, int> run) =>
+        CreateCommand(name, description, (file, _) => run(file));
 
-    private static Command WithConfig(string name, string description, Func<string, ParseResult, int> run)
+    private static Command CreateCommand(string name, string description, Func<string, ParseResult, int> run)
     {
         var config = new Option<string>("--config")
         {

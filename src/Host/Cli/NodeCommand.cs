@@ -42,13 +42,13 @@ internal static partial class NodeCommand
 
     public static int Run(ConfigSource source, TextWriter errors)
     {
-        var interfaces = Interfaces.OfThisMachine();
+        var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
         var result = source.Read(reader, 1);
         if (SettingsOf(result, errors) is not { } own)
             return ExitStatus.BadConfiguration;
 
-        using var logs = ProcessLog.OnConsole(own.LogLevel, own.LogFormat);
+        using var logs = ProcessLog.CreateForConsole(own.LogLevel, own.LogFormat);
         result = StartupCatchUp.RunAsync(result, reader, logs).GetAwaiter().GetResult();
         if (SettingsOf(result, errors) is not { } settings)
             return ExitStatus.BadConfiguration;
@@ -56,16 +56,16 @@ internal static partial class NodeCommand
         var startErrors = StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess()).ToArray();
         foreach (var startError in startErrors)
             errors.WriteLine($"haactors: {startError}");
-        foreach (var note in RootPrograms.Warnings(settings.Services))
+        foreach (var note in RootPrograms.FindWarnings(settings.Services))
             LogConfigWarning(logs.CreateLogger("host"), note);
         if (startErrors.Length > 0)
             return ExitStatus.StartFailed;
 
-        foreach (var restriction in Privileges.OfThisProcess().Restrictions(settings))
+        foreach (var restriction in Privileges.OfThisProcess().FindRestrictions(settings))
             LogConfigWarning(logs.CreateLogger("host"), restriction);
-        var reloader = new Reloader(source, result, Interfaces.OfThisMachine, logs.CreateLogger("reload"));
+        var reloader = new Reloader(source, result, Interfaces.ReadLocal, logs.CreateLogger("reload"));
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
-        return Serve(reloader, logs, errors);
+        return RunNode(reloader, logs, errors);
     }
 
     /// <summary>Returns null after printing the errors.</summary>
@@ -77,7 +77,7 @@ internal static partial class NodeCommand
     }
 
     /// <summary>Creates the services that outlive the actor systems, runs the node, and disposes of the services.</summary>
-    private static int Serve(Reloader reloader, ProcessLog logs, TextWriter errors)
+    private static int RunNode(Reloader reloader, ProcessLog logs, TextWriter errors)
     {
         var logger = logs.CreateLogger("host");
         CrashReport.Install(logger, errors);
@@ -90,7 +90,7 @@ internal static partial class NodeCommand
         IHandoverNetwork? handover = null;
         var arp = new ArpSettings();
         var problems = new NodeProblems(TimeProvider.System);
-        var wire = new WireMonitor(TimeProvider.System);
+        var wire = new SegmentMonitor(TimeProvider.System);
         var driftEvents = new KernelDriftEvents();
         driftEvents.Lost += loss => LogKernelDrift(
             logs.CreateLogger("system"), loss.Error is null ? LogLevel.Information : LogLevel.Warning, loss.Description, loss.Text);
@@ -100,7 +100,7 @@ internal static partial class NodeCommand
         try
         {
             log = SessionLogs.Open(reloader.Current);
-            reloader.Reloaded += SessionLogs.FollowReloads(log, reloader.Current, logger);
+            reloader.Reloaded += SessionLogs.CreateReloadHandler(log, reloader.Current, logger);
             signals.ReopenRequested += () => SessionLogs.Reopen(log, logger);
             var forwarding = new KernelForwarding(driftEvents, logs.CreateLogger("forward"), problems: problems);
             var nodeSettings = reloader.Current.Services.Node;
@@ -117,7 +117,7 @@ internal static partial class NodeCommand
             checks = new CheckScheduler();
             var names = new HostNames();
             TemplateFile.Attach(names.Templates, logs.CreateLogger("templates"));
-            var banFile = BanFile.InStateDirectory(problems, logs.CreateLogger("bans"));
+            var banFile = BanFile.OpenInStateFolder(problems, logs.CreateLogger("bans"));
             var services = new NodeServices(
                 redundancy, dataPlane, handover, new ProbeFactory(names), checks, names, new RetainedClusterState(), TimeProvider.System)
             {
@@ -140,7 +140,7 @@ internal static partial class NodeCommand
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             var folders = DiskMonitor.FoldersOfThisProcess(() => reloader.Current.SessionLog?.File);
-            _ = new DiskMonitor(problems, folders, () => log?.Dropped ?? 0, DiskMonitor.FreeBytesAt).RunAsync(signals.StopRequested);
+            _ = new DiskMonitor(problems, folders, () => log?.Dropped ?? 0, DiskMonitor.GetFreeBytes).RunAsync(signals.StopRequested);
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             return new NodeRunner(reloader, services, signals, rejectedPeers).RunAsync(errors).GetAwaiter().GetResult();
@@ -185,7 +185,7 @@ internal static partial class NodeCommand
             : new HandoverNetwork(settings.Services.Node.Interface, settings.Services.Node.Address, logger, arp, driftEvents);
 
     private static IRedundancyEngine StartRedundancy(
-        HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, WireMonitor wire,
+        HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
         ILogger logger)
     {
         var node = settings.Services.Node;

@@ -30,7 +30,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 
     public static ConfigChanges Between(IEnumerable<WrittenValue> before, IEnumerable<WrittenValue> after)
     {
-        var (old, updated) = (Values(before), Values(after));
+        var (old, updated) = (IndexByPath(before), IndexByPath(after));
         return new ConfigChanges(
         [
             .. old.Keys.Union(updated.Keys)
@@ -62,7 +62,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
                 settings.Frontends.Select(frontend =>
                     ($"ha.frontends.{frontend.Name}.limits", frontend.Limits.Select(limit => limit.Name))));
 
-    private static Dictionary<string, string> Values(IEnumerable<WrittenValue> values) =>
+    private static Dictionary<string, string> IndexByPath(IEnumerable<WrittenValue> values) =>
         values.ToDictionary(value => value.Path, value => value.Value);
 
     private static bool IsAtOrBelow(string path, string start) =>

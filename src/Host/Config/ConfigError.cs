@@ -14,11 +14,11 @@ public sealed record ConfigError(string Path, string? Value, string Rule, string
     {
         (0, _) => Rule,
         (_, null) => $"{Path}: {Rule}",
-        _ => $"{Path} = {OneLine(Value)}: {Rule}",
+        _ => $"{Path} = {ToSingleLine(Value)}: {Rule}",
     };
 
     /// <summary>One line: <c>PATH = VALUE: RULE (FILE:LINE)</c>.</summary>
     public override string ToString() => $"{Text} ({Source})";
 
-    private static string OneLine(string value) => value.Length == 0 ? "\"\"" : Printable.Of(value);
+    private static string ToSingleLine(string value) => value.Length == 0 ? "\"\"" : PrintableText.From(value);
 }

@@ -25,7 +25,7 @@ internal sealed class ConfigLoader
     public static ConfigText Load(string file)
     {
         var loader = new ConfigLoader();
-        loader.Append(file, file);
+        loader.AppendFile(file, file);
         return new ConfigText(loader._text.ToString(), loader._lines.ToImmutable(), loader._errors.ToImmutable());
     }
 
@@ -34,13 +34,13 @@ internal sealed class ConfigLoader
     {
         var loader = new ConfigLoader();
         content = content.TrimStart('\uFEFF').ReplaceLineEndings("\n");
-        foreach (var include in HoconScanner.Includes(content))
+        foreach (var include in HoconScanner.FindIncludes(content))
             loader.Fail("only a file can have includes", $"{name}:{LineAt(content, include.Start)}");
         loader.AppendText(name, content, 0, content.Length);
         return new ConfigText(loader._text.ToString(), loader._lines.ToImmutable(), loader._errors.ToImmutable());
     }
 
-    private void Append(string file, string source)
+    private void AppendFile(string file, string source)
     {
         if (file.Trim().Length == 0 || file.Contains('\0', StringComparison.Ordinal))
         {
@@ -73,7 +73,7 @@ internal sealed class ConfigLoader
         }
 
         _includeStack.Add(full);
-        Expand(file, full, content);
+        ExpandIncludes(file, full, content);
         _includeStack.RemoveAt(_includeStack.Count - 1);
     }
 
@@ -99,10 +99,10 @@ internal sealed class ConfigLoader
         return (isUtf ? text : Encoding.UTF8.GetString(bytes)).ReplaceLineEndings("\n");
     }
 
-    private void Expand(string file, string full, string content)
+    private void ExpandIncludes(string file, string full, string content)
     {
         var done = 0;
-        foreach (var include in HoconScanner.Includes(content))
+        foreach (var include in HoconScanner.FindIncludes(content))
         {
             AppendText(file, content, done, include.Start);
             done = include.End;
@@ -110,7 +110,7 @@ internal sealed class ConfigLoader
                 done++;
             var source = $"{file}:{LineAt(content, include.Start)}";
             if (include.Include!.NamesFile && include.Include.Target.Length > 0)
-                Append(Path.Combine(Path.GetDirectoryName(full)!, include.Include.Target), source);
+                AppendFile(Path.Combine(Path.GetDirectoryName(full)!, include.Include.Target), source);
             else
                 Fail("only files can be included", source);
             if (_bytesRead > MaxLength)

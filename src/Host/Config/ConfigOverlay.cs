@@ -22,12 +22,12 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
         (ConfigObject)Merge(shared, own, SharedConfig.LocalKeysOf(own), depth: 0)!;
 
     /// <summary>The keys that were edited in a node's own file between two reads, but have no effect because of the overlay.</summary>
-    public static IReadOnlyList<string> HiddenEdits(ConfigResult before, ConfigResult after)
+    public static IReadOnlyList<string> FindIgnoredEdits(ConfigResult before, ConfigResult after)
     {
         if (after.Overlay is null || ReferenceEquals(before.Own, after.Own))
             return [];
-        var own = WrittenValue.AllOf(after.Own!.Root);
-        var edited = ConfigChanges.Between(WrittenValue.AllOf(before.Own!.Root), own).Paths;
+        var own = WrittenValue.FromTree(after.Own!.Root);
+        var edited = ConfigChanges.Between(WrittenValue.FromTree(before.Own!.Root), own).Paths;
         var overridden = own.ExceptBy(after.Written.Select(value => (value.Path, value.Value)), value => (value.Path, value.Value));
         var removed = after.Written.Select(KeyOf).Except(own.Select(KeyOf));
         return [.. edited.Intersect(overridden.Select(KeyOf).Concat(removed))];

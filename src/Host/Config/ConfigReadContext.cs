@@ -82,7 +82,8 @@ internal sealed class ConfigReadContext
         _errors.Add(value is null
             ? new ConfigError(path, null, rule, source)
             : new ConfigError(
-                path, Secrets.Redact(path, value), RuleSecrets.HideInMessage(path, value, rule + TypoHints.ForValue(path, value)), source));
+                path, Secrets.Redact(path, value), RuleSecrets.HideInMessage(path, value, rule + TypoHints.FindValueHint(path, value)),
+                source));
 
     public void Fail(ConfigValue value, string rule) =>
         Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);

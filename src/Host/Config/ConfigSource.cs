@@ -7,12 +7,12 @@ namespace HaActors.Host.Config;
 /// <param name="Read">Reads the settings as the given revision.</param>
 internal sealed record ConfigSource(string Name, Func<HaConfigReader, int, ConfigResult> Read)
 {
-    public static ConfigSource File(string file) => new(file, (reader, revision) => reader.ReadFile(file, revision));
+    public static ConfigSource FromFile(string file) => new(file, (reader, revision) => reader.ReadFile(file, revision));
 
-    public static ConfigSource Text(string name, ConfigText text) => new(name, (reader, revision) => reader.ReadText(text, revision));
+    public static ConfigSource FromText(string name, ConfigText text) => new(name, (reader, revision) => reader.ReadText(text, revision));
 
     /// <summary>Returns earlier settings without reading any file.</summary>
-    public static ConfigSource Restoring(ConfigResult earlier) => new(
+    public static ConfigSource FromPrevious(ConfigResult earlier) => new(
         "the previous configuration",
         (_, revision) => earlier with
         {

@@ -74,11 +74,11 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
         var top = new Section(reading, root, ReferenceConf.Tree);
-        var ha = top.Sub("ha");
-        var akka = top.Block("akka");
-        top.RejectUnknown();
+        var ha = top.GetSection("ha");
+        var akka = top.GetBlock("akka");
+        top.RejectUnknownKeys();
 
-        var nodeSection = ha.Sub("node");
+        var nodeSection = ha.GetSection("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
         reading.UserLists = UserListReader.Read(ha);
         var localKeys = SharedConfig.ReadLocalKeys(nodeSection);
@@ -89,17 +89,17 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var services = new ServiceSettings(
             revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Resolve(TrafficReader.ReadBackends(ha)))
         {
-            Placement = PlacementReader.Read(ha.Sub("placement")),
+            Placement = PlacementReader.Read(ha.GetSection("placement")),
             Tracks = TrackReader.Read(ha),
-            Clients = NetworkListReader.Read(ha.Sub("clients")),
-            Replication = ReplicationReader.Read(ha.Sub("replication")),
+            Clients = NetworkListReader.Read(ha.GetSection("clients")),
+            Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
-        services = IdentityHeaders.Share(services);
-        var log = LogReader.Read(ha.Sub("log"));
+        services = IdentityHeaders.CopyToBackends(services);
+        var log = LogReader.Read(ha.GetSection("log"));
         var settings = new HostSettings(
             services,
-            ClusterReader.Read(ha.Sub("cluster")),
-            AdminReader.Read(ha.Sub("admin")),
+            ClusterReader.Read(ha.GetSection("cluster")),
+            AdminReader.Read(ha.GetSection("admin")),
             log.Level,
             shutdownTimeout,
             akka is null ? "" : HoconText.Write(akka))
@@ -107,12 +107,12 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             LogFormat = log.Format,
             SessionLog = log.Sessions,
         };
-        ha.RejectUnknown();
+        ha.RejectUnknownKeys();
 
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
         ImmutableArray<WrittenValue> written =
-            [.. WrittenValue.AllOf(asWritten), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
+            [.. WrittenValue.FromTree(asWritten), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
         settings = settings with
         {
             Services = services with

@@ -40,11 +40,11 @@ internal static partial class Secrets
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
             // Authentication rules contain no secret. They need their own case because the name of an htpasswd file would be mistaken for a
             // secret's name.
-            "rules" when AuthRule().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
+            "rules" when AuthRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential, and so may the value of -p, as with mysql.
-            _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideIn(QueryValue().Replace(value, Hidden)),
+            _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideInText(QueryValuePattern().Replace(value, Hidden)),
             _ when !onlyKnownSecrets && path.EndsWith(']') && value is ['-', 'p', _, ..] => $"-p{Hidden}",
-            _ => HideIn(RuleSecrets.Hide(path, value, onlyKnownSecrets)),
+            _ => HideInText(RuleSecrets.Hide(path, value, onlyKnownSecrets)),
         };
     }
 
@@ -53,13 +53,14 @@ internal static partial class Secrets
     {
         // The value of an option such as --password is the next item of the argument list.
         var following = values.Where(value => IsSecretOption(value.Value, onlyKnownSecrets))
-            .Select(value => NextItem(value.Path)).ToHashSet();
+            .Select(value => NextItemPath(value.Path)).ToHashSet();
         return values.Select(value =>
             value with { Value = following.Contains(value.Path) ? Hidden : Redact(value.Path, value.Value, onlyKnownSecrets) });
     }
 
     /// <summary>Hides passwords in URLs, and everything after a name that indicates a secret.</summary>
-    public static string HideIn(string text) => UrlPassword().Replace(SecretAssignment().Replace(text, $"$1{Hidden}"), Hidden);
+    public static string HideInText(string text) =>
+        UrlPasswordPattern().Replace(SecretAssignmentPattern().Replace(text, $"$1{Hidden}"), Hidden);
 
     private static bool IsUrl(string value) =>
         value.StartsWith("http://", StringComparison.Ordinal) || value.StartsWith("https://", StringComparison.Ordinal);
@@ -70,16 +71,16 @@ internal static partial class Secrets
     /// <summary>The path of a file that holds a secret is not itself secret.</summary>
     private static bool IsSecretName(string name) =>
         !name.EndsWith("-file", StringComparison.Ordinal)
-        && (SecretNamePattern().IsMatch(name) || Names.Nearest(name.ToLowerInvariant(), ["password"]) is not null);
+        && (SecretNamePattern().IsMatch(name) || Names.FindMostSimilar(name.ToLowerInvariant(), ["password"]) is not null);
 
     /// <summary>Returns X[3] for X[2], or empty if the path is not a list item.</summary>
-    private static string NextItem(string path) =>
+    private static string NextItemPath(string path) =>
         path.LastIndexOf('[') is >= 0 and var at && int.TryParse(path.AsSpan(at + 1, path.Length - at - 2), out var index)
             ? $"{path[..at]}[{index + 1}]"
             : "";
 
     [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+)(?:\s|$)")]
-    private static partial Regex AuthRule();
+    private static partial Regex AuthRulePattern();
 
     [GeneratedRegex("pass(?:word|wd|phrase)|secret|token|credential|secure-cookie|api-?key", RegexOptions.IgnoreCase)]
     private static partial Regex SecretNamePattern();
@@ -87,11 +88,11 @@ internal static partial class Secrets
     [GeneratedRegex(
         """((?:authorization|[\w-]*(?:pass(?:word|wd|phrase)|secret|token|credential|api-?key)[\w-]*)["']?[\s:=]+["']?)\S.*""",
         RegexOptions.IgnoreCase | RegexOptions.Singleline)]
-    private static partial Regex SecretAssignment();
+    private static partial Regex SecretAssignmentPattern();
 
     [GeneratedRegex(@"(?<=[?&][^=&]*=)[^&]+")]
-    private static partial Regex QueryValue();
+    private static partial Regex QueryValuePattern();
 
     [GeneratedRegex(@"(?<=://[^/\s:@]*:)[^/\s@]+(?=@)")]
-    private static partial Regex UrlPassword();
+    private static partial Regex UrlPasswordPattern();
 }

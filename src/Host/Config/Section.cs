@@ -8,8 +8,8 @@ namespace HaActors.Host.Config;
 
 /// <summary>
 /// Reads the keys of one block. A missing key comes from the first fallback that has it. An invalid value is recorded and replaced by a
-/// harmless one, so that one pass finds every error. <see cref="RejectUnknown"/> reports every key that was not read, so reading a key is
-/// what declares it.
+/// harmless one, so that one pass finds every error. <see cref="RejectUnknownKeys"/> reports every key that was not read, so reading a key
+/// is what declares it.
 /// </summary>
 internal sealed class Section(ConfigReadContext reading, ConfigObject block, params ConfigObject?[] fallbacks)
 {
@@ -35,9 +35,9 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>The value set in the block itself, ignoring fallbacks.</summary>
-    public ConfigValue? Own(string key) => block.Find(key);
+    public ConfigValue? FindOwn(string key) => block.Find(key);
 
-    public ConfigObject? Block(string key)
+    public ConfigObject? GetBlock(string key)
     {
         var value = Find(key);
         if (value is not (null or ConfigObject))
@@ -46,9 +46,9 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>A child block. Its fallbacks are the child blocks of the same name in this section's fallbacks.</summary>
-    public Section Sub(string key) => new(
+    public Section GetSection(string key) => new(
         reading,
-        Block(key) is { } own && own == block.Find(key) ? own : new ConfigObject(PathOf(key), block.Source, []),
+        GetBlock(key) is { } own && own == block.Find(key) ? own : new ConfigObject(PathOf(key), block.Source, []),
         [.. fallbacks.Select(f => f?.Find(key) as ConfigObject)]);
 
     /// <summary>Returns a section for an entry that uses this section as its defaults.</summary>
@@ -58,9 +58,9 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     public Section WithFallback(Section other) => other.AsFallbackFor(block, fallbacks);
 
     /// <summary>The entries of a block whose keys are names that the operator chose.</summary>
-    public IEnumerable<KeyValuePair<string, ConfigObject>> Entries(string key)
+    public IEnumerable<KeyValuePair<string, ConfigObject>> GetEntries(string key)
     {
-        foreach (var (name, value) in Block(key)?.Fields ?? [])
+        foreach (var (name, value) in GetBlock(key)?.Fields ?? [])
         {
             if (!Names.IsEntryName(name))
                 reading.Fail(value.Path, name, Names.EntryRule, value.Source);
@@ -72,7 +72,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>The text of a key that must be there; null after an error.</summary>
-    public ConfigScalar? Scalar(string key)
+    public ConfigScalar? GetScalar(string key)
     {
         switch (Find(key))
         {
@@ -87,21 +87,21 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
         }
     }
 
-    public string Text(string key) => Scalar(key)?.Text ?? "";
+    public string GetText(string key) => GetScalar(key)?.Text ?? "";
 
     /// <summary>Reads a string that must match a pattern.</summary>
-    public string Matching(string key, Regex pattern, string rule)
+    public string GetMatchingText(string key, Regex pattern, string rule)
     {
-        if (Scalar(key) is not { } scalar)
+        if (GetScalar(key) is not { } scalar)
             return "";
         if (!pattern.IsMatch(scalar.Text))
             reading.Fail(scalar, rule);
         return scalar.Text;
     }
 
-    public int Integer(string key, int min, int max)
+    public int GetInt(string key, int min, int max)
     {
-        if (Scalar(key) is not { } scalar)
+        if (GetScalar(key) is not { } scalar)
             return min;
         if (int.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             && number >= min && number <= max)
@@ -112,11 +112,12 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
         return min;
     }
 
-    public bool Flag(string key) => Choice(key, Flags);
+    public bool GetBool(string key) => GetChoice(key, Flags);
 
-    public TimeSpan Duration(string key, TimeSpan min, TimeSpan max) => Scalar(key) is { } scalar ? Duration(scalar, min, max) : min;
+    public TimeSpan GetDuration(string key, TimeSpan min, TimeSpan max) =>
+        GetScalar(key) is { } scalar ? GetDuration(scalar, min, max) : min;
 
-    public TimeSpan Duration(ConfigScalar scalar, TimeSpan min, TimeSpan max, string messageSuffix = "")
+    public TimeSpan GetDuration(ConfigScalar scalar, TimeSpan min, TimeSpan max, string messageSuffix = "")
     {
         if (Durations.TryParse(scalar.Text, out var duration) && duration >= min && duration <= max)
             return duration;
@@ -125,9 +126,9 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>Reads one of a set of keywords.</summary>
-    public T Choice<T>(string key, IReadOnlyDictionary<string, T> words) where T : struct
+    public T GetChoice<T>(string key, IReadOnlyDictionary<string, T> words) where T : struct
     {
-        if (Scalar(key) is not { } scalar)
+        if (GetScalar(key) is not { } scalar)
             return default;
         if (words.TryGetValue(scalar.Text, out var value))
             return value;
@@ -136,7 +137,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>A list of texts; a single value counts as a list of one.</summary>
-    public ImmutableArray<ConfigScalar> List(string key)
+    public ImmutableArray<ConfigScalar> GetList(string key)
     {
         switch (Find(key))
         {
@@ -154,7 +155,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     }
 
     /// <summary>Reports every key that was not read. Omits the value, because the key may be a misspelled password key.</summary>
-    public void RejectUnknown()
+    public void RejectUnknownKeys()
     {
         foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key)))
         {
@@ -191,7 +192,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     private string UnknownKeyMessage(string key)
     {
         var known = _read.Order(StringComparer.Ordinal);
-        return Names.Nearest(key, known) is not { } nearest
+        return Names.FindMostSimilar(key, known) is not { } nearest
             ? $"unknown key; valid keys: {string.Join(", ", known)}"
             : $"unknown key; did you mean {nearest}?";
     }

@@ -32,7 +32,7 @@ internal static partial class SharedConfig
     /// <summary>Reads <c>ha.node.local-keys</c>.</summary>
     public static ImmutableArray<string> ReadLocalKeys(Section node)
     {
-        var keys = node.List("local-keys");
+        var keys = node.GetList("local-keys");
         foreach (var key in keys.Where(key => !KeyPattern().IsMatch(key.Text)))
             node.Reading.Fail(key, "must be the path of a key or block, such as ha.frontends.stats.bind; * stands for any one name");
         return [.. keys.Select(key => key.Text)];
@@ -41,7 +41,7 @@ internal static partial class SharedConfig
     /// <summary>Returns a test for the paths that are local according to a node's file.</summary>
     public static Func<string, bool> LocalKeysOf(ConfigObject own)
     {
-        var listed = ReadLocalKeys(new Section(new ConfigReadContext(), own, ReferenceConf.Tree).Sub("ha").Sub("node"));
+        var listed = ReadLocalKeys(new Section(new ConfigReadContext(), own, ReferenceConf.Tree).GetSection("ha").GetSection("node"));
         var patterns = AlwaysLocal.Concat(listed).Select(key => key.Split('.')).ToArray();
         return path => IsLocal(path.Split('[')[0], patterns);
     }
@@ -55,7 +55,7 @@ internal static partial class SharedConfig
             .Select(block => new WrittenValue($"{block.Path}.(order)", string.Join(' ', block.Names), ""));
         // Compare certificates by their host names, not their content, because each node loads renewed certificates at its own time,
         // without a reload.
-        var names = TlsCertificate.FilesOf(settings).ToLookup(each => each.Fingerprint, each => string.Join(' ', each.Names));
+        var names = TlsCertificate.ListFileBased(settings).ToLookup(each => each.Fingerprint, each => string.Join(' ', each.Names));
         written = written.Select(value => names.Contains(value.Value) ? value with { Value = names[value.Value].First() } : value);
         var values = written.Concat(orders).Where(value => !IsLocal(KeyOf(value), local)).ToList();
         var digests = values.Zip(Secrets.Hide(values), (value, shown) => (Value: value, IsSecret: value.Value != shown.Value))

@@ -9,7 +9,7 @@ namespace HaActors.Host.Config;
 public sealed record WrittenValue(string Path, string Value, string Source)
 {
     /// <summary>All values of a tree, in path order.</summary>
-    internal static ImmutableArray<WrittenValue> AllOf(ConfigObject root) =>
+    internal static ImmutableArray<WrittenValue> FromTree(ConfigObject root) =>
         [.. Flatten(root).OrderBy(value => value.Path, StringComparer.Ordinal)];
 
     // An empty block or list is significant: `check { }` turns on a backend's check.

@@ -8,13 +8,13 @@ internal static class ClosedFrontend
     /// <summary>Loopback alone is not enough, because another frontend or a local proxy may forward clients there.</summary>
     public static void Close(HoconBlock frontends, string name)
     {
-        var frontend = frontends.Block(name);
-        var taken = frontends.Keys.Where(other => other != name).SelectMany(other => frontends.Block(other).Items("bind"))
+        var frontend = frontends.GetOrAddBlock(name);
+        var taken = frontends.Keys.Where(other => other != name).SelectMany(other => frontends.GetOrAddBlock(other).GetItems("bind"))
             .Select(bind => bind.Value).ToHashSet();
-        var ports = frontend.Items("bind").Select(bind => bind.Value[bind.Value.LastIndexOf(':')..]).Distinct();
+        var ports = frontend.GetItems("bind").Select(bind => bind.Value[bind.Value.LastIndexOf(':')..]).Distinct();
         frontend.SetList("bind", ports.Select(port => Enumerable.Range(1, taken.Count + 1)
             .Select(host => $"127.0.{host / 256}.{host % 256}{port}").First(bind => !taken.Contains(bind))));
-        if (frontend.Items("connection-rules") is not [{ Value: "reject" }, ..] and var rules)
+        if (frontend.GetItems("connection-rules") is not [{ Value: "reject" }, ..] and var rules)
             frontend.SetList("connection-rules", rules.Prepend(new HoconItem("reject", null)));
     }
 }

@@ -17,47 +17,47 @@ internal sealed class HoconBlock
     public bool IsEmpty => _fields.Count == 0;
 
     /// <summary>Sets a number, a duration, a word or a flag, written without quotes where HOCON allows it.</summary>
-    public void Set(string key, string value, Statement? at = null) => Put(key, IsBare(value) ? value : HoconText.Quote(value), at);
+    public void Set(string key, string value, Statement? at = null) => SetField(key, IsBare(value) ? value : HoconText.Quote(value), at);
 
     /// <summary>Sets a string, which is always quoted.</summary>
-    public void SetQuoted(string key, string value, Statement? at = null) => Put(key, HoconText.Quote(value), at);
+    public void SetQuoted(string key, string value, Statement? at = null) => SetField(key, HoconText.Quote(value), at);
 
     public void SetList(string key, IEnumerable<string> values, Statement? at = null) =>
-        Put(key, values.Select(value => new HoconItem(value, at)).ToList(), at);
+        SetField(key, values.Select(value => new HoconItem(value, at)).ToList(), at);
 
-    public void SetList(string key, IEnumerable<HoconItem> items) => Put(key, items.ToList(), null);
+    public void SetList(string key, IEnumerable<HoconItem> items) => SetField(key, items.ToList(), null);
 
     /// <summary>Returns the nested block with this name, creating it if necessary.</summary>
-    public HoconBlock Block(string key, Statement? at = null)
+    public HoconBlock GetOrAddBlock(string key, Statement? at = null)
     {
         if (_fields.Find(field => field.Key == key)?.Value is HoconBlock known)
             return known;
         var block = new HoconBlock();
-        Put(key, block, at);
+        SetField(key, block, at);
         return block;
     }
 
     /// <summary>Returns the value of a key as it will be written; empty if the key is missing or holds a list or block.</summary>
-    public string Value(string key) => _fields.Find(field => field.Key == key)?.Value as string ?? "";
+    public string GetValue(string key) => _fields.Find(field => field.Key == key)?.Value as string ?? "";
 
     /// <summary>Adds an existing block under this name, unless the block is null.</summary>
     public void Add(string key, HoconBlock? block)
     {
         if (block is not null)
-            Put(key, block, null);
+            SetField(key, block, null);
     }
 
     /// <summary>Copies those of the keys that this block has.</summary>
     public void CopyTo(HoconBlock other, params string[] keys)
     {
         foreach (var field in _fields.FindAll(field => keys.Contains(field.Key)))
-            other.Put(field.Key, field.Value, field.At);
+            other.SetField(field.Key, field.Value, field.At);
     }
 
     public IEnumerable<string> Keys => _fields.ConvertAll(one => one.Key);
 
     /// <summary>Returns the items of a list; empty if there is no such list.</summary>
-    public IReadOnlyList<HoconItem> Items(string key) => _fields.Find(field => field.Key == key)?.Value as List<HoconItem> ?? [];
+    public IReadOnlyList<HoconItem> GetItems(string key) => _fields.Find(field => field.Key == key)?.Value as List<HoconItem> ?? [];
 
     public bool Has(string key) => _fields.Exists(field => field.Key == key);
 
@@ -96,7 +96,7 @@ internal sealed class HoconBlock
         return text.ToString();
     }
 
-    private void Put(string key, object value, Statement? at)
+    private void SetField(string key, object value, Statement? at)
     {
         var known = _fields.FindIndex(field => field.Key == key);
         if (known < 0)

@@ -27,8 +27,8 @@ internal static class ImportCommand
         }
 
         var root = new HoconBlock();
-        var ha = root.Block("ha");
-        ha.Block("node");
+        var ha = root.GetOrAddBlock("ha");
+        ha.GetOrAddBlock("node");
         var warnings = new ImportWarnings();
         try
         {
@@ -38,7 +38,7 @@ internal static class ImportCommand
             if (options.Keepalived is { } keepalived)
                 KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, ha, warnings);
             if (options.Hfm is { } hfm)
-                HfmImport.Read(hfm, ImportFile.ReadAll([hfm])[0].Text, ha, warnings);
+                HighFrequencyMonitorImport.Read(hfm, ImportFile.ReadAll([hfm])[0].Text, ha, warnings);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -46,7 +46,7 @@ internal static class ImportCommand
             return ExitStatus.BadConfiguration;
         }
 
-        ImportSanitizer.Clean(root, warnings);
+        ImportSanitizer.RemoveInvalidSettings(root, warnings);
         output.WriteLine("# Written by haactors import. Add ha.node (name, interface, address) for each node, and ha.cluster.seeds.");
         output.Write(root);
         warnings.Write(errors);

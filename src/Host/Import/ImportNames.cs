@@ -11,7 +11,7 @@ internal sealed class ImportNames
     private readonly HashSet<string> _assigned = [];
 
     /// <summary>Returns a unique entry name, always the same for the same original.</summary>
-    public string For(string original)
+    public string GetUniqueName(string original)
     {
         if (_byOriginal.TryGetValue(original, out var known))
             return known;

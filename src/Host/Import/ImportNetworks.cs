@@ -15,14 +15,14 @@ internal static class ImportNetworks
         if (parts.Length == 1)
             return address.ToString();
         if (int.TryParse(parts[1], out var bits))
-            return bits >= 0 && bits <= address.GetAddressBytes().Length * 8 ? $"{Masked(address, bits)}/{bits}" : null;
+            return bits >= 0 && bits <= address.GetAddressBytes().Length * 8 ? $"{ApplyMask(address, bits)}/{bits}" : null;
         if (!IPAddress.TryParse(parts[1], out var mask))
             return null;
         bits = mask.GetAddressBytes().Sum(part => BitOperations.PopCount(part));
-        return Masked(IPAddress.Broadcast, bits).Equals(mask) ? $"{Masked(address, bits)}/{bits}" : null;
+        return ApplyMask(IPAddress.Broadcast, bits).Equals(mask) ? $"{ApplyMask(address, bits)}/{bits}" : null;
     }
 
-    private static IPAddress Masked(IPAddress address, int bits)
+    private static IPAddress ApplyMask(IPAddress address, int bits)
     {
         var bytes = address.GetAddressBytes();
         for (var i = 0; i < bytes.Length; i++)

@@ -21,14 +21,14 @@ internal static class ImportSanitizer
     private static readonly Statement WholeInput = new("import", 0, ["import"]);
 
     /// <param name="root">The output, which contains the <c>ha</c> block.</param>
-    public static void Clean(HoconBlock root, ImportWarnings warnings)
+    public static void RemoveInvalidSettings(HoconBlock root, ImportWarnings warnings)
     {
-        var ha = root.Block("ha");
+        var ha = root.GetOrAddBlock("ha");
         var guarded = GuardedSections(ha);
         var (missing, closed) = (new HashSet<string>(), new HashSet<(string Kind, string Name)>());
 
         // Settings that depend on a removed one fail in the next round.
-        while (Errors(root) is { Length: > 0 } errors)
+        while (FindErrors(root) is { Length: > 0 } errors)
         {
             var hasRemoved = false;
             var weakened = new List<(string Kind, string Name)>();
@@ -44,11 +44,12 @@ internal static class ImportSanitizer
                     text += section.Kind == "frontends" ? $" {ClosedFrontend.Notice}" : $" ha.{section.Kind}.{section.Name} is closed.";
                 }
 
-                warnings.Changed(at ?? WholeInput, missing.Contains(error.Path) ? $"without {error.Path}" : error.Text.TrimEnd('.'), text);
+                warnings.AddChanged(
+                    at ?? WholeInput, missing.Contains(error.Path) ? $"without {error.Path}" : error.Text.TrimEnd('.'), text);
                 missing.Add(path);
             }
 
-            weakened.ForEach(section => Close(ha, section.Kind, section.Name));
+            weakened.ForEach(section => DisableSection(ha, section.Kind, section.Name));
             if (!hasRemoved)
                 return;
         }
@@ -58,9 +59,9 @@ internal static class ImportSanitizer
     private static HashSet<(string Kind, string Name)> GuardedSections(HoconBlock ha) =>
     [
         .. from kind in ha.Keys.Intersect(["frontends", "backends"])
-           from name in ha.Block(kind).Keys
-           let section = ha.Block(kind).Block(name)
-           from rule in section.Items("rules").Concat(section.Items("connection-rules"))
+           from name in ha.GetOrAddBlock(kind).Keys
+           let section = ha.GetOrAddBlock(kind).GetOrAddBlock(name)
+           from rule in section.GetItems("rules").Concat(section.GetItems("connection-rules"))
            where GuardActions.Contains(rule.Value.Split(' ')[0])
            select (kind, name),
     ];
@@ -75,23 +76,23 @@ internal static class ImportSanitizer
             _ => null,
         };
 
-    private static void Close(HoconBlock ha, string kind, string name)
+    private static void DisableSection(HoconBlock ha, string kind, string name)
     {
-        if (!ha.Has(kind) || !ha.Block(kind).Has(name))
+        if (!ha.Has(kind) || !ha.GetOrAddBlock(kind).Has(name))
             return;
-        var section = ha.Block(kind).Block(name);
+        var section = ha.GetOrAddBlock(kind).GetOrAddBlock(name);
         if (kind == "frontends")
-            ClosedFrontend.Close(ha.Block(kind), name);
+            ClosedFrontend.Close(ha.GetOrAddBlock(kind), name);
         else if (kind == "admin")
             ha.Remove([kind, name], null);
         else if (section.Has("rules"))
-            section.SetList("rules", section.Items("rules").Prepend(new HoconItem("deny 503", null)));
+            section.SetList("rules", section.GetItems("rules").Prepend(new HoconItem("deny 503", null)));
         else
             section.Set("disabled", "true");
     }
 
     /// <summary>Returns list item errors first, from the end of each list, so that a removal does not shift the next index.</summary>
-    private static ConfigError[] Errors(HoconBlock root) =>
+    private static ConfigError[] FindErrors(HoconBlock root) =>
     [
         .. new HaConfigReader(Interfaces.None, "import").ReadText(root + PlaceholderNode).Errors
             .Where(error =>

@@ -6,7 +6,7 @@ namespace HaActors.Host.Import;
 /// <summary>Keeps passwords and tokens out of warnings.</summary>
 internal static partial class ImportSecrets
 {
-    public static bool IsSecretName(string word) => SecretName().IsMatch(word);
+    public static bool IsSecretName(string word) => SecretNamePattern().IsMatch(word);
 
     /// <summary>Joins a range of words. Everything from a word that announces a secret to the end of its condition is hidden.</summary>
     public static string Hide(ImmutableArray<string> words, Range range)
@@ -16,7 +16,7 @@ internal static partial class ImportSecrets
         for (var i = 0; i < words.Length; i++)
         {
             isHidden &= words[i] is not ("}" or "if" or "unless");
-            var name = SecretName().Match(words[i]);
+            var name = SecretNamePattern().Match(words[i]);
             shown[i] = isHidden ? "***" : name.Groups["value"] is { Success: true } value ? words[i][..value.Index] + "***" : words[i];
             isHidden |= name.Success || (i == 1 && words is ["stats", "auth", ..] or ["setenv" or "presetenv", ..]);
         }
@@ -26,5 +26,5 @@ internal static partial class ImportSecrets
 
     [GeneratedRegex(@"(?:password|[-_]pass|authorization|secret|token|[-_]key|^key|^(?-i:AUTH))(?:\)?$|[:= ](?<value>.+))",
         RegexOptions.IgnoreCase | RegexOptions.Singleline)]
-    private static partial Regex SecretName();
+    private static partial Regex SecretNamePattern();
 }

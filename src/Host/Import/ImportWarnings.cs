@@ -29,23 +29,23 @@ internal sealed class ImportWarnings
 
     public int Count(WarningGrade grade) => _all.Count(warning => warning.Grade == grade);
 
-    public void Changed(Statement line, string text) => Changed(line.Consume(), $"{line}", text);
+    public void AddChanged(Statement line, string text) => AddChanged(line.Consume(), $"{line}", text);
 
-    public void Changed(Statement at, string subject, string text) => Add(WarningGrade.ChangesBehaviour, at, subject, text);
+    public void AddChanged(Statement at, string subject, string text) => Add(WarningGrade.ChangesBehaviour, at, subject, text);
 
-    public void NeedsAction(Statement line, string text) => NeedsAction(line.Consume(), $"{line}", text);
+    public void AddNeedsAction(Statement line, string text) => AddNeedsAction(line.Consume(), $"{line}", text);
 
-    public void NeedsAction(Statement at, string subject, string text) => Add(WarningGrade.NeedsAction, at, subject, text);
+    public void AddNeedsAction(Statement at, string subject, string text) => Add(WarningGrade.NeedsAction, at, subject, text);
 
-    public void Cosmetic(Statement line, string text) => Cosmetic(line.Consume(), $"{line}", text);
+    public void AddCosmetic(Statement line, string text) => AddCosmetic(line.Consume(), $"{line}", text);
 
-    public void Cosmetic(Statement at, string subject, string text) => Add(WarningGrade.Cosmetic, at, subject, text);
+    public void AddCosmetic(Statement at, string subject, string text) => Add(WarningGrade.Cosmetic, at, subject, text);
 
     /// <summary>
     /// Reports a difference between the programs that no word of the input asks for, once, at the first line that it affects. The operator
     /// can only confirm it, so it does not fail a strict import.
     /// </summary>
-    public void BuiltIn(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction)
+    public void AddDifference(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction)
     {
         if (_builtIn.Add(text))
             Add(grade, at, BuiltInSubject, text);
@@ -59,10 +59,10 @@ internal sealed class ImportWarnings
     {
         var sorted = _all.OrderBy(w => w.File, StringComparer.Ordinal).ThenBy(w => w.Line).ThenBy(w => w.Text, StringComparer.Ordinal);
         foreach (var (file, line, grade, text) in sorted)
-            errors.WriteLine($"{file}:{line}: [{Label(grade)}] {text}");
+            errors.WriteLine($"{file}:{line}: [{LabelOf(grade)}] {text}");
     }
 
-    private static string Label(WarningGrade grade) => grade switch
+    private static string LabelOf(WarningGrade grade) => grade switch
     {
         WarningGrade.Cosmetic => "cosmetic",
         WarningGrade.NeedsAction => "needs action",

@@ -24,8 +24,8 @@ internal static partial class PosixClasses
     };
 
     public static string Expand(string pattern) =>
-        NamedClass().Replace(pattern, match => Ranges.GetValueOrDefault(match.Groups[1].Value, match.Value));
+        NamedClassPattern().Replace(pattern, match => Ranges.GetValueOrDefault(match.Groups[1].Value, match.Value));
 
     [GeneratedRegex(@"\[:([a-z]+):\]")]
-    private static partial Regex NamedClass();
+    private static partial Regex NamedClassPattern();
 }

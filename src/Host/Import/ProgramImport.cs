@@ -6,7 +6,7 @@ namespace HaActors.Host.Import;
 internal static class ProgramImport
 {
     /// <summary>Joins words into a shell command that passes each of them unchanged.</summary>
-    public static string ToShell(params IEnumerable<string> words) => string.Join(' ', words.Select(word =>
+    public static string ToShellCommand(params IEnumerable<string> words) => string.Join(' ', words.Select(word =>
         word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "/.:_-".Contains(c)) ? word : $"'{word.Replace("'", @"'\''")}'"));
 
     /// <summary>Returns the program and arguments that are equivalent to a command line.</summary>

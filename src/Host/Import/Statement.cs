@@ -4,7 +4,7 @@ namespace HaActors.Host.Import;
 
 /// <summary>
 /// One line of an imported configuration, split into words. A translation consumes the words that it uses, and
-/// <see cref="WordAudit"/> reports the others.
+/// <see cref="KeywordAudit"/> reports the others.
 /// </summary>
 /// <param name="File">The path as given on the command line.</param>
 /// <param name="Line">The 1-based line number.</param>
@@ -33,7 +33,7 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
     public string this[int index] => index < Words.Length ? Words[index] : "";
 
     /// <summary>Returns the words from an index onwards; empty if the line is shorter.</summary>
-    public ImmutableArray<string> From(int index) => index < Words.Length ? Words[index..] : [];
+    public ImmutableArray<string> WordsFrom(int index) => index < Words.Length ? Words[index..] : [];
 
     public bool IsConsumed(int index) => _consumed[index];
 
@@ -48,14 +48,14 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
     }
 
     /// <summary>Consumes an option and its value, and returns the value; null if the line does not have the option.</summary>
-    public string? TakeOption(string name, int from = 1)
+    public string? ConsumeOption(string name, int from = 1)
     {
         var at = from < Words.Length ? Words.IndexOf(name, from) : -1;
         return at < 0 || at + 1 == Words.Length ? null : Consume(at, 2)[at + 1];
     }
 
     /// <summary>Consumes an option without a value; false if the line does not have it.</summary>
-    public bool TakeFlag(string name, int from = 1)
+    public bool ConsumeFlag(string name, int from = 1)
     {
         var at = from < Words.Length ? Words.IndexOf(name, from) : -1;
         if (at >= 0)

@@ -5,10 +5,10 @@ internal static class Typography
 {
     public const string QuoteProblem = "the line has typographic quotes (“ ” or ‘ ’). Replace them with straight quotes.";
 
-    public static bool HasQuotes(string text) => text.AsSpan().IndexOfAny("“”„‘’") >= 0;
+    public static bool HasCurlyQuotes(string text) => text.AsSpan().IndexOfAny("“”„‘’") >= 0;
 
     public static bool IsNoBreakSpace(char character) => character is '\u00A0' or '\u2007' or '\u202F';
 
     public static void WarnAboutSpace(Statement at, ImportWarnings warnings) =>
-        warnings.NeedsAction(at, "no-break space", "read as an ordinary space. Check that this file is the one in service.");
+        warnings.AddNeedsAction(at, "no-break space", "read as an ordinary space. Check that this file is the one in service.");
 }

@@ -57,7 +57,7 @@ internal sealed partial class ActorlessShutdown(HostSettings settings, NodeServi
         await done.Task;
     }
 
-    private long CountSessions() => services.DataPlane.Read().Frontends.Sum(frontend => frontend.Sessions);
+    private long CountSessions() => services.DataPlane.ReadCounters().Frontends.Sum(frontend => frontend.Sessions);
 
     [LoggerMessage(LogLevel.Information, "stopping outside of the cluster: releasing addresses, then draining for at most {Timeout}")]
     private static partial void LogStopping(ILogger logger, string timeout);

@@ -12,7 +12,7 @@ internal sealed class Backoff(TimeProvider? time = null)
     private long _last;
 
     /// <summary>How long to wait before the next attempt.</summary>
-    public TimeSpan Next()
+    public TimeSpan NextDelay()
     {
         var now = _time.GetTimestamp();
         if (_last == 0 || _time.GetElapsedTime(_last, now) > ResetAfter)

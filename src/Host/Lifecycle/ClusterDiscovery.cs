@@ -15,7 +15,7 @@ namespace HaActors.Host.Lifecycle;
 /// <param name="wasRemoved">Whether the previous incarnation was removed from a cluster.</param>
 /// <param name="stop">Completes when the node must stop.</param>
 internal sealed partial class ClusterDiscovery(
-    HostSettings settings, Incarnation incarnation, OutsideNodes outside, bool wasRemoved, Task stop, ILogger logger)
+    HostSettings settings, ActorSystemHost incarnation, OutsideNodes outside, bool wasRemoved, Task stop, ILogger logger)
 {
     private static readonly TimeSpan JoinInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MergeInterval = TimeSpan.FromSeconds(1);

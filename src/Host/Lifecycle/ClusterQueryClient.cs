@@ -13,13 +13,13 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
     private readonly ActorSystem _system;
 
     public ClusterQueryClient(HostSettings settings, ILoggerFactory logs) =>
-        _system = Incarnation.CreateSystem(settings, settings.Cluster.CreateIdentity(), logs, "akka.remote.dot-netty.tcp.port = 0");
+        _system = ActorSystemHost.CreateSystem(settings, settings.Cluster.CreateIdentity(), logs, "akka.remote.dot-netty.tcp.port = 0");
 
     public ActorSystem System => _system;
 
     /// <summary>Queries a node for the members of its cluster. Returns empty if it has not joined one, and null on timeout.</summary>
     public Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, TimeSpan timeout) =>
-        Incarnation.AskMembersAsync(_system, node, timeout);
+        ActorSystemHost.AskMembersAsync(_system, node, timeout);
 
     /// <summary>Sends a handover offer and returns whether the member acknowledged it in time.</summary>
     /// <param name="member">"HOST:PORT".</param>
@@ -27,7 +27,7 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
     {
         try
         {
-            await HandoverOf(member).Ask<HandoverMessages.OfferTaken>(message, timeout);
+            await SelectHandoverActor(member).Ask<HandoverMessages.OfferTaken>(message, timeout);
             return true;
         }
         catch (AskTimeoutException)
@@ -36,11 +36,11 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
         }
     }
 
-    public void Tell(string member, HandoverMessages.KeepingEnded message) => HandoverOf(member).Tell(message);
+    public void Tell(string member, HandoverMessages.KeepingEnded message) => SelectHandoverActor(member).Tell(message);
 
-    public async ValueTask DisposeAsync() => await Incarnation.ShutdownAsync(_system);
+    public async ValueTask DisposeAsync() => await ActorSystemHost.ShutdownAsync(_system);
 
-    private ActorSelection HandoverOf(string member) =>
+    private ActorSelection SelectHandoverActor(string member) =>
         _system.ActorSelection(
-            $"{Cluster.Get(_system).SelfAddress.Protocol}://{_system.Name}@{member}/user/{Incarnation.GuardianName}/vips/handover");
+            $"{Cluster.Get(_system).SelfAddress.Protocol}://{_system.Name}@{member}/user/{ActorSystemHost.GuardianName}/vips/handover");
 }

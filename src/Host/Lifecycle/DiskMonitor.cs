@@ -38,7 +38,7 @@ internal sealed class DiskMonitor(
     }
 
     /// <summary>Returns null if the folder is missing or its file system reports no size.</summary>
-    public static long? FreeBytesAt(string folder)
+    public static long? GetFreeBytes(string folder)
     {
         try
         {

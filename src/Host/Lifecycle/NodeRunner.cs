@@ -28,9 +28,9 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private readonly ILogger _logger = services.Logs.CreateLogger("host");
     private readonly GuardianLink _link = new(RejoinWait);
     private readonly Backoff _backoff = new();
-    private readonly SystemdNotifier _systemd = SystemdNotifier.OfThisProcess(services.Logs.CreateLogger("host"));
+    private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
 
-    private volatile Incarnation? _incarnation;
+    private volatile ActorSystemHost? _incarnation;
 
     /// <summary>Whether this node has left its cluster for another one.</summary>
     private bool _isSwitchingCluster;
@@ -52,21 +52,21 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         }
 
         reloader.ConfigureAdmin = admin.Configure;
-        Incarnation incarnation;
+        ActorSystemHost incarnation;
         try
         {
-            incarnation = Incarnation.Start(reloader, services, _link, rejectedPeers, Rollouts);
+            incarnation = ActorSystemHost.Start(reloader, services, _link, rejectedPeers, Rollouts);
         }
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
             // Only Akka can validate the values of its own keys.
-            errors.WriteLine($"haactors: cannot start with this akka block: {Printable.Of(e.GetBaseException().Message)}");
+            errors.WriteLine($"haactors: cannot start with this akka block: {PrintableText.From(e.GetBaseException().Message)}");
             return ExitStatus.BadConfiguration;
         }
 
-        admin.ServePbm(incarnation.Managed);
+        admin.AttachNodeToPbm(incarnation.Managed);
         var started = incarnation.WaitForStartAsync(StartTimeout);
-        _ = SearchAsync(incarnation, wasRemoved: false);
+        _ = DiscoverClusterAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);
         if (started.IsCompleted && await started is { } failure)
         {
@@ -75,39 +75,39 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
             return ExitStatus.StartFailed;
         }
 
-        Serve(incarnation);
-        admin.Serve(incarnation.Managed);
+        AttachHost(incarnation);
+        admin.AttachNode(incarnation.Managed);
         signals.ReloadRequested += Reload;
         LogStarted(_logger, Settings.Services.Node.Name, Settings.Services.Vips.Length, Settings.Services.Frontends.Length);
         if (Settings.AllowsUnauthenticatedPeers)
-            LogConfigWarning(_logger, ConfigWarnings.UnauthenticatedClusterPort(Settings));
-        _systemd.Ready();
+            LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
+        _systemd.NotifyReady();
         _ = Rollouts.RunAsync(signals.StopRequested);
-        _ = new NodeAddressMonitor(Settings.Services, Interfaces.OfThisMachine, OnAddressLost, _logger).RunAsync(signals.StopRequested);
+        _ = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger).RunAsync(signals.StopRequested);
         while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
         {
             if (await RestartAsync() is not { } next)
             {
-                _systemd.Stopping();
+                _systemd.NotifyStopping();
                 await new ActorlessShutdown(Settings, services, _logger).RunAsync(DrainTimeout, signals.ForceStopRequested);
                 return ExitStatus.Success;
             }
 
             incarnation = next;
-            Serve(next);
-            admin.Serve(next.Managed);
+            AttachHost(next);
+            admin.AttachNode(next.Managed);
         }
 
         await StopAsync(incarnation);
         return ExitStatus.Success;
     }
 
-    private void Serve(Incarnation incarnation)
+    private void AttachHost(ActorSystemHost incarnation)
     {
         _incarnation = incarnation;
         ApplySettings apply = incarnation.ReconfigureAsync;
         reloader.Apply = apply;
-        _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApply(apply), TaskScheduler.Default);
+        _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApplyCallback(apply), TaskScheduler.Default);
     }
 
     private void OnAddressLost(string text) => _incarnation?.Warn(Settings.Services.Node.Name, text);
@@ -116,13 +116,13 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
     private async Task ReloadAsync()
     {
-        _systemd.Reloading();
-        await reloader.ReloadEventuallyAsync();
-        _systemd.Ready();
+        _systemd.NotifyReloading();
+        await reloader.ReloadWithRetryAsync();
+        _systemd.NotifyReady();
     }
 
     /// <summary>Starts the next incarnation. Returns null if a stop was requested meanwhile.</summary>
-    private async Task<Incarnation?> RestartAsync()
+    private async Task<ActorSystemHost?> RestartAsync()
     {
         while (true)
         {
@@ -132,8 +132,8 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
                 return null;
             try
             {
-                var next = Incarnation.Start(reloader, services, _link, rejectedPeers, Rollouts);
-                _ = SearchAsync(next, wasRemoved: !isSwitchingCluster);
+                var next = ActorSystemHost.Start(reloader, services, _link, rejectedPeers, Rollouts);
+                _ = DiscoverClusterAsync(next, wasRemoved: !isSwitchingCluster);
                 return next;
             }
             catch (Exception e)
@@ -146,12 +146,12 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     /// <summary>Returns false if a stop was requested meanwhile.</summary>
     private async Task<bool> BackOffAsync()
     {
-        var wait = _backoff.Next();
+        var wait = _backoff.NextDelay();
         LogRejoining(_logger, wait.TotalSeconds);
         return await Task.WhenAny(signals.StopRequested, Task.Delay(wait)) != signals.StopRequested;
     }
 
-    private async Task SearchAsync(Incarnation incarnation, bool wasRemoved)
+    private async Task DiscoverClusterAsync(ActorSystemHost incarnation, bool wasRemoved)
     {
         if (await new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested, _logger).RunAsync())
             _isSwitchingCluster = true;
@@ -160,9 +160,9 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private TimeSpan DrainTimeout =>
         Settings.ShutdownTimeout - LeaveReserve is var drain && drain > MinDrainTimeout ? drain : MinDrainTimeout;
 
-    private async Task StopAsync(Incarnation incarnation)
+    private async Task StopAsync(ActorSystemHost incarnation)
     {
-        _systemd.Stopping();
+        _systemd.NotifyStopping();
         LogStopping(_logger, Durations.Format(Settings.ShutdownTimeout));
         var deadline = Task.WhenAny(Task.Delay(Settings.ShutdownTimeout), signals.ForceStopRequested);
         var stopped = incarnation.StopServingAsync(DrainTimeout, Settings.ShutdownTimeout);

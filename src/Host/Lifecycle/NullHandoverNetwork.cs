@@ -8,11 +8,11 @@ namespace HaActors.Host.Lifecycle;
 /// <summary>The no-op handover network for a node without VIPs.</summary>
 internal sealed class NullHandoverNetwork : IHandoverNetwork
 {
-    public Task<Neighbour?> KeepAsync(VipSettings vip, TimeSpan lifetime) => Task.FromResult<Neighbour?>(null);
+    public Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime) => Task.FromResult<Neighbour?>(null);
 
     public Task StopKeepingAsync(VipSettings vip, bool abort) => Task.CompletedTask;
 
-    public Task<int> CountAsync(VipSettings vip) => Task.FromResult(0);
+    public Task<int> CountConnectionsAsync(VipSettings vip) => Task.FromResult(0);
 
     public Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner) => Task.FromResult(false);
 

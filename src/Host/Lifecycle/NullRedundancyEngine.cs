@@ -21,7 +21,7 @@ internal sealed class NullRedundancyEngine : IRedundancyEngine
     {
     }
 
-    public void Suspect(string vip)
+    public void SuspectOwner(string vip)
     {
     }
 

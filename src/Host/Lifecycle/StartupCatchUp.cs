@@ -21,7 +21,7 @@ internal static partial class StartupCatchUp
         List<RolloutPeer> running =
             [.. settings.Cluster.Seeds.Where((_, index) => probes[index].Listens).Select(seed => new RolloutPeer($"{seed}", $"{seed}"))];
         await using var client = running.Count == 0 ? null : new ClusterQueryClient(settings, logs);
-        var store = RevisionStore.InStateFolder(settings.Cluster.Name);
+        var store = RevisionStore.OpenInStateFolder(settings.Cluster.Name);
         var result = await StartupRevision.LoadAsync(own, reader, store, new AkkaRolloutNetwork(() => client!.System), running);
         if (result.Overlay is not null)
             LogRevision(logs.CreateLogger("host"), store!.History.Head.Number);

@@ -12,14 +12,14 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
     private readonly ILogger _logger = logger ?? NullLogger.Instance;
 
     /// <summary>Uses NOTIFY_SOCKET, which systemd sets if it started this process.</summary>
-    public static SystemdNotifier OfThisProcess(ILogger logger) => new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
+    public static SystemdNotifier FromEnvironment(ILogger logger) => new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"), logger);
 
     /// <summary>Reports that startup or a reload has finished.</summary>
-    public void Ready() => Send("READY=1");
+    public void NotifyReady() => Send("READY=1");
 
-    public void Reloading() => Send("RELOADING=1");
+    public void NotifyReloading() => Send("RELOADING=1");
 
-    public void Stopping() => Send("STOPPING=1");
+    public void NotifyStopping() => Send("STOPPING=1");
 
     private void Send(string state)
     {

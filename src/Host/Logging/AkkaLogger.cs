@@ -13,7 +13,7 @@ namespace HaActors.Host.Logging;
 /// </summary>
 public sealed partial class AkkaLogger : ReceiveActor
 {
-    private readonly ILoggerFactory _logs = LoggingSetup.LogsOf(Context.System);
+    private readonly ILoggerFactory _logs = LoggingSetup.GetLoggerFactory(Context.System);
 
     public AkkaLogger()
     {
@@ -25,8 +25,8 @@ public sealed partial class AkkaLogger : ReceiveActor
     {
         if (AkkaLogFilter.IsSuppressed(logged))
             return;
-        var level = Level(logged.LogLevel());
-        var source = Source(logged);
+        var level = ToLogLevel(logged.LogLevel());
+        var source = FormatSource(logged);
         // Akka.Remote logs its connections (associations) whenever a peer restarts. The cluster's own events cover the relevant changes.
         if (level <= LogLevel.Information
             && (source.StartsWith("remoting", StringComparison.Ordinal)
@@ -35,11 +35,11 @@ public sealed partial class AkkaLogger : ReceiveActor
             return;
         }
 
-        LogActorEvent(_logs.CreateLogger(source), level, Text(logged, level));
+        LogActorEvent(_logs.CreateLogger(source), level, FormatMessage(logged, level));
     }
 
     /// <summary>Network failures are logged as one line. Only errors need a stack trace.</summary>
-    private static string Text(LogEvent logged, LogLevel level)
+    private static string FormatMessage(LogEvent logged, LogLevel level)
     {
         var text = $"{logged.Message}";
         if (level >= LogLevel.Error)
@@ -52,7 +52,7 @@ public sealed partial class AkkaLogger : ReceiveActor
     /// Returns an actor's path without its address. For other sources, such as <c>remoting(akka://ha)</c>, returns the part before the
     /// address, or the class name.
     /// </summary>
-    private static string Source(LogEvent logged)
+    private static string FormatSource(LogEvent logged)
     {
         var source = logged.LogSource ?? "";
         var user = source.IndexOf("/user/", StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed partial class AkkaLogger : ReceiveActor
         return name.Length is 0 || name.Contains('/', StringComparison.Ordinal) ? logged.LogClass?.Name ?? "akka" : name;
     }
 
-    private static LogLevel Level(AkkaLevel level) => level switch
+    private static LogLevel ToLogLevel(AkkaLevel level) => level switch
     {
         AkkaLevel.DebugLevel => LogLevel.Debug,
         AkkaLevel.InfoLevel => LogLevel.Information,

@@ -21,7 +21,7 @@ internal sealed class ProcessLog(TextWriter output, bool journal, TimeProvider t
     public ProcessLogFormat Format { get; set; }
 
     /// <summary>A log on standard output; systemd sets JOURNAL_STREAM for it (systemd.exec(5)).</summary>
-    public static ProcessLog OnConsole(LogLevel level, ProcessLogFormat format)
+    public static ProcessLog CreateForConsole(LogLevel level, ProcessLogFormat format)
     {
         var journal = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("JOURNAL_STREAM"));
         return new ProcessLog(Console.Out, journal, TimeProvider.System) { Level = level, Format = format };

@@ -32,9 +32,10 @@ internal readonly record struct ProcessLogEntry(
         _ => "error",
     };
 
-    public string ToText() => $"{Category}: {Printable.Of((Error is null ? Message : $"{Message}: {Error}").ReplaceLineEndings(" | "))}";
+    public string ToText() =>
+        $"{Category}: {PrintableText.From((Error is null ? Message : $"{Message}: {Error}").ReplaceLineEndings(" | "))}";
 
-    public string ToText(DateTimeOffset time) => $"{Timestamp(time)} {LevelName.ToUpperInvariant(),-8}{ToText()}";
+    public string ToText(DateTimeOffset time) => $"{FormatTimestamp(time)} {LevelName.ToUpperInvariant(),-8}{ToText()}";
 
     public string ToJson(DateTimeOffset time)
     {
@@ -42,7 +43,7 @@ internal readonly record struct ProcessLogEntry(
         using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
         {
             json.WriteStartObject();
-            json.WriteString("time", Timestamp(time));
+            json.WriteString("time", FormatTimestamp(time));
             json.WriteString("level", LevelName);
             json.WriteString("category", Category);
             json.WriteString("message", Message);
@@ -76,5 +77,6 @@ internal readonly record struct ProcessLogEntry(
         json.WriteEndObject();
     }
 
-    private static string Timestamp(DateTimeOffset time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+    private static string FormatTimestamp(DateTimeOffset time) =>
+        time.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

@@ -12,7 +12,7 @@ internal static partial class SessionLogs
     public static SessionLog Open(HostSettings settings) => new(OpenSink(settings), settings.SessionLog?.Sample ?? 1);
 
     /// <summary>Returns a handler that applies the settings of each reload to a log.</summary>
-    public static Action<HostSettings> FollowReloads(SessionLog log, HostSettings current, ILogger logger)
+    public static Action<HostSettings> CreateReloadHandler(SessionLog log, HostSettings current, ILogger logger)
     {
         var applied = current.SessionLog;
         return next =>
@@ -31,7 +31,7 @@ internal static partial class SessionLogs
     }
 
     /// <summary>Returns the reason why a reload could not switch to another log file, or null. Creates the file.</summary>
-    public static string? SwitchFailure(HostSettings before, HostSettings after)
+    public static string? ValidateFileChange(HostSettings before, HostSettings after)
     {
         try
         {
@@ -46,7 +46,7 @@ internal static partial class SessionLogs
     }
 
     /// <summary>Returns a warning if the log file evidently cannot be opened. Does not create the file.</summary>
-    public static IEnumerable<string> Warnings(HostSettings settings)
+    public static IEnumerable<string> FindWarnings(HostSettings settings)
     {
         if (settings.SessionLog is not { File: { Length: > 0 } file })
             yield break;

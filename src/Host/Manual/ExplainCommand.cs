@@ -23,7 +23,7 @@ internal static class ExplainCommand
         if (entries.Count == 0)
         {
             var similar = KeyReference.All.Where(entry => entry.Path.Contains(key, StringComparison.OrdinalIgnoreCase));
-            errors.WriteLine($"{Printable.Of(key)}: no such key or keyword. \"haactors explain ha\" lists the top-level blocks.");
+            errors.WriteLine($"{PrintableText.From(key)}: no such key or keyword. \"haactors explain ha\" lists the top-level blocks.");
             foreach (var entry in similar)
                 errors.WriteLine($"  similar: {entry.Path}");
             return ExitStatus.Usage;

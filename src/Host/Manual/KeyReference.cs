@@ -16,8 +16,9 @@ internal static partial class KeyReference
     /// <summary>Finds entries by a path as an operator writes it, such as <c>ha.vips.web.preempt</c>, or by its last parts.</summary>
     public static IReadOnlyList<KeyEntry> Find(string key)
     {
-        var generic = NamedEntry().Replace(key, "$1.NAME");
-        string[] spellings = [key, generic, DefaultsOwner().Replace(generic, "$1-defaults."), ProviderKey().Replace(generic, "")];
+        var generic = NamedEntryPattern().Replace(key, "$1.NAME");
+        string[] spellings =
+            [key, generic, InheritingBlockPattern().Replace(generic, "$1-defaults."), ProviderKeyPattern().Replace(generic, "")];
         return spellings
             .Select(path => All.Where(entry => $".{entry.Path}".EndsWith($".{path}", StringComparison.Ordinal)).ToList())
             .FirstOrDefault(found => found.Count > 0, []);
@@ -26,7 +27,7 @@ internal static partial class KeyReference
     private static IEnumerable<KeyEntry> Parse(string text)
     {
         var block = "";
-        foreach (Match item in Item().Matches(text))
+        foreach (Match item in CommentedKeyPattern().Matches(text))
         {
             if (!item.Groups["key"].Success)
             {
@@ -36,14 +37,15 @@ internal static partial class KeyReference
 
             var path = block + item.Groups["key"].Value;
             var comment = string.Join('\n', item.Groups["comment"].Captures.Select(line => line.Value));
-            var value = item.Groups["value"].Success ? Unwrap(item.Groups["value"].Value) : null;
-            yield return new KeyEntry(path, Unwrap(DescribedKey().Replace(comment, "")), value) { IsBlock = value is null };
-            foreach (Match described in DescribedKey().Matches(comment))
+            var value = item.Groups["value"].Success ? JoinWrappedLines(item.Groups["value"].Value) : null;
+            yield return new KeyEntry(
+                path, JoinWrappedLines(DescribedKeyPattern().Replace(comment, "")), value) { IsBlock = value is null };
+            foreach (Match described in DescribedKeyPattern().Matches(comment))
             {
                 var parent = described.Groups["indent"].Length > 0 ? $"{path}.NAME." : block;
                 yield return new KeyEntry(
                     parent + described.Groups["key"].Value,
-                    Unwrap(described.Groups["text"].Value),
+                    JoinWrappedLines(described.Groups["text"].Value),
                     IsRequired: described.Groups["required"].Success);
             }
 
@@ -53,24 +55,24 @@ internal static partial class KeyReference
     }
 
     /// <summary>Joins lines, except before a list item.</summary>
-    private static string Unwrap(string text) => string.Concat(text
+    private static string JoinWrappedLines(string text) => string.Concat(text
         .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
         .Select(line => (line is ['-', ' ', ..] ? '\n' : ' ') + line)).Trim();
 
     [GeneratedRegex(
         @"^(?: *# ?(?<comment>.*)\n)* *(?:\}|(?<key>[\w-]+) (?:= (?<value>\[\n[^\]]*\]|.+)|\{ ?\}|(?<open>\{)))$", RegexOptions.Multiline)]
-    private static partial Regex Item();
+    private static partial Regex CommentedKeyPattern();
 
     [GeneratedRegex(
         @"^(?<indent> *)(?<key>[\w.-]+) \((?:(?<required>required)|optional)\):(?<text>.*(?:\n\k<indent> .*)*)", RegexOptions.Multiline)]
-    private static partial Regex DescribedKey();
+    private static partial Regex DescribedKeyPattern();
 
     [GeneratedRegex(@"\b(vips|track|frontends|backends|servers|providers|userlists|tokens|limits|client-auth)\.[^.]+")]
-    private static partial Regex NamedEntry();
+    private static partial Regex NamedEntryPattern();
 
     [GeneratedRegex(@"^.*\b(?:(?<1>vip|frontend|backend|server|track)s?\.NAME|(?<1>check))\.")]
-    private static partial Regex DefaultsOwner();
+    private static partial Regex InheritingBlockPattern();
 
     [GeneratedRegex(@"^.*\bproviders\.NAME\.")]
-    private static partial Regex ProviderKey();
+    private static partial Regex ProviderKeyPattern();
 }

@@ -18,7 +18,7 @@ internal static class AkkaConfigBuilder
         var petabridge = settings.Admin.Petabridge?.Endpoint;
         return $$"""
             akka {
-              loglevel = {{AkkaLevel(settings.LogLevel)}}
+              loglevel = {{ToAkkaLogLevel(settings.LogLevel)}}
               stdout-loglevel = OFF
               loggers = ["HaActors.Host.Logging.AkkaLogger, haactors"]
               log-dead-letters = off
@@ -58,13 +58,13 @@ internal static class AkkaConfigBuilder
                 # A fixed deadline: Akka's default detector adds a margin that grows by seconds with the uneven heartbeats after a start.
                 failure-detector {
                   implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote"
-                  heartbeat-interval = {{Milliseconds(cluster.HeartbeatInterval)}}
-                  acceptable-heartbeat-pause = {{Milliseconds(cluster.AcceptablePause)}}
+                  heartbeat-interval = {{FormatMilliseconds(cluster.HeartbeatInterval)}}
+                  acceptable-heartbeat-pause = {{FormatMilliseconds(cluster.AcceptablePause)}}
                 }
                 downing-provider-class = "HaActors.Actors.Cluster.Downing, HaActors.Actors"
                 split-brain-resolver {
                   active-strategy = keep-majority
-                  stable-after = {{Milliseconds(cluster.DownAfter)}}
+                  stable-after = {{FormatMilliseconds(cluster.DownAfter)}}
                 }
                 run-coordinated-shutdown-when-down = on
               }
@@ -83,8 +83,8 @@ internal static class AkkaConfigBuilder
     }
 
     // Akka fixes an actor's level when the actor starts. The process log does the filtering, so that a reload can lower the level.
-    private static string AkkaLevel(LogLevel level) => level == LogLevel.Debug ? "DEBUG" : "INFO";
+    private static string ToAkkaLogLevel(LogLevel level) => level == LogLevel.Debug ? "DEBUG" : "INFO";
 
-    private static string Milliseconds(TimeSpan duration) =>
+    private static string FormatMilliseconds(TimeSpan duration) =>
         string.Create(CultureInfo.InvariantCulture, $"{(long)duration.TotalMilliseconds}ms");
 }

@@ -136,7 +136,7 @@ public sealed class PeerTransport : Transport
         {
             var endpoint = (IPEndPoint)socket.RemoteEndPoint!;
             address = endpoint.Address;
-            Admit(socket, address);
+            TrackHandshake(socket, address);
             using var timeout = CreateTimeout(HandshakeTimeout);
             var stream = _identity is null
                 ? new NetworkStream(socket)
@@ -158,7 +158,7 @@ public sealed class PeerTransport : Transport
     }
 
     /// <exception cref="PeerRejectedException">The address has too many pending handshakes.</exception>
-    private void Admit(Socket socket, IPAddress address)
+    private void TrackHandshake(Socket socket, IPAddress address)
     {
         var (isAdmitted, evicted) = _pendingHandshakes.Admit(address, socket);
         if (evicted is { } silent)

@@ -19,31 +19,31 @@ internal static class ConfigWarnings
     /// <param name="now">UTC.</param>
     public static IEnumerable<string> Find(HostSettings settings, Interfaces interfaces, DateTime now) =>
     [
-        .. MissingInterfaces(settings.Services, interfaces),
-        .. MissingPrograms.Warnings(settings.Services),
-        .. RootPrograms.Warnings(settings.Services),
+        .. FindMissingInterfaces(settings.Services, interfaces),
+        .. MissingPrograms.FindWarnings(settings.Services),
+        .. RootPrograms.FindWarnings(settings.Services),
         .. ProviderWarnings.Find(settings),
-        .. IdleFrontends.Warnings(settings, interfaces),
-        .. BlockedFrontends(settings.Services, interfaces),
-        .. SessionLogs.Warnings(settings),
-        .. Certificates(settings, now),
-        .. UnusedCertificates(settings.Services),
-        .. ExpiredRevocationLists.Notes(settings.Services, now),
+        .. UnreachableFrontends.FindWarnings(settings, interfaces),
+        .. FindBlockedFrontends(settings.Services, interfaces),
+        .. SessionLogs.FindWarnings(settings),
+        .. CheckCertificateExpiry(settings, now),
+        .. FindUnusedCertificates(settings.Services),
+        .. ExpiredRevocationLists.FindWarnings(settings.Services, now),
     ];
 
     /// <summary>The warning for a node that has neither a cluster key nor cluster certificates.</summary>
-    public static string UnauthenticatedClusterPort(HostSettings settings) =>
+    public static string FormatNoAuthWarning(HostSettings settings) =>
         $"any host that can reach {new IPEndPoint(settings.Services.Node.Address, settings.Cluster.Port)} "
         + "can join this cluster and take its addresses; "
             + "run `haactors cluster-key` to require authentication";
 
-    private static IEnumerable<string> MissingInterfaces(ServiceSettings settings, Interfaces interfaces) =>
+    private static IEnumerable<string> FindMissingInterfaces(ServiceSettings settings, Interfaces interfaces) =>
         settings.Vips.Select(vip => vip.Interface).Append(settings.Node.Interface).Distinct().Where(name => !interfaces.Has(name))
             .Select(name => $"there is no interface {name} on this machine, so its addresses were not checked"
                 + (name == settings.Node.Interface ? "" : "; the node can start here, but the VIPs on that interface stay down until it "
                     + "appears"));
 
-    private static IEnumerable<string> UnusedCertificates(ServiceSettings settings) =>
+    private static IEnumerable<string> FindUnusedCertificates(ServiceSettings settings) =>
         from frontend in settings.Frontends
         where frontend.Tls is not null
         from certificate in new CertificateSelection(frontend.Tls!.Certificates).Unused
@@ -51,16 +51,16 @@ internal static class ConfigWarnings
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
             + "with the same key type have all its names. Remove it or list it first.";
 
-    private static IEnumerable<string> BlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
+    private static IEnumerable<string> FindBlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
         from cause in ForwardingInspection.Run(
             interfaces.Has(settings.Node.Interface) ? settings.Frontends : [],
             name => settings.Backends.Where(backend => backend.Name == name).SelectMany(backend => backend.Servers))
         orderby cause.Key
         select $"ha.frontends.{cause.Key}.mode = kernel: {cause.Value}";
 
-    private static IEnumerable<string> Certificates(HostSettings settings, DateTime now)
+    private static IEnumerable<string> CheckCertificateExpiry(HostSettings settings, DateTime now)
     {
-        var all = CertificateExpiry.Of(settings.Services).ToList();
+        var all = CertificateExpiry.ListAll(settings.Services).ToList();
         if (settings.Cluster.Tls is { } tls)
         {
             using var certificate = tls.Load();
@@ -79,7 +79,7 @@ internal static class ConfigWarnings
         }
 
         return from certificate in all
-               let warning = certificate.Warning(now)
+               let warning = certificate.GetWarning(now)
                where warning is not null
                select $"{certificate.Key}: {warning}";
     }

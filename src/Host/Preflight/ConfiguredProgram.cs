@@ -11,12 +11,12 @@ namespace HaActors.Host.Preflight;
 internal sealed record ConfiguredProgram(string Key, string Program, string User)
 {
     /// <summary>Lists all programs of a configuration, including those in disabled sections.</summary>
-    public static IEnumerable<ConfiguredProgram> Of(ServiceSettings settings) =>
-        settings.Vips.SelectMany(Of).Concat(settings.Tracks.SelectMany(Of)).Concat(settings.Backends.SelectMany(Of))
-            .Concat(settings.Frontends.SelectMany(Of))
-            .Concat(settings.Vips.Select(vip => vip.Provider).Distinct().SelectMany(Of));
+    public static IEnumerable<ConfiguredProgram> FindAll(ServiceSettings settings) =>
+        settings.Vips.SelectMany(FindAll).Concat(settings.Tracks.SelectMany(FindAll)).Concat(settings.Backends.SelectMany(FindAll))
+            .Concat(settings.Frontends.SelectMany(FindAll))
+            .Concat(settings.Vips.Select(vip => vip.Provider).Distinct().SelectMany(FindAll));
 
-    private static IEnumerable<ConfiguredProgram> Of(ProviderSettings? provider)
+    private static IEnumerable<ConfiguredProgram> FindAll(ProviderSettings? provider)
     {
         if (provider is not { Query: [var query, ..], Claim: [var claim, ..] })
             yield break;
@@ -24,7 +24,7 @@ internal sealed record ConfiguredProgram(string Key, string Program, string User
         yield return new ConfiguredProgram($"ha.providers.{provider.Name}.claim", claim, provider.User);
     }
 
-    private static IEnumerable<ConfiguredProgram> Of(FrontendSettings frontend)
+    private static IEnumerable<ConfiguredProgram> FindAll(FrontendSettings frontend)
     {
         var acme = frontend.Tls?.Acme;
         if (acme is { DnsProgram: [var dns, ..] })
@@ -33,7 +33,7 @@ internal sealed record ConfiguredProgram(string Key, string Program, string User
             yield return new ConfiguredProgram($"ha.frontends.{frontend.Name}.tls.acme.notify", notify, acme.User);
     }
 
-    private static IEnumerable<ConfiguredProgram> Of(VipSettings vip)
+    private static IEnumerable<ConfiguredProgram> FindAll(VipSettings vip)
     {
         (string Key, ImmutableArray<string> Command)[] all =
         [
@@ -45,13 +45,13 @@ internal sealed record ConfiguredProgram(string Key, string Program, string User
                select new ConfiguredProgram($"ha.vips.{vip.Name}.{each.Key}", each.Command[0], vip.Notify.User);
     }
 
-    private static IEnumerable<ConfiguredProgram> Of(TrackSettings track)
+    private static IEnumerable<ConfiguredProgram> FindAll(TrackSettings track)
     {
         if (track.Target is ScriptTarget script)
             yield return new ConfiguredProgram($"ha.track.{track.Name}.command", script.Program.Command, script.Program.User);
     }
 
-    private static IEnumerable<ConfiguredProgram> Of(BackendSettings backend)
+    private static IEnumerable<ConfiguredProgram> FindAll(BackendSettings backend)
     {
         var path = $"ha.backends.{backend.Name}";
         if (backend.Check?.Probe is ProgramProbeSettings common)

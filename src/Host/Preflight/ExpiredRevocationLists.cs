@@ -10,10 +10,10 @@ namespace HaActors.Host.Preflight;
 internal static class ExpiredRevocationLists
 {
     /// <param name="now">UTC.</param>
-    public static IEnumerable<string> Notes(ServiceSettings settings, DateTime now) =>
+    public static IEnumerable<string> FindWarnings(ServiceSettings settings, DateTime now) =>
         from use in Files(settings).Distinct()
         where use.File is not null
-        let expiry = NextUpdates(use.File!).DefaultIfEmpty(DateTime.MaxValue).Min()
+        let expiry = ReadNextUpdateTimes(use.File!).DefaultIfEmpty(DateTime.MaxValue).Min()
         where expiry < now
         select $"{use.Key}: a revocation list in {use.File} expired on {expiry.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} "
             + "UTC, so all certificates of its CA are rejected. Renew the list and reload.";
@@ -27,11 +27,11 @@ internal static class ExpiredRevocationLists
         .. settings.Backends.Select(backend => ($"ha.backends.{backend.Name}.tls", backend.Tls?.CrlFile)),
     ];
 
-    private static List<DateTime> NextUpdates(string file)
+    private static List<DateTime> ReadNextUpdateTimes(string file)
     {
         try
         {
-            return [.. Lists(File.ReadAllBytes(file)).Select(NextUpdate)];
+            return [.. SplitCrls(File.ReadAllBytes(file)).Select(ParseNextUpdateTime)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or AsnContentException)
         {
@@ -40,7 +40,7 @@ internal static class ExpiredRevocationLists
         }
     }
 
-    private static List<byte[]> Lists(byte[] content)
+    private static List<byte[]> SplitCrls(byte[] content)
     {
         var lists = new List<byte[]>();
         var text = Encoding.Latin1.GetString(content).AsSpan();
@@ -54,7 +54,7 @@ internal static class ExpiredRevocationLists
     }
 
     // RFC 5280 section 5.1: the only times at the top level of TBSCertList are thisUpdate and the optional nextUpdate.
-    private static DateTime NextUpdate(byte[] list)
+    private static DateTime ParseNextUpdateTime(byte[] list)
     {
         var fields = new AsnReader(list, AsnEncodingRules.BER).ReadSequence().ReadSequence();
         var times = new List<DateTimeOffset>();

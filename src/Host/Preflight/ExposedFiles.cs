@@ -7,7 +7,7 @@ internal static class ExposedFiles
 {
     /// <summary>Returns one message per file.</summary>
     /// <param name="written">The configured values, with their source files.</param>
-    public static IEnumerable<string> Warnings(HostSettings settings, IReadOnlyCollection<WrittenValue> written)
+    public static IEnumerable<string> FindWarnings(HostSettings settings, IReadOnlyCollection<WrittenValue> written)
     {
         foreach (var (key, file) in Keys(settings).DistinctBy(each => each.File).Where(each => FilePermissions.IsWorldReadable(each.File)))
             yield return $"{key}: every user on this machine can read the private key in {file}";

@@ -11,13 +11,13 @@ internal static class MissingPrograms
     private const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Returns one message per program, with the first key that refers to it.</summary>
-    public static IEnumerable<string> Warnings(ServiceSettings settings) =>
-        from named in ConfiguredProgram.Of(settings).DistinctBy(named => named.Program)
-        let fault = Fault(named.Program)
+    public static IEnumerable<string> FindWarnings(ServiceSettings settings) =>
+        from named in ConfiguredProgram.FindAll(settings).DistinctBy(named => named.Program)
+        let fault = FindProblem(named.Program)
         where fault is not null
         select $"{named.Key} = {named.Program}: {fault}";
 
-    private static string? Fault(string program)
+    private static string? FindProblem(string program)
     {
         if (!File.Exists(program))
             return "there is no such program on this machine";

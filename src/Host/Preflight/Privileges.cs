@@ -24,7 +24,7 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
     }
 
     /// <summary>Returns one message per missing capability.</summary>
-    public IEnumerable<string> Missing(HostSettings settings)
+    public IEnumerable<string> FindMissing(HostSettings settings)
     {
         if (!settings.Services.Vips.IsEmpty)
         {
@@ -52,11 +52,11 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
     }
 
     /// <summary>Returns one message for each missing capability that limits the node but does not prevent it from running.</summary>
-    public IEnumerable<string> Restrictions(HostSettings settings)
+    public IEnumerable<string> FindRestrictions(HostSettings settings)
     {
         if (!Has(NetAdmin))
             yield return "The process lacks CAP_NET_ADMIN, so VIPs, mode kernel and bans in the kernel are unavailable.";
-        if (Has(SetUser) && !Has(Kill) && ConfiguredProgram.Of(settings.Services).Any())
+        if (Has(SetUser) && !Has(Kill) && ConfiguredProgram.FindAll(settings.Services).Any())
             yield return "The process lacks CAP_KILL, so it cannot end a hanging program that runs as another user.";
 
         var sysctls = settings.Services.Vips.Where(vip => vip.Addresses.Any(prefix => !Subnets.IsV6(prefix.Address)))

@@ -24,10 +24,10 @@ internal static class ReloadCheck
                 : $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
         }
 
-        if (SessionLogs.SwitchFailure(before, after) is { } logFailure)
+        if (SessionLogs.ValidateFileChange(before, after) is { } logFailure)
             yield return logFailure;
 
-        foreach (var message in privileges.Missing(after))
+        foreach (var message in privileges.FindMissing(after))
             yield return message;
 
         (IPEndPoint? Old, IPEndPoint? New, string Key)[] admin =
@@ -37,7 +37,7 @@ internal static class ReloadCheck
         ];
         foreach (var (old, next, key) in admin)
         {
-            if (next is not null && next.Port != old?.Port && StartCheck.BindFailure(next, key) is { } failure)
+            if (next is not null && next.Port != old?.Port && StartCheck.FindBindError(next, key) is { } failure)
                 yield return failure;
         }
 
@@ -47,7 +47,7 @@ internal static class ReloadCheck
         {
             foreach (var bind in frontend.Binds.Where(bind => !ports.Contains(bind.Port)))
             {
-                if (StartCheck.BindFailure(bind, $"ha.frontends.{frontend.Name}.bind", ignoreNonLocal: true) is { } failure)
+                if (StartCheck.FindBindError(bind, $"ha.frontends.{frontend.Name}.bind", ignoreNonLocal: true) is { } failure)
                     yield return failure;
             }
         }

@@ -11,9 +11,9 @@ namespace HaActors.Host.Preflight;
 internal static class RootPrograms
 {
     /// <summary>Returns one message per finding.</summary>
-    public static IEnumerable<string> Warnings(ServiceSettings settings)
+    public static IEnumerable<string> FindWarnings(ServiceSettings settings)
     {
-        var programs = ConfiguredProgram.Of(settings).ToArray();
+        var programs = ConfiguredProgram.FindAll(settings).ToArray();
         if (ScriptUser.IsRootByDefault && programs.FirstOrDefault(program => program.User.Length == 0) is { } open)
         {
             yield return $"{open.Key} and all other programs without {ScriptUserReader.Key} run as root, because the account "

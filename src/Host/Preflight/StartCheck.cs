@@ -15,17 +15,17 @@ internal static class StartCheck
         // Only the node's own interface is required. A VIP waits for its interface to appear.
         if (!interfaces.Has(node.Interface))
             yield return $"there is no interface {node.Interface} on this machine; it has {interfaces.NameList}";
-        foreach (var message in privileges.Missing(settings))
+        foreach (var message in privileges.FindMissing(settings))
             yield return message;
         if (interfaces.Has(node.Interface)
-            && BindFailure(new IPEndPoint(node.Address, settings.Cluster.Port), "ha.cluster.port") is { } cluster)
+            && FindBindError(new IPEndPoint(node.Address, settings.Cluster.Port), "ha.cluster.port") is { } cluster)
         {
             yield return cluster;
         }
 
-        if (settings.Admin.Pbm.Endpoint is { } port && BindFailure(port, "ha.admin.pbm") is { } pbm)
+        if (settings.Admin.Pbm.Endpoint is { } port && FindBindError(port, "ha.admin.pbm") is { } pbm)
             yield return pbm;
-        if (settings.Admin.Http?.Endpoint is { } pages && BindFailure(pages, "ha.admin.http.bind") is { } http)
+        if (settings.Admin.Http?.Endpoint is { } pages && FindBindError(pages, "ha.admin.http.bind") is { } http)
             yield return http;
     }
 
@@ -33,7 +33,7 @@ internal static class StartCheck
     /// Tries to listen on an endpoint and returns the error, or null on success. Frontends share ports and report their own errors.
     /// </summary>
     /// <param name="ignoreNonLocal">Accept an address that is not on this machine now, because it may be a VIP.</param>
-    public static string? BindFailure(IPEndPoint endpoint, string key, bool ignoreNonLocal = false)
+    public static string? FindBindError(IPEndPoint endpoint, string key, bool ignoreNonLocal = false)
     {
         try
         {

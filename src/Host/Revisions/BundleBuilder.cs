@@ -21,12 +21,12 @@ internal static class BundleBuilder
         RevisionException.ThrowIfAny(errors);
 
         var read = reader.ReadDocument(own, new ConfigOverlay("", root!, root!), revision: 1);
-        var written = WrittenValue.AllOf(root!);
+        var written = WrittenValue.FromTree(root!);
         var isLocal = SharedConfig.LocalKeysOf(own.Root);
         RevisionException.ThrowIfAny(
         [
             .. RepeatedKeys.Find(text), .. ReplacedRules.FindErrors(text, root!), .. read.Errors,
-            .. Overridden(written.Where(value => isLocal(value.Path)), read),
+            .. FindOverriddenLocalKeys(written.Where(value => isLocal(value.Path)), read),
         ]);
 
         var bundle = new ConfigBundle(ConfigBundle.CurrentFormat, ToJson(root!), [], []);
@@ -36,7 +36,7 @@ internal static class BundleBuilder
         return bundle;
     }
 
-    private static IEnumerable<ConfigError> Overridden(IEnumerable<WrittenValue> localValues, ConfigResult read) => localValues
+    private static IEnumerable<ConfigError> FindOverriddenLocalKeys(IEnumerable<WrittenValue> localValues, ConfigResult read) => localValues
         .Where(value => value.Value != "{ }")
         .ExceptBy(read.Written.Select(value => (value.Path, value.Value)), value => (value.Path, value.Value))
         .Select(value => new ConfigError(
@@ -50,7 +50,7 @@ internal static class BundleBuilder
         // The value is a file or a folder, or a rule that contains file names.
         var names = Path.Exists(value.Value)
             ? [value.Value]
-            : files.Where(file => Regex.IsMatch(value.Value, ConfigBundle.PatternOf([file])));
+            : files.Where(file => Regex.IsMatch(value.Value, ConfigBundle.BuildFileNamePattern([file])));
         if (!names.Any())
             return;
 

@@ -28,7 +28,7 @@ internal sealed record ConfigBundle(
     public static string IdOf(byte[] encoded) => Convert.ToHexStringLower(SHA256.HashData(encoded));
 
     /// <summary>A pattern that matches a file name as a whole value or as a word of a rule.</summary>
-    public static string PatternOf(IEnumerable<string> names) =>
+    public static string BuildFileNamePattern(IEnumerable<string> names) =>
         $@"(?<![\w./-])({string.Join('|', names.Select(Regex.Escape))})(?![\w./-])";
 
     /// <param name="folderOf">Returns the folder that holds this node's copy of a file set.</param>
@@ -40,7 +40,8 @@ internal sealed record ConfigBundle(
         };
 
         string Relocate(string path, string text) => References.TryGetValue(path, out var reference)
-            ? Regex.Replace(text, PatternOf(reference.Names.Keys), name => folderOf(reference.FileSet) + reference.Names[name.Value])
+            ? Regex.Replace(
+                text, BuildFileNamePattern(reference.Names.Keys), name => folderOf(reference.FileSet) + reference.Names[name.Value])
             : text;
     }
 

@@ -18,7 +18,7 @@ internal static class ConfigDiff
                          : now.Value is null ? $"- {path} = {was.Shown}"
                          : $"~ {path} = {was.Shown} -> {now.Shown}";
         var reordered = new ConfigChanges([]).WithReorderedBlocks(before.Settings!.Services, after.Settings!.Services).Paths;
-        return values.Concat(reordered.Select(path => $"~ {path}: new order")).Select(Printable.Of);
+        return values.Concat(reordered.Select(path => $"~ {path}: new order")).Select(PrintableText.From);
     }
 
     private static Dictionary<string, (string? Value, string Shown)> ValuesOf(ConfigResult config) =>

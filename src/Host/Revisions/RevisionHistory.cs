@@ -32,7 +32,7 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
 
     public Revision? Find(int number) => number == 0 ? Revision.OwnFiles : Revisions.LastOrDefault(revision => revision.Number == number);
 
-    public RevisionHistory With(Revision next, int keep) => this with { Revisions = [.. Revisions.Append(next).TakeLast(keep)] };
+    public RevisionHistory WithRevision(Revision next, int keep) => this with { Revisions = [.. Revisions.Append(next).TakeLast(keep)] };
 }
 
 /// <summary>A step of a configuration change has failed. The message is for the operator.</summary>
@@ -68,9 +68,9 @@ internal static class RevisionJson
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
-            throw Unreadable(name);
+            throw CreateUnreadableError(name);
         }
     }
 
-    public static RevisionException Unreadable(string name) => new($"{name} is damaged or was written by a newer release");
+    public static RevisionException CreateUnreadableError(string name) => new($"{name} is damaged or was written by a newer release");
 }

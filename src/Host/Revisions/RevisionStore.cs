@@ -21,7 +21,8 @@ internal sealed class RevisionStore(string folder)
     private string HistoryFile => Path.Combine(folder, "history.json");
 
     /// <summary>Returns null if the node has no state folder. A node that moves to another cluster does not bring its revisions.</summary>
-    public static RevisionStore? InStateFolder(string cluster) => StateFolder.PathOf($"config-{cluster}") is { } path ? new(path) : null;
+    public static RevisionStore? OpenInStateFolder(string cluster) =>
+        StateFolder.PathOf($"config-{cluster}") is { } path ? new(path) : null;
 
     public void Save(RevisionHistory history)
     {
@@ -29,10 +30,10 @@ internal sealed class RevisionStore(string folder)
         Volatile.Write(ref _history, history);
     }
 
-    public void Add(byte[] bundle) => Write(PathOf("bundles", ConfigBundle.IdOf(bundle)), bundle);
+    public void AddBundle(byte[] bundle) => Write(PathOf("bundles", ConfigBundle.IdOf(bundle)), bundle);
 
     /// <summary>Whether the bundle is stored and undamaged.</summary>
-    public bool Has(string id)
+    public bool HasBundle(string id)
     {
         if (!File.Exists(PathOf("bundles", id)))
             return false;
@@ -48,9 +49,9 @@ internal sealed class RevisionStore(string folder)
         if (id.Length == 0)
             return null;
         var path = PathOf("bundles", id);
-        var bundle = Has(id) ? RevisionJson.Decode<ConfigBundle>(File.ReadAllBytes(path), path) : null;
+        var bundle = HasBundle(id) ? RevisionJson.Decode<ConfigBundle>(File.ReadAllBytes(path), path) : null;
         if (bundle is not { Format: ConfigBundle.CurrentFormat })
-            throw RevisionJson.Unreadable(path);
+            throw RevisionJson.CreateUnreadableError(path);
 
         foreach (var (set, file) in bundle.FileSets.SelectMany(set => set.Value, (set, file) => (set.Key, file)))
         {
@@ -69,13 +70,13 @@ internal sealed class RevisionStore(string folder)
         IEnumerable<string> inUse = running.Length == 0
             ? []
             : RevisionJson.Decode<ConfigBundle>(File.ReadAllBytes(PathOf("bundles", running)), running).FileSets.Keys;
-        foreach (var bundle in Entries("bundles").ExceptBy(History.Bundles.Append(running), Path.GetFileName))
+        foreach (var bundle in ListEntries("bundles").ExceptBy(History.Bundles.Append(running), Path.GetFileName))
             File.Delete(bundle);
-        foreach (var set in Entries("files").ExceptBy(inUse, Path.GetFileName))
+        foreach (var set in ListEntries("files").ExceptBy(inUse, Path.GetFileName))
             Directory.Delete(set, recursive: true);
     }
 
-    private string[] Entries(string kind) =>
+    private string[] ListEntries(string kind) =>
         Path.Combine(folder, kind) is var path && Directory.Exists(path) ? Directory.GetFileSystemEntries(path) : [];
 
     private RevisionHistory ReadHistory()
@@ -83,12 +84,12 @@ internal sealed class RevisionStore(string folder)
         if (!File.Exists(HistoryFile))
             return RevisionHistory.Empty;
         var history = RevisionJson.Decode<RevisionHistory>(File.ReadAllBytes(HistoryFile), HistoryFile);
-        return history.Format == RevisionHistory.CurrentFormat ? history : throw RevisionJson.Unreadable(HistoryFile);
+        return history.Format == RevisionHistory.CurrentFormat ? history : throw RevisionJson.CreateUnreadableError(HistoryFile);
     }
 
     private string PathOf(string kind, string id) => id.Length == 2 * SHA256.HashSizeInBytes && id.All(char.IsAsciiHexDigitLower)
         ? Path.Combine(folder, kind, id)
-        : throw RevisionJson.Unreadable("the id of a revision");
+        : throw RevisionJson.CreateUnreadableError("the id of a revision");
 
     private void Write(string path, byte[] content)
     {

@@ -28,7 +28,7 @@ internal sealed partial class BanFile(string path, NodeProblems? problems = null
     private bool _hasFailed;
 
     /// <summary>Returns null if systemd provides no state directory. Only the other nodes keep the bans then.</summary>
-    public static BanFile? InStateDirectory(NodeProblems problems, ILogger logger) =>
+    public static BanFile? OpenInStateFolder(NodeProblems problems, ILogger logger) =>
         StateFolder.PathOf("bans") is { } file ? new BanFile(file, problems, logger) : null;
 
     /// <summary>Reads the stored bans. Returns none if the file is missing or has another format version.</summary>
@@ -113,10 +113,10 @@ internal sealed partial class BanFile(string path, NodeProblems? problems = null
 
     private static Ban? Parse(string line) =>
         line.Split('\t') is [var network, var set, var end, var state, var node, var cause, .. var kept]
-            && Number(set) is { } setMs && Number(end) is { } endMs && Number(kept is [] ? end : kept[0]) is { } keptMs
+            && ParseNumber(set) is { } setMs && ParseNumber(end) is { } endMs && ParseNumber(kept is [] ? end : kept[0]) is { } keptMs
             && new Ban(network, setMs, endMs, state == "lifted", node, cause) { KeptUnixMs = keptMs } is { IsValid: true } ban ? ban : null;
 
-    private static long? Number(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static long? ParseNumber(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     [LoggerMessage(LogLevel.Warning, "Cannot use {Path}: {Reason}; bans are lost if all nodes stop at the same time")]
     private static partial void LogFailure(ILogger logger, string path, string reason);

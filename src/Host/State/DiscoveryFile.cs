@@ -32,7 +32,7 @@ internal sealed class DiscoveryFile(string path, DiscoveredServers lists, NodePr
         return lists;
     }
 
-    public void Load() => Try("read", () =>
+    public void Load() => TryAccessFile("read", () =>
     {
         if (!File.Exists(path))
             return;
@@ -43,7 +43,7 @@ internal sealed class DiscoveryFile(string path, DiscoveredServers lists, NodePr
             lists.Set(list);
     });
 
-    public void Save() => Try("write", () =>
+    public void Save() => TryAccessFile("write", () =>
     {
         lock (_writing)
         {
@@ -61,7 +61,7 @@ internal sealed class DiscoveryFile(string path, DiscoveredServers lists, NodePr
         Save();
     }
 
-    private void Try(string verb, Action access)
+    private void TryAccessFile(string verb, Action access)
     {
         try
         {

@@ -29,16 +29,16 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
     private bool _isFailing;
 
     /// <summary>Creates the operator intent of this process from what an earlier process has stored.</summary>
-    public static IntentMemory Open(string cluster, NodeProblems problems, ILogger logger)
+    public static IntentHolder Open(string cluster, NodeProblems problems, ILogger logger)
     {
         if (StateFolder.PathOf(Name) is not { } path)
         {
             LogNoStateFolder(logger, StateFolder.Variable);
-            return new IntentMemory();
+            return new IntentHolder();
         }
 
         var file = new IntentFile(path, cluster, problems, logger);
-        return new IntentMemory { Store = file, Current = file.Read() };
+        return new IntentHolder { Store = file, Current = file.Read() };
     }
 
     /// <summary>Empty if there is no usable file. An unusable one is renamed, so that the next save does not destroy it.</summary>
@@ -51,7 +51,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
         {
             var reason = error is JsonException json ? $"invalid JSON in line {json.LineNumber + 1}" : error.Message.TrimEnd('.');
-            var text = $"Cannot load {path}: {reason}. {SetAside()} Check the drains, pins and server states.";
+            var text = $"Cannot load {path}: {reason}. {RenameRejectedFile()} Check the drains, pins and server states.";
             LogFailure(_logger, text);
             problems.Raise(Source, Name, text, lifetime: UnreadableNotice);
             return OperatorIntent.Empty;
@@ -75,14 +75,17 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
 
         var content = JsonSerializer.Deserialize(bytes, IntentJson.Default.IntentContent)!;
         if (content.Cluster != cluster)
-            throw new InvalidDataException($"it belongs to the cluster {Printable.Of(content.Cluster)}, and ha.cluster.name is {cluster}");
+        {
+            throw new InvalidDataException(
+                $"it belongs to the cluster {PrintableText.From(content.Cluster)}, and ha.cluster.name is {cluster}");
+        }
 
         return Array.FindIndex(content.Entries, entry => entry is not { IsValid: true, HasValidValue: true }) is var invalid and >= 0
             ? throw new InvalidDataException($"entry {invalid + 1} is invalid")
             : OperatorIntent.Empty.Merge(content.Entries);
     }
 
-    private string SetAside()
+    private string RenameRejectedFile()
     {
         try
         {

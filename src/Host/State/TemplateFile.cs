@@ -26,7 +26,7 @@ internal sealed partial class TemplateFile(string path, TemplateRegistry templat
         templates.Changed += _ => Task.Run(file.Save);
     }
 
-    public void Load() => Try(() =>
+    public void Load() => TryAccessFile(() =>
     {
         if (!File.Exists(path))
             return;
@@ -36,14 +36,14 @@ internal sealed partial class TemplateFile(string path, TemplateRegistry templat
             templates.Merge(assignment);
     });
 
-    public void Save() => Try(() =>
+    public void Save() => TryAccessFile(() =>
     {
         lock (_writing)
         {
             using (var stream = File.Create($"{path}.new"))
             using (var writer = new StreamWriter(stream))
             {
-                foreach (var line in templates.InUse().Select(Format).Prepend(Header))
+                foreach (var line in templates.GetUsedAssignments().Select(Format).Prepend(Header))
                     writer.WriteLine(line);
                 writer.Flush();
                 stream.Flush(flushToDisk: true);
@@ -65,7 +65,7 @@ internal sealed partial class TemplateFile(string path, TemplateRegistry templat
             ? new TemplateAssignment(host, [.. addresses], createdAt, number, changedAt)
             : null;
 
-    private void Try(Action access)
+    private void TryAccessFile(Action access)
     {
         try
         {

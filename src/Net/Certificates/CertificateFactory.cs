@@ -39,31 +39,31 @@ public static class CertificateFactory
     ];
 
     /// <summary>A self-signed certificate that lets a frontend listen before one is issued. Its expiry is not monitored.</summary>
-    public static TlsCertificate Placeholder(AcmeSettings acme)
+    public static TlsCertificate CreatePlaceholder(AcmeSettings acme)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = SelfSigned(key, AlternativeNames(acme.Names));
+        using var certificate = CreateSelfSigned(key, BuildSanExtension(acme.Names));
         var pem = new PemPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         var label = $"acme:{acme.Names[0]}";
         return Parse(pem, label, label) with { Acme = acme, NotAfter = DateTime.MaxValue };
     }
 
     /// <summary>A new RSA 2048 or ECDSA P-256 key, as PEM.</summary>
-    public static string NewKey(bool isRsa)
+    public static string GenerateKeyPem(bool isRsa)
     {
         using AsymmetricAlgorithm key = isRsa ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP256);
         return key.ExportPkcs8PrivateKeyPem();
     }
 
     /// <summary>A PKCS #10 request, as DER.</summary>
-    public static byte[] SigningRequest(AcmeSettings acme, string keyPem)
+    public static byte[] CreateSigningRequest(AcmeSettings acme, string keyPem)
     {
         using AsymmetricAlgorithm key = acme.UsesRsa ? RSA.Create() : ECDsa.Create();
         key.ImportFromPem(keyPem);
         var request = key is RSA rsa
             ? new CertificateRequest("", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             : new CertificateRequest("", (ECDsa)key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(AlternativeNames(acme.Names));
+        request.CertificateExtensions.Add(BuildSanExtension(acme.Names));
         return request.CreateSigningRequest();
     }
 
@@ -74,11 +74,11 @@ public static class CertificateFactory
         const byte octetString = 4;
         byte[] digest = [octetString, SHA256.HashSizeInBytes, .. SHA256.HashData(Encoding.ASCII.GetBytes(keyAuthorization))];
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = SelfSigned(key, AlternativeNames([name]), new X509Extension(acmeIdentifier, digest, critical: true));
+        using var certificate = CreateSelfSigned(key, BuildSanExtension([name]), new X509Extension(acmeIdentifier, digest, critical: true));
         return (certificate.RawData, key.ExportECPrivateKey());
     }
 
-    private static X509Certificate2 SelfSigned(ECDsa key, params X509Extension[] extensions)
+    private static X509Certificate2 CreateSelfSigned(ECDsa key, params X509Extension[] extensions)
     {
         var request = new CertificateRequest("CN=HaActors temporary certificate", key, HashAlgorithmName.SHA256);
         foreach (var extension in extensions)
@@ -86,7 +86,7 @@ public static class CertificateFactory
         return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
     }
 
-    private static X509Extension AlternativeNames(IEnumerable<string> names)
+    private static X509Extension BuildSanExtension(IEnumerable<string> names)
     {
         var builder = new SubjectAlternativeNameBuilder();
         foreach (var name in names)

@@ -40,7 +40,8 @@ public sealed class ChallengeResponses(IReadOnlyCollection<Challenge> challenges
     /// Finds the HTTP-01 challenge for a request. Returns false for all other requests, so that a server behind the proxy can run its own
     /// ACME client.
     /// </summary>
-    internal bool TryFindHttp(ReadOnlySpan<byte> host, ReadOnlySpan<byte> path, out ReadOnlySpan<byte> token, out byte[] thumbprint)
+    internal bool TryFindHttpChallenge(
+        ReadOnlySpan<byte> host, ReadOnlySpan<byte> path, out ReadOnlySpan<byte> token, out byte[] thumbprint)
     {
         token = path.StartsWith(PathPrefix) ? path[PathPrefix.Length..] : default;
         thumbprint = [];

@@ -125,7 +125,7 @@ internal static class AddressText
                 continue;
             }
 
-            Utf8Formatter.TryFormat(Group(address, group), text[at..], out var digits, new System.Buffers.StandardFormat('x'));
+            Utf8Formatter.TryFormat(ReadGroup(address, group), text[at..], out var digits, new System.Buffers.StandardFormat('x'));
             at += digits;
             if (group < 7)
                 text[at++] = (byte)':';
@@ -140,7 +140,7 @@ internal static class AddressText
         for (var group = 0; group < 8; group++)
         {
             var after = group;
-            while (after < 8 && Group(address, after) == 0)
+            while (after < 8 && ReadGroup(address, after) == 0)
                 after++;
             // A single zero group is not shortened to "::" (RFC 5952 section 4.2.2).
             if (after - group > Math.Max(end - start, 1) || (start < 0 && after - group > 1))
@@ -151,5 +151,5 @@ internal static class AddressText
         return (start, end);
     }
 
-    private static ushort Group(ReadOnlySpan<byte> address, int index) => BinaryPrimitives.ReadUInt16BigEndian(address[(2 * index)..]);
+    private static ushort ReadGroup(ReadOnlySpan<byte> address, int index) => BinaryPrimitives.ReadUInt16BigEndian(address[(2 * index)..]);
 }

@@ -46,8 +46,8 @@ internal sealed class MaglevTable
         var credit = new int[servers.Length];
         foreach (var i in order)
         {
-            position[i] = (uint)(StableHash.Of(servers[i].Name, OffsetSeed) % (ulong)size);
-            skip[i] = (uint)(StableHash.Of(servers[i].Name, SkipSeed) % (ulong)(size - 1)) + 1;
+            position[i] = (uint)(StableHash.Compute(servers[i].Name, OffsetSeed) % (ulong)size);
+            skip[i] = (uint)(StableHash.Compute(servers[i].Name, SkipSeed) % (ulong)(size - 1)) + 1;
         }
 
         for (var filled = 0; ;)

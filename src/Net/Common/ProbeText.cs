@@ -15,7 +15,7 @@ internal static class ProbeText
     /// <summary>Replaces secrets with asterisks, including a secret that is cut off at the end of the line.</summary>
     public static string Redact(IEnumerable<string> secrets, string detail)
     {
-        foreach (var secret in secrets.Select(each => Printable(Encoding.UTF8.GetBytes(each)))
+        foreach (var secret in secrets.Select(each => ToPrintable(Encoding.UTF8.GetBytes(each)))
             .Where(each => each.Length >= MinSecretLength))
         {
             detail = detail.Replace(secret, Stars, StringComparison.Ordinal);
@@ -32,11 +32,11 @@ internal static class ProbeText
     /// <summary>Truncates to the maximum length of <c>ProbeResult.Detail</c>.</summary>
     public static string Shorten(string detail) => detail.Length <= MaxDetailLength ? detail : detail[..MaxDetailLength];
 
-    /// <inheritdoc cref="Printable(ReadOnlySpan{byte})"/>
-    public static string Printable(string line) => Printable(Encoding.Latin1.GetBytes(line));
+    /// <inheritdoc cref="ToPrintable(ReadOnlySpan{byte})"/>
+    public static string ToPrintable(string line) => ToPrintable(Encoding.Latin1.GetBytes(line));
 
     /// <summary>Returns the start of a line, with every byte that is not printable ASCII replaced by '?'.</summary>
-    public static string Printable(ReadOnlySpan<byte> line)
+    public static string ToPrintable(ReadOnlySpan<byte> line)
     {
         var text = new StringBuilder(MaxQuotedLength);
         foreach (var each in line[..Math.Min(line.Length, MaxQuotedLength)])

@@ -13,10 +13,10 @@ public static class StableHash
     private const ulong OffsetBasis = 0xcbf29ce484222325;
     private const ulong Prime = 0x100000001b3;
 
-    public static ulong Of(ReadOnlySpan<byte> bytes, ulong seed = 0) => Mix(Fnv(bytes, seed));
+    public static ulong Compute(ReadOnlySpan<byte> bytes, ulong seed = 0) => Mix(ComputeFnv(bytes, seed));
 
     /// <summary>Plain FNV-1a, for callers that apply their own finalizer.</summary>
-    public static ulong Fnv(ReadOnlySpan<byte> bytes, ulong seed = 0)
+    public static ulong ComputeFnv(ReadOnlySpan<byte> bytes, ulong seed = 0)
     {
         var hash = OffsetBasis ^ seed;
         foreach (var each in bytes)
@@ -25,12 +25,12 @@ public static class StableHash
     }
 
     /// <summary>Hashes the address without the port, so all connections of a client get the same hash.</summary>
-    internal static ulong Of(in SocketName client) => Of(client.AddressBytes);
+    internal static ulong Compute(in SocketName client) => Compute(client.AddressBytes);
 
     /// <summary>Hashes the UTF-16 code units of a name.</summary>
-    public static ulong Of(string text, ulong seed) => Of(MemoryMarshal.AsBytes(text.AsSpan()), seed);
+    public static ulong Compute(string text, ulong seed) => Compute(MemoryMarshal.AsBytes(text.AsSpan()), seed);
 
-    public static ulong Of(IPAddress address) => Of(new SocketName(new IPEndPoint(address, 0)));
+    public static ulong Compute(IPAddress address) => Compute(new SocketName(new IPEndPoint(address, 0)));
 
     public static ulong Mix(ulong value)
     {

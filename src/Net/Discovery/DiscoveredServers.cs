@@ -30,7 +30,7 @@ public sealed class DiscoveredServers
     public DiscoveredList? Find(string backend, string node) => _lists.GetValueOrDefault((backend, node));
 
     /// <summary>A backend's lists, ordered by node.</summary>
-    public IEnumerable<DiscoveredList> Of(string backend) =>
+    public IEnumerable<DiscoveredList> GetLists(string backend) =>
         All.Where(list => list.Backend == backend).OrderBy(list => list.Node, StringComparer.Ordinal);
 
     /// <returns>True if the list is new or its servers have changed.</returns>

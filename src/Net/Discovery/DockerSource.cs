@@ -42,11 +42,11 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
         var containers = JsonSerializer.Deserialize(json, DockerJson.Default.DockerContainerArray)
             ?? throw new IOException("empty response");
         var (servers, error) = (new List<ServerEntry>(), "");
-        foreach (var container in containers.Where(each => each.IsReady && Label(each, "backend") == backend))
+        foreach (var container in containers.Where(each => each.IsReady && GetLabel(each, "backend") == backend))
         {
             try
             {
-                servers.Add(ServerOf(container));
+                servers.Add(ToServerEntry(container));
             }
             catch (FormatException e)
             {
@@ -59,9 +59,9 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
             : new LookupResult([.. servers.OrderBy(server => server.Name, StringComparer.Ordinal)], error);
     }
 
-    private ServerEntry ServerOf(DockerContainer container)
+    private ServerEntry ToServerEntry(DockerContainer container)
     {
-        var wanted = Label(container, "port");
+        var wanted = GetLabel(container, "port");
         var published = (from port in container.Ports ?? []
                          where port is { Type: "tcp", PublicPort: > 0 } && (wanted is null || wanted == $"{port.PrivatePort}")
                          let address = port.IP is null or "" or "0.0.0.0" ? node.Address : IPAddress.Parse(port.IP)
@@ -74,10 +74,10 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
             throw new FormatException($"it publishes several ports; select one with the label {LabelPrefix}port");
 
         return ServerEntry.Create(ServerEntry.ToName($"{node.Name}_{container.Name}"), published[0].Endpoint.ToString())
-            .With(from option in Options let value = Label(container, option) where value is not null select $"{option}={value}");
+            .WithOptions(from option in Options let value = GetLabel(container, option) where value is not null select $"{option}={value}");
     }
 
-    private static string? Label(DockerContainer container, string name) => container.Labels?.GetValueOrDefault(LabelPrefix + name);
+    private static string? GetLabel(DockerContainer container, string name) => container.Labels?.GetValueOrDefault(LabelPrefix + name);
 
     private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancel)
     {

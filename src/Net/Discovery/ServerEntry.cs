@@ -30,18 +30,18 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
     /// <summary>Creates an entry that is named after its address, so that the name means the same server on every node.</summary>
-    public static ServerEntry At(string host, int port) => new(ToName($"{host}_{port}"), host, port);
+    public static ServerEntry FromAddress(string host, int port) => new(ToName($"{host}_{port}"), host, port);
 
     /// <exception cref="FormatException">The name or the address is invalid.</exception>
-    public static ServerEntry Create(string name, string address) => ValidName().IsMatch(name)
+    public static ServerEntry Create(string name, string address) => NameRegex().IsMatch(name)
         ? ParseAddress(address) with { Name = name }
-        : throw Invalid("name", name, "must have 1-63 letters, digits, '-' or '_', and start with a letter or digit");
+        : throw InvalidOptionError("name", name, "must have 1-63 letters, digits, '-' or '_', and start with a letter or digit");
 
     /// <exception cref="FormatException">The line is invalid. The message names the invalid token and what is allowed.</exception>
     public static ServerEntry Parse(string line) => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) switch
     {
-        [var address, .. var options] when address.Contains(':') => ParseAddress(address).With(options),
-        [var name, var address, .. var options] => Create(name, address).With(options),
+        [var address, .. var options] when address.Contains(':') => ParseAddress(address).WithOptions(options),
+        [var name, var address, .. var options] => Create(name, address).WithOptions(options),
         _ => throw new FormatException("expected [NAME] HOST:PORT [weight=N] [maxconn=N] [backup]"),
     };
 
@@ -70,14 +70,14 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
 
     /// <summary>Applies options in their text form.</summary>
     /// <exception cref="FormatException">An option is invalid.</exception>
-    public ServerEntry With(IEnumerable<string> options) => options.Aggregate(this, (entry, option) => option.Split('=', 2) switch
+    public ServerEntry WithOptions(IEnumerable<string> options) => options.Aggregate(this, (entry, option) => option.Split('=', 2) switch
     {
-        ["weight", var value] => entry with { Weight = Number("weight", value, 0, MaxWeight) },
-        ["maxconn", var value] => entry with { MaxConnections = Number("maxconn", value, 0, 1_000_000) },
+        ["weight", var value] => entry with { Weight = ParseNumber("weight", value, 0, MaxWeight) },
+        ["maxconn", var value] => entry with { MaxConnections = ParseNumber("maxconn", value, 0, 1_000_000) },
         ["backup"] or ["backup", "yes" or "true"] => entry with { Backup = true },
         ["backup", "no" or "false"] => entry with { Backup = false },
-        ["backup", var value] => throw Invalid("backup", value, "must be yes or no"),
-        _ => throw Invalid("option", option, "must be weight=N, maxconn=N or backup"),
+        ["backup", var value] => throw InvalidOptionError("backup", value, "must be yes or no"),
+        _ => throw InvalidOptionError("option", option, "must be weight=N, maxconn=N or backup"),
     });
 
     public ServerSettings ToSettings(ServerSettings defaults) => defaults with
@@ -99,15 +99,15 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
 
     private static ServerEntry ParseAddress(string address) =>
         address.LastIndexOf(':') is > 0 and var colon && ParseHost(address[..colon]) is { } host
-            ? At(host, Number("port", address[(colon + 1)..], 1, ushort.MaxValue))
-            : throw Invalid(
+            ? FromAddress(host, ParseNumber("port", address[(colon + 1)..], 1, ushort.MaxValue))
+            : throw InvalidOptionError(
                 "address", address, "must be HOST:PORT with a host name, a unicast IPv4 address or an IPv6 address in brackets");
 
     private static string? ParseHost(string host)
     {
         // IPAddress also accepts forms such as 10.1, which are more likely to be typos.
         if (!IPAddress.TryParse(host, out var address))
-            return host.Length <= MaxHostLength && ValidHost().IsMatch(host) && host.Any(char.IsAsciiLetter) ? host : null;
+            return host.Length <= MaxHostLength && HostRegex().IsMatch(host) && host.Any(char.IsAsciiLetter) ? host : null;
         var isValid = address.AddressFamily == AddressFamily.InterNetwork
             ? address.ToString() == host && address.GetAddressBytes()[0] is > 0 and < 224
             : host is ['[', .., ']'] && address is { IsIPv6Multicast: false, IsIPv6LinkLocal: false, ScopeId: 0 }
@@ -115,17 +115,17 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         return isValid ? address.ToString() : null;
     }
 
-    private static int Number(string key, string text, int min, int max) =>
+    private static int ParseNumber(string key, string text, int min, int max) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
-            : throw Invalid(key, text, $"must be {min}-{max}");
+            : throw InvalidOptionError(key, text, $"must be {min}-{max}");
 
-    private static FormatException Invalid(string key, string value, string rule) =>
+    private static FormatException InvalidOptionError(string key, string value, string rule) =>
         new($"{key} \"{string.Concat(value.Take(80).Select(c => char.IsControl(c) ? '?' : c))}\" {rule}");
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_-]{0,62}\z")]
-    private static partial Regex ValidName();
+    private static partial Regex NameRegex();
 
     [GeneratedRegex(@"^[A-Za-z0-9_][A-Za-z0-9_-]{0,62}(\.[A-Za-z0-9_-]{1,63})*\.?\z")]
-    private static partial Regex ValidHost();
+    private static partial Regex HostRegex();
 }

@@ -28,14 +28,14 @@ internal sealed class SrvSource(SrvDiscovery settings) : ServerSource
         var (servers, error, ttl) = (new List<ServerEntry>(), "", Math.Min(MaxTtlSeconds, records.Min(each => each.InitialTimeToLive)));
         foreach (var target in records.GroupBy(record => record.Target.Value))
         {
-            var addresses = await AddressesAsync(target.Key, [.. additional[target.Key]], cancel).ConfigureAwait(false);
+            var addresses = await ResolveAsync(target.Key, [.. additional[target.Key]], cancel).ConfigureAwait(false);
             if (addresses.Count == 0)
                 error = $"skipped {target.Key}, which has no address";
             ttl = addresses.Select(address => address.InitialTimeToLive).Append(ttl).Min();
             servers.AddRange(
                 from record in target
                 from address in addresses
-                select ServerEntry.At(address.Address.ToString(), record.Port) with
+                select ServerEntry.FromAddress(address.Address.ToString(), record.Port) with
                 {
                     Weight = ScaleWeight(record.Weight, maxWeight),
                     Backup = record.Priority > firstPriority,
@@ -52,7 +52,7 @@ internal sealed class SrvSource(SrvDiscovery settings) : ServerSource
         max == 0 ? null : Math.Max(1, weight * ServerEntry.MaxWeight / Math.Max(max, ServerEntry.MaxWeight));
 
     /// <summary>Returns a target's IPv4 addresses, or its IPv6 addresses if it has none.</summary>
-    private async Task<List<AddressRecord>> AddressesAsync(string target, List<AddressRecord> known, CancellationToken cancel)
+    private async Task<List<AddressRecord>> ResolveAsync(string target, List<AddressRecord> known, CancellationToken cancel)
     {
         foreach (var type in new[] { QueryType.A, QueryType.AAAA })
         {

@@ -55,15 +55,15 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     public void ReplacePool(ServerPool pool)
     {
         proxy.ReplacePool(pool);
-        kernel.Replace(pool);
+        kernel.ReplacePool(pool);
     }
 
     public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed) =>
         proxy.KillSessions(filter, outcome) + kernel.KillConnections(filter);
 
-    public DataPlaneCounters Read()
+    public DataPlaneCounters ReadCounters()
     {
-        var (read, forwarded) = (proxy.Read(), kernel.Read());
+        var (read, forwarded) = (proxy.ReadCounters(), kernel.Read());
         if (forwarded == ForwardingSnapshot.None)
             return read;
         var frontends = forwarded.Frontends.ToDictionary(frontend => frontend.Frontend);
@@ -81,15 +81,15 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public void SetStopping(bool isStopping) => proxy.SetStopping(isStopping);
 
-    public ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max) => proxy.Sessions(filter, max);
+    public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max) => proxy.ListSessions(filter, max);
 
     public IReadOnlyList<StickEntry> TakeStickChanges(int max) => proxy.TakeStickChanges(max);
 
-    public StickPage ReadStick(string? backend, StickCursor from, int max) => proxy.ReadStick(backend, from, max);
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int max) => proxy.ReadStickEntries(backend, from, max);
 
-    public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries) => proxy.MergeStick(entries);
+    public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries) => proxy.MergeStickEntries(entries);
 
-    public IReadOnlyList<StickTableInfo> StickTables() => proxy.StickTables();
+    public IReadOnlyList<StickTableInfo> ListStickTables() => proxy.ListStickTables();
 
     public void ResetPeaks() => proxy.ResetPeaks();
 

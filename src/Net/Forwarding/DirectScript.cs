@@ -102,7 +102,8 @@ internal sealed class DirectScript
                 pool!.Servers.Contains(server),
                 StickySet.Of(pool, server));
         return new Service(
-            [.. ForwardMatch.Of(frontend).Where(match => match.IsV4 == _isV4)], [.. servers], pool?.Balance == BalanceAlgorithm.Source);
+            [.. ForwardMatch.ForFrontend(frontend).Where(match => match.IsV4 == _isV4)], [.. servers],
+            pool?.Balance == BalanceAlgorithm.Source);
     }
 
     private void WriteTarget(DirectTarget target)
@@ -160,7 +161,7 @@ internal sealed class DirectScript
 
         var hashed = service.Servers.Where(server => server.IsHashed).ToArray();
         var numbers = hashed.Select(server => Targets.IndexOf(server.Target)).ToArray();
-        var slots = ServerSchedule.Hashed([.. hashed.Select(server => (server.Target.Server, server.Weight))])
+        var slots = ServerSchedule.BuildHashTable([.. hashed.Select(server => (server.Target.Server, server.Weight))])
             .Select((turn, slot) => $"{slot} : goto new{numbers[turn]}");
         var key = service.IsBySource ? $"{Family} saddr" : $"{Family} saddr . th sport";
         AddRule(chain, numbers switch

@@ -24,10 +24,10 @@ internal sealed record ForwardMatch(IPAddress? Address, bool IsV4, string Protoc
         + $"proto-dst {{ {Ports} }}";
 
     /// <summary>The matches for all binds of a frontend.</summary>
-    public static IEnumerable<ForwardMatch> Of(FrontendSettings frontend) =>
-        Of(frontend.Binds, "tcp").Concat(Of(frontend.Kernel?.UdpBinds ?? [], "udp"));
+    public static IEnumerable<ForwardMatch> ForFrontend(FrontendSettings frontend) =>
+        ForBinds(frontend.Binds, "tcp").Concat(ForBinds(frontend.Kernel?.UdpBinds ?? [], "udp"));
 
-    private static IEnumerable<ForwardMatch> Of(ImmutableArray<IPEndPoint> binds, string protocol) =>
+    private static IEnumerable<ForwardMatch> ForBinds(ImmutableArray<IPEndPoint> binds, string protocol) =>
         from bind in binds
         group bind.Port by bind.Address into ports
         select new ForwardMatch(

@@ -35,7 +35,7 @@ internal sealed class ForwardScript
         // Binds to a specific address take precedence over wildcard binds on the same port.
         _matches =
         [
-            .. frontends.SelectMany(frontend => ForwardMatch.Of(frontend).Select(match => (frontend, match)))
+            .. frontends.SelectMany(frontend => ForwardMatch.ForFrontend(frontend).Select(match => (frontend, match)))
                 .OrderBy(pair => pair.match.Address is null),
         ];
         _pools = [.. frontends.Select(frontend => frontend.Backend).Distinct().Where(pools.ContainsKey).Select(name => pools[name])];
@@ -87,8 +87,8 @@ internal sealed class ForwardScript
         if (open.Length == 0)
             return;
         var schedule = pool.Balance == BalanceAlgorithm.Source
-            ? ServerSchedule.Hashed([.. open.Select(server => (server.Name, server.Weight))])
-            : ServerSchedule.Cycle([.. open.Select(server => server.Weight)]);
+            ? ServerSchedule.BuildHashTable([.. open.Select(server => (server.Name, server.Weight))])
+            : ServerSchedule.BuildRoundRobinCycle([.. open.Select(server => server.Weight)]);
         var number = pool.Balance switch
         {
             BalanceAlgorithm.Source => $"jhash {ip} saddr mod {schedule.Length} {Seed}",

@@ -20,8 +20,8 @@ internal sealed record ForwardingSnapshot(
     /// Receives the flows that match <see cref="ForwardingState.BypassesNat"/>, to save a second pass over the table.
     /// </param>
     /// <exception cref="Native.LinuxException">The conntrack table cannot be read.</exception>
-    public static ForwardingSnapshot Of(
-        ForwardingState state, DirectRouting direct, ForwardCounts counts, List<(byte Family, byte[] Id)> bypassing)
+    public static ForwardingSnapshot Capture(
+        ForwardingState state, DirectRouting direct, ForwardedConnectionTotals counts, List<(byte Family, byte[] Id)> bypassing)
     {
         var (frontends, servers, sum) = (new Dictionary<string, long>(), new Dictionary<(string, string), long>(), 0L);
         var here = state.LocalAddresses;
@@ -39,7 +39,7 @@ internal sealed record ForwardingSnapshot(
             sum,
             [
                 .. state.Frontends.Union(direct.Frontends).Select(frontend =>
-                    new FrontendCounters(frontend, frontends.GetValueOrDefault(frontend), counts.Of(frontend), 0, 0, 0)
+                    new FrontendCounters(frontend, frontends.GetValueOrDefault(frontend), counts.GetFrontendTotal(frontend), 0, 0, 0)
                     {
                         IsOpen = state.IsOpen(frontend) || direct.IsOpen(frontend),
                     }),
@@ -47,7 +47,8 @@ internal sealed record ForwardingSnapshot(
             state.Servers.Union(direct.Servers).ToImmutableDictionary(
                 server => server,
                 server => new ServerCounters(
-                    server.Backend, server.Server, servers.GetValueOrDefault(server), counts.Of(server.Backend, server.Server), 0, 0, 0)));
+                    server.Backend, server.Server, servers.GetValueOrDefault(server), counts.GetServerTotal(server.Backend, server.Server),
+                    0, 0, 0)));
 
         void Add(string frontend, string backend, string server, long sessions)
         {

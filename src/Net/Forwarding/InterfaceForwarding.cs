@@ -41,12 +41,12 @@ internal sealed partial class InterfaceForwarding(Nft nft)
 
     /// <summary>Leaves forwarding on from now on, because traffic of other programs depends on it.</summary>
     /// <returns>True if it would have been turned off otherwise.</returns>
-    public bool Share()
+    public bool LeaveEnabled()
     {
         var wasOurs = _changed.Count > 0;
         _isShared = true;
         if (wasOurs)
-            ClearRecord();
+            ClearSavedInterfaces();
         return wasOurs;
     }
 
@@ -55,13 +55,13 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     {
         _ = nft.TryRun($"delete table inet {ObsoleteTable}\n", out _);
         if (nft.TryRun($"list table inet {Table}", out var listing))
-            _changed.UnionWith(Chain().Matches(listing).Select(chain => Decode(chain.Groups[1].Value)));
+            _changed.UnionWith(ChainRegex().Matches(listing).Select(chain => Decode(chain.Groups[1].Value)));
         (_known, _isShared) = ([], false);
         try
         {
             foreach (var name in _changed.Count == 0 || IsOnGlobally ? [] : _changed)
                 SystemSettings.Revert(PathOf(name), written: 1, original: 0);
-            ClearRecord();
+            ClearSavedInterfaces();
         }
         catch (IOException)
         {
@@ -78,10 +78,10 @@ internal sealed partial class InterfaceForwarding(Nft nft)
             string[] off = IsOnGlobally ? [] : [.. present.Where(name => !(onlyNew && _known.Contains(name)) && !IsOn(name))];
             _known = present;
             if (_changed.Count > 0 && IsOnGlobally)
-                ClearRecord();
+                ClearSavedInterfaces();
             _changed.IntersectWith(present);
             _changed.UnionWith(_isShared ? [] : off);
-            if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && Record() is { } error)
+            if (_changed.Count > 0 && (off.Length > 0 || !onlyNew) && SaveChangedInterfaces() is { } error)
                 return error;
             foreach (var name in off)
                 SystemSettings.Write(PathOf(name), 1);
@@ -93,26 +93,26 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         }
     }
 
-    private string? Record()
+    private string? SaveChangedInterfaces()
     {
         var chains = _changed.Select(name => $"add chain inet {Table} if_{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}\n");
         var script = $"add table inet {Table}\ndelete table inet {Table}\nadd table inet {Table}\n{string.Concat(chains)}";
         return nft.Run(script);
     }
 
-    private void ClearRecord()
+    private void ClearSavedInterfaces()
     {
         _changed.Clear();
         _ = nft.TryRun($"delete table inet {Table}\n", out _);
     }
 
     // A removed interface counts as enabled, because there is nothing to change.
-    private static bool IsOn(string name) => !SystemSettings.Has(PathOf(name)) || SystemSettings.Read(PathOf(name)) != 0;
+    private static bool IsOn(string name) => !SystemSettings.Exists(PathOf(name)) || SystemSettings.Read(PathOf(name)) != 0;
 
     private static string Decode(string hex) => Encoding.UTF8.GetString(Convert.FromHexString(hex));
 
     private static string PathOf(string name) => $"net/ipv4/conf/{name}/forwarding";
 
     [GeneratedRegex(@"chain if_((?:[0-9A-F]{2})+)\b")]
-    private static partial Regex Chain();
+    private static partial Regex ChainRegex();
 }

@@ -33,7 +33,7 @@ public sealed partial class KernelForwarding : IDisposable
 
     private readonly BlockingCollection<Action> _work = [];
     private readonly ForwardingState _state = new();
-    private readonly ForwardCounts _counts = new();
+    private readonly ForwardedConnectionTotals _counts = new();
     private readonly ILogger _logger;
     private readonly Nft _nft;
     private readonly DirectRouting _direct;
@@ -61,7 +61,7 @@ public sealed partial class KernelForwarding : IDisposable
     {
         _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), logger);
         (_logger, _nft, _states) = (logger, new Nft(ownsTables), new KernelStateMonitor(driftEvents));
-        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.LiberalTracking(_nft));
+        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.ForLiberalConntrack(_nft));
         _direct = new DirectRouting(_nft);
         // Open nftables now, while a low descriptor number is available, and remove any state that a previous run left behind.
         if (!_nft.OwnsTables)
@@ -128,7 +128,7 @@ public sealed partial class KernelForwarding : IDisposable
     public void Close(string frontend) => Invoke(() => _state.CloseFrontend(frontend) || _direct.Close(frontend) ? Apply() : null);
 
     /// <summary>Replaces a backend's servers for new connections. UDP flows to a removed server move to another one.</summary>
-    public void Replace(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
+    public void ReplacePool(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
 
     /// <summary>
     /// Ends the matching connections; clients notice when they next send. Connections that need no state on a node continue.
@@ -161,7 +161,7 @@ public sealed partial class KernelForwarding : IDisposable
     {
         if (_work.IsAddingCompleted)
             return;
-        _work.Add(Undo);
+        _work.Add(RestoreKernelState);
         _work.CompleteAdding();
         _thread.Join(WorkerTimeout);
     }
@@ -252,7 +252,7 @@ public sealed partial class KernelForwarding : IDisposable
         if (_script is not null)
         {
             _counts.Read(_nft, _script, _direct.Active);
-            ReadPaths();
+            ReadPathCounters();
         }
 
         var startsNat = !_usesNat && !_state.OpenFrontends.IsEmpty;
@@ -261,7 +261,7 @@ public sealed partial class KernelForwarding : IDisposable
         if ((error ?? Load(script, direct)) is { } problem)
         {
             if (_script is null)
-                Undo();
+                RestoreKernelState();
             return problem;
         }
 
@@ -298,7 +298,7 @@ public sealed partial class KernelForwarding : IDisposable
     /// <summary>
     /// Returns why IPv6 cannot be forwarded, or null. Enabling it can make a host lose its routes, so that is left to the operator.
     /// </summary>
-    private static string? CheckIPv6Forwarding() => SystemSettings.Has(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
+    private static string? CheckIPv6Forwarding() => SystemSettings.Exists(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
         ? null
         : "net.ipv6.conf.all.forwarding is 0: set it to 1, and accept_ra to 2 on interfaces that use router advertisements";
 
@@ -314,7 +314,7 @@ public sealed partial class KernelForwarding : IDisposable
 
     private string? Load(ForwardScript script, ImmutableArray<DirectScript> direct)
     {
-        var text = script + PathCounters.Script(_state.All) + string.Concat(direct);
+        var text = script + PathCounters.BuildScript(_state.All) + string.Concat(direct);
         var update = TableUpdate.Rewrite(_loaded, text);
         // An update fails if another program has removed the table.
         if (!_nft.TryRun(update, out var output) && (update == text || !_nft.TryRun(text, out output)))
@@ -347,7 +347,7 @@ public sealed partial class KernelForwarding : IDisposable
         if (serving.SetEquals(_serving))
             return;
         _serving = serving;
-        _state.LocalAddresses = LocalAddresses.All();
+        _state.LocalAddresses = LocalAddresses.ReadAll();
         TrackedConnections.DeleteEntries(connection =>
             connection.IsRestartable
             && _state.Find(connection).Frontend is { } frontend
@@ -361,7 +361,7 @@ public sealed partial class KernelForwarding : IDisposable
         if (_usesNat)
             _forwarding.Refresh();
         _isStale |= _direct.HasNewNeighbour(_state.Pools);
-        ReadPaths();
+        ReadPathCounters();
         UpdateCrashGuard();
         _monitor.Update(OpenFrontends, _state.Pools, _paths.Totals);
         if (!OpenFrontends.IsEmpty || Environment.TickCount64 < _nextPoll)
@@ -369,7 +369,7 @@ public sealed partial class KernelForwarding : IDisposable
         RunConntrackAction(Poll);
         // No frontend is open, so clean up once the last connection has ended.
         if (_snapshot.Sessions == 0)
-            Undo();
+            RestoreKernelState();
     }
 
     private void Poll()
@@ -377,29 +377,29 @@ public sealed partial class KernelForwarding : IDisposable
         var start = Environment.TickCount64;
         Volatile.Write(ref _nextPoll, start + MinPollInterval);
         _counts.Read(_nft, _script!, _direct.Active);
-        _state.LocalAddresses = LocalAddresses.All();
+        _state.LocalAddresses = LocalAddresses.ReadAll();
         var bypassing = new List<(byte Family, byte[] Id)>();
-        _snapshot = ForwardingSnapshot.Of(_state, _direct, _counts, bypassing);
+        _snapshot = ForwardingSnapshot.Capture(_state, _direct, _counts, bypassing);
         if (bypassing.Count > 0)
             TrackedConnections.DeleteEntries(bypassing);
         var end = Environment.TickCount64;
-        Volatile.Write(ref _nextPoll, end + PauseAfter(end - start));
+        Volatile.Write(ref _nextPoll, end + NextPollDelay(end - start));
     }
 
     /// <summary>The pause before the next poll, in ms. It is capped, because a busy host may have made the last poll slow.</summary>
-    internal static long PauseAfter(long took) => Math.Clamp(took * PollPauseFactor, MinPollInterval, MaxPollInterval);
+    internal static long NextPollDelay(long took) => Math.Clamp(took * PollPauseFactor, MinPollInterval, MaxPollInterval);
 
-    private void ReadPaths()
+    private void ReadPathCounters()
     {
         _paths.Read(_nft);
-        if (_paths.HasOtherTraffic && _forwarding.Share())
+        if (_paths.HasOtherTraffic && _forwarding.LeaveEnabled())
             LogForwardingStaysOn(_logger);
     }
 
-    private void Undo()
+    private void RestoreKernelState()
     {
         if (_script is not null)
-            ReadPaths();
+            ReadPathCounters();
         _monitor.Clear();
         DeleteTables();
         _direct.OnLoaded([]);
@@ -409,7 +409,7 @@ public sealed partial class KernelForwarding : IDisposable
         _forwarding.Restore();
         _liberal.Restore();
         (_script, _loaded, _usesNat) = (null, "", false);
-        _guard?.Watch([]);
+        _guard?.SetCleanupItems([]);
     }
 
     private void UpdateCrashGuard()
@@ -418,7 +418,7 @@ public sealed partial class KernelForwarding : IDisposable
         ImmutableArray<string> items = [.. _forwarding.GuardItems, .. _liberal.GuardItems, .. _nft.OwnsTables ? [] : tables];
         if (!items.IsEmpty)
             _guard ??= CrashGuard.TryStart(out _);
-        _guard?.Watch(items);
+        _guard?.SetCleanupItems(items);
     }
 
     private void WarnOnce(string message)

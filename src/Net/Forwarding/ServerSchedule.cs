@@ -19,7 +19,7 @@ internal static class ServerSchedule
 
     /// <summary>Builds one cycle of smooth weighted round robin: each server appears in proportion to its weight, evenly spread.</summary>
     /// <param name="weights">1-256 each.</param>
-    public static ImmutableArray<int> Cycle(ImmutableArray<int> weights)
+    public static ImmutableArray<int> BuildRoundRobinCycle(ImmutableArray<int> weights)
     {
         if (weights.IsEmpty)
             return [];
@@ -50,7 +50,7 @@ internal static class ServerSchedule
     /// <summary>
     /// Maps each hash slot to a server. All nodes get the same table, and adding or removing a server moves few slots of the others.
     /// </summary>
-    public static ImmutableArray<int> Hashed(ImmutableArray<(string Name, int Weight)> servers)
+    public static ImmutableArray<int> BuildHashTable(ImmutableArray<(string Name, int Weight)> servers)
     {
         if (servers.IsEmpty)
             return [];

@@ -24,7 +24,7 @@ internal sealed class SysctlSwitch(Nft nft, string name, string table)
     /// Without this setting, Linux does not translate a packet that acknowledges data sent through another node, and the connection is
     /// reset. The sysctl exists only once a table uses conntrack.
     /// </summary>
-    public static SysctlSwitch LiberalTracking(Nft nft) =>
+    public static SysctlSwitch ForLiberalConntrack(Nft nft) =>
         new(nft, "net.netfilter.nf_conntrack_tcp_be_liberal", "haactors_liberal_was_off");
 
     /// <summary>Turns the setting on if it is off.</summary>

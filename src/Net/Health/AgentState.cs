@@ -22,7 +22,7 @@ public sealed record AgentState(bool IsDown, int Weight, int? MaxConnections, Ad
     /// <summary>
     /// Applies one reply line. Keywords are separated by spaces or commas, and text after '#' is a reason. Unknown keywords are ignored.
     /// </summary>
-    public AgentState After(string line)
+    public AgentState ApplyReply(string line)
     {
         var halves = line.Split('#', 2);
         var reason = halves.Length > 1 ? halves[1].Trim() : "";
@@ -49,7 +49,7 @@ public sealed record AgentState(bool IsDown, int Weight, int? MaxConnections, Ad
     }
 
     /// <summary>Scales a configured weight (1-256) by the agent's percentage, rounded up and capped at 256.</summary>
-    public int WeightOf(int configured) => (int)Math.Min(256, ((long)configured * Weight + 99) / 100);
+    public int ScaleWeight(int configured) => (int)Math.Min(256, ((long)configured * Weight + 99) / 100);
 
     private static bool TryParseNumber(string text, out int number) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

@@ -38,7 +38,7 @@ public static class HealthStates
     public static bool IsUsable(this HealthState state) => state is HealthState.Up or HealthState.GoingDown or HealthState.Draining;
 
     /// <summary>Maps GoingDown to Up and GoingUp to Down. A change of the resulting state is logged and recorded as an event.</summary>
-    public static HealthState Settled(this HealthState state) => state switch
+    public static HealthState ToStableState(this HealthState state) => state switch
     {
         HealthState.GoingDown => HealthState.Up,
         HealthState.GoingUp => HealthState.Down,
@@ -50,7 +50,7 @@ public static class HealthStates
 }
 
 /// <summary>
-/// HAProxy's rise and fall counting for one server. Immutable and without a clock; <see cref="After"/> returns the next value.
+/// HAProxy's rise and fall counting for one server. Immutable and without a clock; <see cref="AfterCheck"/> returns the next value.
 /// </summary>
 /// <remarks>
 /// A success leads to Up, except from Down or GoingUp, where it leads to GoingUp until there are rise consecutive successes. A success that
@@ -87,7 +87,7 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     /// <param name="drains">
     /// True if a successful check asks for no new sessions. <see cref="Interpret"/> turns that into a failure where appropriate.
     /// </param>
-    public HealthCounter After(bool success, CheckSettings check, bool drains = false) =>
+    public HealthCounter AfterCheck(bool success, CheckSettings check, bool drains = false) =>
         ApplyResult(success, check) is { State: HealthState.Up } up && drains && check.Status == CheckStatus.Enabled
             ? up with { State = HealthState.Draining }
             : ApplyResult(success, check);
@@ -96,14 +96,14 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     /// The state after a check that found a database in the wrong replication role. The fall threshold does not apply, because writes must
     /// stop immediately.
     /// </summary>
-    public HealthCounter AfterOtherRole(CheckSettings check) =>
-        check.Status == CheckStatus.Enabled ? new(HealthState.Standby, 0) : After(false, check);
+    public HealthCounter AfterWrongRole(CheckSettings check) =>
+        check.Status == CheckStatus.Enabled ? new(HealthState.Standby, 0) : AfterCheck(false, check);
 
     /// <summary>The state after a check that timed out.</summary>
     public HealthCounter AfterTimeout(CheckSettings check) =>
         State == HealthState.Starting && check.Status == CheckStatus.Enabled && Consecutive + 1 < check.Fall
             ? this with { Consecutive = Consecutive + 1 }
-            : After(false, check);
+            : AfterCheck(false, check);
 
     private HealthCounter ApplyResult(bool success, CheckSettings check) => (State, success) switch
     {
@@ -126,13 +126,13 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
         (HealthState.Starting or HealthState.Down or HealthState.GoingUp or HealthState.Draining, _) or (_, TrafficErrorAction.FastInter) =>
             this,
         (_, TrafficErrorAction.MarkDown) => new(HealthState.Down, 0),
-        (_, TrafficErrorAction.FailCheck) => After(false, check),
+        (_, TrafficErrorAction.FailCheck) => AfterCheck(false, check),
         // Leave the server one failure away from Down. If fall is 1, it goes Down immediately.
         _ => check.Fall == 1 ? new(HealthState.Down, 0) : new(HealthState.GoingDown, check.Fall - 1),
     };
 
     /// <summary>Time from the start of the last check to the start of the next.</summary>
-    public TimeSpan Interval(CheckSettings check) => State switch
+    public TimeSpan NextInterval(CheckSettings check) => State switch
     {
         HealthState.Up or HealthState.Draining or HealthState.Standby when Consecutive == 0 => check.Inter,
         HealthState.Down => check.DownInter,

@@ -21,7 +21,7 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
         using var connection = new ProbeConnection(socket, progress);
         if (server.SendProxy != ProxyHeader.None)
         {
-            var (own, theirs) = (NameOf(socket.LocalEndPoint), NameOf(socket.RemoteEndPoint));
+            var (own, theirs) = (ToSocketName(socket.LocalEndPoint), ToSocketName(socket.RemoteEndPoint));
             await connection.SendAsync(ProxyProtocol.CreateCheckHeader(server.SendProxy, own, theirs), cancel).ConfigureAwait(false);
         }
 
@@ -29,5 +29,5 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
     }
 
     // A Unix socket is reported as loopback.
-    private static SocketName NameOf(EndPoint? endpoint) => new(endpoint as IPEndPoint ?? new IPEndPoint(IPAddress.Loopback, 0));
+    private static SocketName ToSocketName(EndPoint? endpoint) => new(endpoint as IPEndPoint ?? new IPEndPoint(IPAddress.Loopback, 0));
 }

@@ -22,7 +22,7 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
 
     /// <summary>Formats host and port for a request (RFC 9112 section 3.2), with an IPv6 address in brackets.</summary>
     /// <param name="schemePort">The scheme's default port, which is omitted.</param>
-    public string Authority(int schemePort)
+    public string FormatAuthority(int schemePort)
     {
         var host = Host.Contains(':') ? $"[{Host}]" : Host;
         return Port == schemePort || SocketPath is not null ? host : $"{host}:{Port}";
@@ -45,7 +45,7 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
     /// </summary>
     public async Task<Socket> ConnectAsync(Func<IPAddress, Socket> createSocket, CancellationToken cancel)
     {
-        var address = await AddressAsync(cancel).ConfigureAwait(false);
+        var address = await ResolveAsync(cancel).ConfigureAwait(false);
         return await ConnectAsync(createSocket(address), new IPEndPoint(address, Port), cancel).ConfigureAwait(false);
     }
 
@@ -69,7 +69,7 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
         }
     }
 
-    private async Task<IPAddress> AddressAsync(CancellationToken cancel)
+    private async Task<IPAddress> ResolveAsync(CancellationToken cancel)
     {
         try
         {

@@ -63,7 +63,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
 
     private static (ProbeCode Code, string Detail) Failed(ProbeLayer layer, Exception error) => layer switch
     {
-        ProbeLayer.Connection when error is SocketException here && Errno.IsShortage(here.NativeErrorCode) =>
+        ProbeLayer.Connection when error is SocketException here && Errno.IsOutOfResources(here.NativeErrorCode) =>
             (ProbeCode.SOCKERR, here.Message),
         ProbeLayer.Connection => (ProbeCode.L4CON, Describe(error)),
         ProbeLayer.Tls => (ProbeCode.L6RSP, $"TLS handshake: {Describe(error)}"),

@@ -38,7 +38,7 @@ internal sealed class TlsClient
                 TargetHost = _name,
                 ApplicationProtocols = _protocols,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-                CertificateChainPolicy = ChainPolicy(),
+                CertificateChainPolicy = CreateChainPolicy(),
                 RemoteCertificateValidationCallback = (_, _, chain, errors) =>
                 {
                     if (_tls.Verify)
@@ -47,7 +47,7 @@ internal sealed class TlsClient
                 },
             };
             await stream.AuthenticateAsClientAsync(options, cancel).ConfigureAwait(false);
-            return (stream, ExpiryWarning(stream.RemoteCertificate));
+            return (stream, GetExpiryWarning(stream.RemoteCertificate));
         }
         catch (Exception) when (certificateError.Length > 0)
         {
@@ -61,7 +61,7 @@ internal sealed class TlsClient
         }
     }
 
-    private X509ChainPolicy ChainPolicy()
+    private X509ChainPolicy CreateChainPolicy()
     {
         // Nothing is fetched from the network in the middle of a probe.
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
@@ -86,7 +86,7 @@ internal sealed class TlsClient
         return $"the certificate is not trusted: {reason}";
     }
 
-    private string ExpiryWarning(X509Certificate? certificate)
+    private string GetExpiryWarning(X509Certificate? certificate)
     {
         if (_tls.ExpiryWarning == TimeSpan.Zero || certificate is not X509Certificate2 seen)
             return "";

@@ -13,7 +13,7 @@ public sealed class ArpSettings
 {
     private static readonly (string Name, int Wanted)[] Settings = [("arp_ignore", 1), ("arp_announce", 2)];
 
-    private readonly Dictionary<(string Namespace, string Interface), Shared> _known = [];
+    private readonly Dictionary<(string Namespace, string Interface), SharedSettings> _known = [];
     private readonly Lock _gate = new();
 
     /// <summary>
@@ -31,7 +31,7 @@ public sealed class ArpSettings
     public static IEnumerable<string> FindReadOnly(string interfaceName) =>
         from setting in Settings
         let path = PathOf(interfaceName, setting.Name)
-        where SystemSettings.Has(path) && SystemSettings.Read(path) < setting.Wanted && !SystemSettings.IsWritable(path)
+        where SystemSettings.Exists(path) && SystemSettings.Read(path) < setting.Wanted && !SystemSettings.IsWritable(path)
         select $"{path}={setting.Wanted}";
 
     /// <summary>Applies the required values. Dispose the result to release them.</summary>
@@ -42,8 +42,8 @@ public sealed class ArpSettings
         lock (_gate)
         {
             var (key, current) = (KeyOf(interfaceName), Read(interfaceName));
-            var shared = _known.TryGetValue(key, out var known) ? known : new Shared { Original = current };
-            Raise(interfaceName, current);
+            var shared = _known.TryGetValue(key, out var known) ? known : new SharedSettings { Original = current };
+            ApplyRequiredValues(interfaceName, current);
             shared.Users++;
             _known[key] = shared;
             return new Lease(this, key, shared.Original);
@@ -56,11 +56,11 @@ public sealed class ArpSettings
         () =>
         {
             lock (_gate)
-                return !_known.ContainsKey(KeyOf(interfaceName)) || Read(interfaceName).All(one => one.Value >= WantedOf(one.Name));
+                return !_known.ContainsKey(KeyOf(interfaceName)) || Read(interfaceName).All(one => one.Value >= RequiredValue(one.Name));
         },
         () =>
         {
-            Raise(interfaceName, Read(interfaceName));
+            ApplyRequiredValues(interfaceName, Read(interfaceName));
             return null;
         });
 
@@ -91,20 +91,20 @@ public sealed class ArpSettings
 
     private static void Restore(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {
-        foreach (var (name, value) in original.Where(one => one.Value < WantedOf(one.Name)))
-            SystemSettings.Revert(PathOf(interfaceName, name), WantedOf(name), value);
+        foreach (var (name, value) in original.Where(one => one.Value < RequiredValue(one.Name)))
+            SystemSettings.Revert(PathOf(interfaceName, name), RequiredValue(name), value);
     }
 
-    private static void Raise(string interfaceName, IEnumerable<(string Name, int Value)> current)
+    private static void ApplyRequiredValues(string interfaceName, IEnumerable<(string Name, int Value)> current)
     {
-        foreach (var (name, _) in current.Where(one => one.Value < WantedOf(one.Name)))
-            SystemSettings.Write(PathOf(interfaceName, name), WantedOf(name));
+        foreach (var (name, _) in current.Where(one => one.Value < RequiredValue(one.Name)))
+            SystemSettings.Write(PathOf(interfaceName, name), RequiredValue(name));
     }
 
     private static ImmutableArray<(string Name, int Value)> Read(string interfaceName) =>
         [.. Settings.Select(setting => (setting.Name, SystemSettings.Read(PathOf(interfaceName, setting.Name))))];
 
-    private static int WantedOf(string name) => Settings.First(setting => setting.Name == name).Wanted;
+    private static int RequiredValue(string name) => Settings.First(setting => setting.Name == name).Wanted;
 
     private static string PathOf(string interfaceName, string setting) => $"net/ipv4/conf/{interfaceName}/{setting}";
 
@@ -118,7 +118,7 @@ public sealed class ArpSettings
         private bool _isReleased;
 
         /// <summary>The settings for the crash guard to restore, as "sys:PATH=VALUE".</summary>
-        public IEnumerable<string> GuardItems => [.. original.Where(one => one.Value < WantedOf(one.Name))
+        public IEnumerable<string> GuardItems => [.. original.Where(one => one.Value < RequiredValue(one.Name))
             .Select(one => string.Create(CultureInfo.InvariantCulture, $"sys:{PathOf(key.Interface, one.Name)}={one.Value}"))];
 
         public void Dispose()
@@ -130,7 +130,7 @@ public sealed class ArpSettings
         }
     }
 
-    private sealed class Shared
+    private sealed class SharedSettings
     {
         public ImmutableArray<(string Name, int Value)> Original { get; set; }
 

@@ -83,7 +83,7 @@ public sealed class CrashGuard : IDisposable
     public static CrashGuard? TryStart(out string? missing, int inherited = -1)
     {
         missing = null;
-        if (Find("ip") is null)
+        if (FindProgram("ip") is null)
         {
             missing = "No crash guard: the command ip (iproute2) is not installed. After a crash of this process the kernel"
                 + " drops its virtual addresses only after 1-1.25 s.";
@@ -118,7 +118,7 @@ public sealed class CrashGuard : IDisposable
     /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has
     /// turned ip_forward on.
     /// </summary>
-    public void Watch(IEnumerable<string> items)
+    public void SetCleanupItems(IEnumerable<string> items)
     {
         var wanted = items.ToHashSet();
         var lines = new StringBuilder();
@@ -149,7 +149,7 @@ public sealed class CrashGuard : IDisposable
     }
 
     /// <summary>Simulates a crash by closing the child's input, and waits for the cleanup to finish.</summary>
-    internal void Abandon()
+    internal void SimulateCrash()
     {
         _child.Output.Dispose();
         _child.Completion.Wait();
@@ -168,5 +168,6 @@ public sealed class CrashGuard : IDisposable
         }
     }
 
-    private static string? Find(string command) => Folders.Select(folder => Path.Combine(folder, command)).FirstOrDefault(File.Exists);
+    private static string? FindProgram(string command) =>
+        Folders.Select(folder => Path.Combine(folder, command)).FirstOrDefault(File.Exists);
 }

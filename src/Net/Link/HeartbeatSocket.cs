@@ -32,7 +32,7 @@ internal sealed class HeartbeatSocket : IHeartbeatSocket
             _heartbeats = new FrameReader(interfaceIndex, Heartbeat.EtherType, Heartbeat.MaxFrameLength);
             Span<byte> group = stackalloc byte[MacAddress.Size];
             Heartbeat.Group.Write(group);
-            _heartbeats.Join(group);
+            _heartbeats.JoinMulticastGroup(group);
             _arpReplies = new FrameReader(interfaceIndex, EthernetHeader.Arp, ArpFrame.FrameSize);
             _arpReplies.SetFilter(ArpOperation, ArpFrame.Reply);
             _neighbourAdverts = isV6Only ? new FrameReader(interfaceIndex, EthernetHeader.Ipv6, NeighbourAdvert.FrameSize) : null;

@@ -59,25 +59,25 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         if (!NetlinkMessage.TryReadNext(ref datagram, out var type, out var body) || type != NetlinkMessage.NewLink)
             return null;
         var index = MemoryMarshal.Read<int>(body[4..]);
-        var info = new InterfaceInfo(name, index, HasCarrierIn(body), MacIn(body), []) { IsRouter = Forwards(name) };
+        var info = new InterfaceInfo(name, index, ParseCarrier(body), ParseMac(body), []) { IsRouter = IsIPv6ForwardingOn(name) };
         return WithAddresses(info, socket, buffer);
     }
 
     /// <summary>Reads the flags of an RTM_NEWLINK body.</summary>
-    internal static bool HasCarrierIn(ReadOnlySpan<byte> body)
+    internal static bool ParseCarrier(ReadOnlySpan<byte> body)
     {
         var flags = MemoryMarshal.Read<uint>(body[8..]);
         return (flags & (Up | LowerUp)) == (Up | LowerUp);
     }
 
     /// <summary>Reads the MAC address of an RTM_NEWLINK body; default if it has no six-byte address.</summary>
-    internal static MacAddress MacIn(ReadOnlySpan<byte> body)
+    internal static MacAddress ParseMac(ReadOnlySpan<byte> body)
     {
-        var mac = NetlinkMessage.Find(body[NetlinkMessage.LinkSize..], NetlinkMessage.LinkAddress);
+        var mac = NetlinkMessage.FindAttribute(body[NetlinkMessage.LinkSize..], NetlinkMessage.LinkAddress);
         return mac.Length == MacAddress.Size ? MacAddress.Read(mac) : default;
     }
 
-    private static bool Forwards(string name)
+    private static bool IsIPv6ForwardingOn(string name)
     {
         try
         {
@@ -111,7 +111,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
                     continue;
                 var attributes = body[NetlinkMessage.AddressSize..];
                 if (body[0] == NetlinkMessage.Inet
-                    && NetlinkMessage.Find(attributes, NetlinkMessage.IfaLocal) is { Length: WireAddress.V4Size } local)
+                    && NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaLocal) is { Length: WireAddress.V4Size } local)
                 {
                     addresses.Add(WireAddress.Read(local));
                     if (body[3] != NetlinkMessage.HostScope)
@@ -123,7 +123,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
 
                 // struct ifaddrmsg: family, prefix length, flags, scope.
                 var (flags, isLinkLocal) = (body[2], body[3] == LinkScope);
-                var address = WireAddress.Read(NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress));
+                var address = WireAddress.Read(NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaAddress));
                 isSettled &= (flags & TentativeOrFailed) != Tentative;
                 if (isLinkLocal && linkLocal.IsNone && (flags & (Permanent | TentativeOrFailed)) == Permanent)
                     linkLocal = address;

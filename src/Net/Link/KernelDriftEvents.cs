@@ -6,14 +6,14 @@ namespace HaActors.Net.Link;
 public sealed class KernelDriftEvents
 {
     /// <summary>Raised when another program has removed state that this node needs. Runs on the thread that detected it.</summary>
-    public event Action<Loss>? Lost;
+    public event Action<Drift>? Lost;
 
-    internal void Report(Loss loss) => Lost?.Invoke(loss);
+    internal void Report(Drift loss) => Lost?.Invoke(loss);
 
     /// <summary>A piece of state that was removed or changed.</summary>
     /// <param name="Description">For example "address 10.77.0.101 on lo".</param>
     /// <param name="Error">Why it cannot be restored; null if it is restored.</param>
-    public sealed record Loss(string Description, string? Error)
+    public sealed record Drift(string Description, string? Error)
     {
         public string Text => Error is null
             ? "removed or changed by another program, and restored"

@@ -48,7 +48,7 @@ internal sealed class KernelStateMonitor(KernelDriftEvents events)
                 _failed.Remove(state.Description);
             else if (!_failed.Add(state.Description))
                 continue;
-            events.Report(new KernelDriftEvents.Loss(state.Description, error));
+            events.Report(new KernelDriftEvents.Drift(state.Description, error));
         }
     }
 

@@ -9,7 +9,7 @@ namespace HaActors.Net.Link;
 internal static class LocalAddresses
 {
     /// <exception cref="LinuxException">The query failed.</exception>
-    public static HashSet<WireAddress> All()
+    public static HashSet<WireAddress> ReadAll()
     {
         using var socket = new NetlinkSocket();
         var (buffer, all) = (new byte[32 * 1024], new HashSet<WireAddress>());
@@ -19,9 +19,9 @@ internal static class LocalAddresses
         {
             var attributes = body[NetlinkMessage.AddressSize..];
             // IPv6 has only IFA_ADDRESS. For IPv4 that attribute may be the peer's address.
-            var address = NetlinkMessage.Find(attributes, NetlinkMessage.IfaLocal) is { IsEmpty: false } local
+            var address = NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaLocal) is { IsEmpty: false } local
                 ? local
-                : NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress);
+                : NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaAddress);
             all.Add(WireAddress.Read(address));
         });
         return all;

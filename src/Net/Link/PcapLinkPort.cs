@@ -25,7 +25,7 @@ public sealed class PcapLinkPort : ILinkPort
     private const int LengthInHeader = 16;
 
     private readonly LibPcapLiveDevice _device;
-    private readonly LateClose _late;
+    private readonly CloseLastOnExit _late;
     private readonly PacketSocket _frames;
     private readonly Socket _membership;
     private readonly Socket? _membershipV6;
@@ -51,14 +51,15 @@ public sealed class PcapLinkPort : ILinkPort
                 Mode = DeviceModes.None,
             });
             _device.NonBlockingMode = true;
-            PacketSocket.IgnoreOutgoingFrames(PcapCalls.Descriptor(_device.Handle));
-            _late = new LateClose(PcapCalls.Descriptor(_device.Handle));
+            PacketSocket.IgnoreOutgoingFrames(PcapCalls.GetDescriptor(_device.Handle));
+            _late = new CloseLastOnExit(PcapCalls.GetDescriptor(_device.Handle));
             _device.Filter = Filter + link.Mac;
             _stop = new EventFd();
             _frames = new PacketSocket(link.Index);
             _membership =
-                Join(AddressFamily.InterNetwork, SocketOptionLevel.IP, new MulticastOption(AdvertPath.GroupV4.ToIPAddress(), link.Index));
-            _membershipV6 = JoinV6(link.Index);
+                JoinMulticastGroup(
+                    AddressFamily.InterNetwork, SocketOptionLevel.IP, new MulticastOption(AdvertPath.GroupV4.ToIPAddress(), link.Index));
+            _membershipV6 = JoinV6Group(link.Index);
             _raw = new RawSocket(v6: false, Ipv4Header.Vrrp, link.Name);
             if (_membershipV6 is not null)
                 _rawV6 = new RawSocket(v6: true, Ipv4Header.Vrrp, link.Name);
@@ -81,7 +82,7 @@ public sealed class PcapLinkPort : ILinkPort
         get
         {
             lock (_closing)
-                return _isClosed ? 0 : PcapCalls.Lost(_device.Handle);
+                return _isClosed ? 0 : PcapCalls.CountDroppedFrames(_device.Handle);
         }
     }
 
@@ -127,7 +128,7 @@ public sealed class PcapLinkPort : ILinkPort
     /// </summary>
     private void Capture(FrameHandler received, Action stopped)
     {
-        var arrivals = new PollSet(PcapCalls.Descriptor(_device.Handle), _stop.Fd);
+        var arrivals = new PollSet(PcapCalls.GetDescriptor(_device.Handle), _stop.Fd);
         nint header = 0, data = 0;
         while (!_isClosed)
         {
@@ -154,7 +155,7 @@ public sealed class PcapLinkPort : ILinkPort
     }
 
     /// <summary>Joins the group, so that NICs and snooping switches pass its frames without promiscuous mode.</summary>
-    private static Socket Join(AddressFamily family, SocketOptionLevel level, object group)
+    private static Socket JoinMulticastGroup(AddressFamily family, SocketOptionLevel level, object group)
     {
         var socket = new Socket(family, SocketType.Dgram, ProtocolType.Udp);
         try
@@ -170,12 +171,12 @@ public sealed class PcapLinkPort : ILinkPort
     }
 
     /// <returns>Null if the system has no IPv6. The interface then has no link-local address and sends no IPv6 adverts.</returns>
-    private static Socket? JoinV6(int interfaceIndex)
+    private static Socket? JoinV6Group(int interfaceIndex)
     {
         try
         {
             var group = new IPv6MulticastOption(AdvertPath.GroupV6.ToIPAddress(), interfaceIndex);
-            return Join(AddressFamily.InterNetworkV6, SocketOptionLevel.IPv6, group);
+            return JoinMulticastGroup(AddressFamily.InterNetworkV6, SocketOptionLevel.IPv6, group);
         }
         catch (SocketException)
         {

@@ -12,7 +12,7 @@ internal sealed class SysctlFiles(string root = "/")
 
     /// <summary>The configured value of a setting, or null if no readable file sets it to a number.</summary>
     /// <param name="path">Below /proc/sys.</param>
-    public int? ValueOf(string path)
+    public int? FindValue(string path)
     {
         try
         {
@@ -20,7 +20,7 @@ internal sealed class SysctlFiles(string root = "/")
                 .SelectMany(folder => Directory.GetFiles(folder, "*.conf"))
                 .DistinctBy(Path.GetFileName).OrderBy(Path.GetFileName, StringComparer.Ordinal)
                 .Append(Path.Combine(root, "etc/sysctl.conf")).Where(File.Exists);
-            return files.SelectMany(File.ReadLines).Select(line => ValueIn(line, path)).LastOrDefault(value => value is not null);
+            return files.SelectMany(File.ReadLines).Select(line => ParseValue(line, path)).LastOrDefault(value => value is not null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -29,7 +29,7 @@ internal sealed class SysctlFiles(string root = "/")
     }
 
     // Keys separate their parts by dots or slashes and may contain wildcards. A comment matches no key.
-    private static int? ValueIn(string line, string path) =>
+    private static int? ParseValue(string line, string path) =>
         line.Split('=', StringSplitOptions.TrimEntries) is [var key, var text]
         && FileSystemName.MatchesSimpleExpression(key.TrimStart('-').Replace('.', '/'), path.Replace('.', '/'), ignoreCase: false)
         && int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)

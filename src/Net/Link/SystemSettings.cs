@@ -29,7 +29,7 @@ internal static class SystemSettings
     {
         try
         {
-            if (Read(path) == written && (files ?? new SysctlFiles()).ValueOf(path) != written)
+            if (Read(path) == written && (files ?? new SysctlFiles()).FindValue(path) != written)
                 Write(path, original);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -38,7 +38,7 @@ internal static class SystemSettings
         }
     }
 
-    public static bool Has(string path) => File.Exists("/proc/sys/" + path);
+    public static bool Exists(string path) => File.Exists("/proc/sys/" + path);
 
     /// <summary>Whether the setting can be written. That is not the case in a container, where /proc/sys is mounted read-only.</summary>
     public static bool IsWritable(string path)

@@ -25,12 +25,12 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
     private readonly Dictionary<string, CreatedLink> _created = [];
 
     /// <summary>Names of the links in this namespace that any run of this program has created.</summary>
-    public static IEnumerable<string> Names() => Macvlan.All().Where(IsOurs).Select(link => link.Name);
+    public static IEnumerable<string> ListNames() => Macvlan.ListLinks().Where(IsOurs).Select(link => link.Name);
 
     /// <summary>Removes links left by a previous run, and restores the settings of their parents.</summary>
     public void RemoveLeftovers()
     {
-        foreach (var link in Macvlan.All().Where(IsOurs))
+        foreach (var link in Macvlan.ListLinks().Where(IsOurs))
         {
             if (link.Alias.Split(' ') is [_, var parent, .. var settings])
                 arp.RestoreLeftovers(parent, settings.Select(ParseSetting));
@@ -125,7 +125,7 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
         foreach (var (path, value) in SettingsOf(name))
             SystemSettings.Write(path, value);
         SystemSettings.Write($"net/ipv4/conf/{name}/forwarding", SystemSettings.Read($"net/ipv4/conf/{vip.Interface}/forwarding"));
-        if (!SystemSettings.Has($"net/ipv6/conf/{name}/disable_ipv6"))
+        if (!SystemSettings.Exists($"net/ipv6/conf/{name}/disable_ipv6"))
             return;
         foreach (var setting in (ReadOnlySpan<string>)["forwarding", "disable_ipv6"])
             SystemSettings.Write($"net/ipv6/conf/{name}/{setting}", SystemSettings.Read($"net/ipv6/conf/{vip.Interface}/{setting}"));
@@ -137,7 +137,7 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
     {
         foreach (var (setting, value) in V4Settings)
             yield return ($"net/ipv4/conf/{name}/{setting}", value);
-        foreach (var (setting, value) in SystemSettings.Has($"net/ipv6/conf/{name}/disable_ipv6") ? V6Settings : [])
+        foreach (var (setting, value) in SystemSettings.Exists($"net/ipv6/conf/{name}/disable_ipv6") ? V6Settings : [])
             yield return ($"net/ipv6/conf/{name}/{setting}", value);
     }
 
@@ -148,7 +148,7 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
         var stored = SettingsOf(name).Select(setting => (setting.Path, Value: SystemSettings.Read(setting.Path))).ToArray();
         return new KernelState(
             Describe(name),
-            () => stored.All(setting => !SystemSettings.Has(setting.Path) || SystemSettings.Read(setting.Path) == setting.Value),
+            () => stored.All(setting => !SystemSettings.Exists(setting.Path) || SystemSettings.Read(setting.Path) == setting.Value),
             () =>
             {
                 foreach (var (path, value) in SettingsOf(name))

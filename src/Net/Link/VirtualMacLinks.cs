@@ -6,5 +6,5 @@ namespace HaActors.Net.Link;
 public static class VirtualMacLinks
 {
     /// <summary>Names of the links in the calling thread's network namespace that any run of this program has created.</summary>
-    public static ImmutableHashSet<string> Names() => [.. VirtualLinks.Names()];
+    public static ImmutableHashSet<string> ListNames() => [.. VirtualLinks.ListNames()];
 }

@@ -8,5 +8,5 @@ public static class HostText
     public static string WithoutBrackets(string host) => host.Trim('[', ']');
 
     /// <summary>Whether HOST:PORT is on the host with this address.</summary>
-    public static bool IsOn(string endpoint, string host) => endpoint.StartsWith($"{WithBrackets(host)}:", StringComparison.Ordinal);
+    public static bool IsOnHost(string endpoint, string host) => endpoint.StartsWith($"{WithBrackets(host)}:", StringComparison.Ordinal);
 }

@@ -30,7 +30,7 @@ public sealed class UserList
     internal byte[]? FindVerified(ReadOnlySpan<byte> credentials)
     {
         Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
-        Digest(credentials, digest);
+        ComputeDigest(credentials, digest);
         return Find(credentials) is { } user && CryptographicOperations.FixedTimeEquals(user.Verified, digest) ? user.Name : null;
     }
 
@@ -46,7 +46,7 @@ public sealed class UserList
         if ((user?.Hash ?? _decoyHash) is not { } hash || !matches(password, hash) || user is null)
             return null;
         var digest = new byte[SHA256.HashSizeInBytes];
-        Digest(credentials, digest);
+        ComputeDigest(credentials, digest);
         user.Verified = digest;
         return user.Name;
     }
@@ -61,7 +61,7 @@ public sealed class UserList
         return _users.TryGetValue(name[..length], out var user) ? user : null;
     }
 
-    private void Digest(ReadOnlySpan<byte> credentials, Span<byte> digest)
+    private void ComputeDigest(ReadOnlySpan<byte> credentials, Span<byte> digest)
     {
         Span<byte> salted = stackalloc byte[_salt.Length + credentials.Length];
         _salt.CopyTo(salted);

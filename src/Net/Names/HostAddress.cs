@@ -18,7 +18,7 @@ public sealed record HostAddress(IPAddress? Address, string Failure)
     /// Otherwise picks the first IPv4 address, and an IPv6 address only if there is none.
     /// </summary>
     /// <param name="found">At least one address.</param>
-    internal HostAddress After(IPAddress[] found) => new(
+    internal HostAddress AfterLookup(IPAddress[] found) => new(
         found.FirstOrDefault(address => address.Equals(Address))
             ?? found.FirstOrDefault(address => address.AddressFamily == AddressFamily.InterNetwork)
             ?? found[0],

@@ -33,7 +33,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     /// <summary>
     /// The addresses of the last successful lookup, in numeric order. Returns the same array instance until the addresses change.
     /// </summary>
-    public ImmutableArray<IPAddress> Addresses()
+    public ImmutableArray<IPAddress> GetAddresses()
     {
         lock (_gate)
             return _addresses;
@@ -60,9 +60,9 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
 
     private void LookUp()
     {
-        var (before, addresses) = (_current, Addresses());
+        var (before, addresses) = (_current, GetAddresses());
         var now = Resolve(ref addresses);
-        var hasChanged = now != before || addresses != Addresses();
+        var hasChanged = now != before || addresses != GetAddresses();
         TaskCompletionSource<HostAddress> ended;
         lock (_gate)
         {
@@ -88,7 +88,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
                 .ThenBy(address => Convert.ToHexString(address.GetAddressBytes()), StringComparer.Ordinal).ToImmutableArray();
             if (!ordered.SequenceEqual(addresses))
                 addresses = ordered;
-            return _current.After(found);
+            return _current.AfterLookup(found);
         }
         catch (Exception error)
         {

@@ -21,33 +21,34 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
 
     public HostAddress Find(string host)
     {
-        if (Literal(host) is { } literal)
+        if (ParseIpLiteral(host) is { } literal)
             return literal;
-        var name = NameOf(host);
+        var name = GetOrAddName(host);
         var known = name.Current;
         if (known.Address is null || host.Split('/') is not [_, var position, var size])
             return known;
 
-        return Templates.AddressOf(name.Name, Number(position), Number(size), name.Addresses) is { } address
+        return Templates.AddressOf(name.Name, ParseNumber(position), ParseNumber(size), name.GetAddresses) is { } address
             ? known with { Address = address }
-            : new HostAddress(null, $"{name.Name} has {name.Addresses().Length} addresses, and none is left for server {position}");
+            : new HostAddress(null, $"{name.Name} has {name.GetAddresses().Length} addresses, and none is left for server {position}");
     }
 
     public async Task<HostAddress> FindAsync(string host)
     {
-        if (Literal(host) is null)
-            await NameOf(host).RenewAsync().ConfigureAwait(false);
+        if (ParseIpLiteral(host) is null)
+            await GetOrAddName(host).RenewAsync().ConfigureAwait(false);
         return Find(host);
     }
 
     public IDisposable Watch(IEnumerable<string> hosts, Action changed) =>
-        new Subscription([.. hosts.Where(host => Literal(host) is null).Select(NameOf).Distinct()], changed, Templates, _time);
+        new Subscription([.. hosts.Where(host => ParseIpLiteral(host) is null).Select(GetOrAddName).Distinct()], changed, Templates, _time);
 
-    private HostName NameOf(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
+    private HostName GetOrAddName(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
 
-    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+    private static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
-    private static HostAddress? Literal(string host) => IPAddress.TryParse(host, out var address) ? new HostAddress(address, "") : null;
+    private static HostAddress? ParseIpLiteral(string host) =>
+        IPAddress.TryParse(host, out var address) ? new HostAddress(address, "") : null;
 
     private sealed class Subscription : IDisposable
     {

@@ -19,7 +19,7 @@ public sealed class TemplateRegistry(TimeProvider time)
     public event Action<TemplateAssignment>? Changed;
 
     /// <summary>The assignments that this process has used.</summary>
-    public ImmutableArray<TemplateAssignment> InUse()
+    public ImmutableArray<TemplateAssignment> GetUsedAssignments()
     {
         lock (_lock)
             return [.. _templates.Values.Where(template => !template.Found.IsDefault).Select(template => template.Shared)];
@@ -58,7 +58,7 @@ public sealed class TemplateRegistry(TimeProvider time)
         IPAddress? address;
         lock (_lock)
         {
-            var template = TemplateOf(host.ToLowerInvariant(), size);
+            var template = GetOrAddTemplate(host.ToLowerInvariant(), size);
             // Publish only after the DNS result changes, never after a merge. Otherwise nodes with different name servers would overwrite
             // each other's assignments forever.
             if (found() is var addresses && addresses != template.Found)
@@ -81,7 +81,7 @@ public sealed class TemplateRegistry(TimeProvider time)
         return template.Shared;
     }
 
-    private Template TemplateOf(string host, int size)
+    private Template GetOrAddTemplate(string host, int size)
     {
         if (_templates.TryGetValue((host, size), out var known))
             return known;

@@ -96,7 +96,7 @@ internal sealed unsafe partial class Epoll : IDisposable
 
     /// <summary>Sleeps about 70 µs to let events accumulate, then polls.</summary>
     /// <returns>How many events to read.</returns>
-    public int Gather()
+    public int PollAfterDelay()
     {
         // The kernel adds up to 50 µs (PR_SET_TIMERSLACK).
         var time = stackalloc long[] { 0, 20_000 };
@@ -143,7 +143,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     private void Control(int operation, int fd, EpollEvents events, ulong token)
     {
         if (!TryControl(operation, fd, events, token))
-            throw LinuxException.Last("epoll_ctl");
+            throw LinuxException.FromLastError("epoll_ctl");
     }
 
     private bool TryControl(int operation, int fd, EpollEvents events, ulong token)

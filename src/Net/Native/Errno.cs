@@ -24,6 +24,6 @@ internal static class Errno
     public const int InProgress = 115;              // EINPROGRESS
 
     /// <summary>Whether a connection failed for lack of a local resource. EADDRNOTAVAIL means that no port is free (connect(2)).</summary>
-    public static bool IsShortage(int error) =>
+    public static bool IsOutOfResources(int error) =>
         error is TooManyFiles or TooManyFilesInSystem or OutOfMemory or NoBufferSpace or AddressNotAvailable;
 }

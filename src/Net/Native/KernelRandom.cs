@@ -14,7 +14,7 @@ internal static unsafe partial class KernelRandom
         ArgumentOutOfRangeException.ThrowIfGreaterThan(length, MaxLength);
         var bytes = new byte[length];
         fixed (byte* start = bytes)
-            return getrandom(start, (nuint)length, 0) == length ? bytes : throw LinuxException.Last("getrandom");
+            return getrandom(start, (nuint)length, 0) == length ? bytes : throw LinuxException.FromLastError("getrandom");
     }
 
     [LibraryImport(FileDescriptor.Libc)]

@@ -13,8 +13,8 @@ public sealed class LinuxException(string operation, int errno)
     /// Passes a result through, or throws if it is negative. Call it right after a function that was not declared with
     /// SetLastError: it reads the thread's errno.
     /// </summary>
-    internal static int Check(int result, string operation) => result >= 0 ? result : throw Last(operation);
+    internal static int Check(int result, string operation) => result >= 0 ? result : throw FromLastError(operation);
 
     /// <summary>The exception for the thread's errno.</summary>
-    internal static LinuxException Last(string operation) => new(operation, Marshal.GetLastSystemError());
+    internal static LinuxException FromLastError(string operation) => new(operation, Marshal.GetLastSystemError());
 }

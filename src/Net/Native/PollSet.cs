@@ -21,7 +21,7 @@ internal sealed unsafe partial class PollSet
     /// <param name="nanoseconds">Negative for no timeout.</param>
     public void Wait(long nanoseconds)
     {
-        var time = new Time { Seconds = nanoseconds / NanosecondsPerSecond, Nanoseconds = nanoseconds % NanosecondsPerSecond };
+        var time = new TimeSpec { Seconds = nanoseconds / NanosecondsPerSecond, Nanoseconds = nanoseconds % NanosecondsPerSecond };
         fixed (Entry* entries = _entries)
             _ = ppoll(entries, (nuint)_entries.Length, nanoseconds < 0 ? null : &time, null);
     }
@@ -30,7 +30,7 @@ internal sealed unsafe partial class PollSet
     public bool IsReady(int index) => _entries[index].Result != 0;
 
     [LibraryImport(FileDescriptor.Libc)]
-    private static partial int ppoll(Entry* entries, nuint count, Time* timeout, void* signalMask);
+    private static partial int ppoll(Entry* entries, nuint count, TimeSpec* timeout, void* signalMask);
 
     /// <summary>struct pollfd.</summary>
     [StructLayout(LayoutKind.Sequential)]
@@ -43,7 +43,7 @@ internal sealed unsafe partial class PollSet
 
     /// <summary>struct timespec of 64-bit systems.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    private struct Time
+    private struct TimeSpec
     {
         public long Seconds;
         public long Nanoseconds;

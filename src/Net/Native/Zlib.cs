@@ -43,7 +43,7 @@ internal sealed unsafe partial class Zlib : IDisposable
     /// <param name="destination">Must have room for the input length plus 64 bytes.</param>
     /// <returns>The number of bytes written.</returns>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public int Write(byte* bytes, int count, Span<byte> destination, bool isEnd)
+    public int Compress(byte* bytes, int count, Span<byte> destination, bool isEnd)
     {
         fixed (byte* start = destination)
         {

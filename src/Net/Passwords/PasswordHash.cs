@@ -13,7 +13,7 @@ public static partial class PasswordHash
     public static bool IsAvailable => Crypt.IsInstalled;
 
     /// <summary>True for a complete hash of a supported method.</summary>
-    public static bool IsSupported(string hash) => Format().IsMatch(hash);
+    public static bool IsSupported(string hash) => HashFormatRegex().IsMatch(hash);
 
     /// <summary>Hashes a password with SHA-512-crypt and a random salt.</summary>
     /// <exception cref="ArgumentException">The password is longer than 511 bytes or contains a zero byte.</exception>
@@ -35,5 +35,5 @@ public static partial class PasswordHash
              | 1\$ [^$:\s]{0,8}\$ [./0-9A-Za-z]{22} )\z
         """,
         RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Format();
+    private static partial Regex HashFormatRegex();
 }

@@ -33,7 +33,7 @@ internal sealed class PasswordVerifier
         // Half of the queue is reserved for clients that have nothing else in it.
         if (rank > MaxWaitingPerClient || waiting > (rank == 1 ? MaxWaiting : MaxWaiting / 2))
         {
-            Uncount(check);
+            DecrementWaiting(check);
             return false;
         }
 
@@ -52,7 +52,7 @@ internal sealed class PasswordVerifier
             if (queue.TryDequeue(out var check, out _))
             {
                 check.Run();
-                Uncount(check);
+                DecrementWaiting(check);
             }
             else
             {
@@ -61,7 +61,7 @@ internal sealed class PasswordVerifier
         }
     }
 
-    private void Uncount(PasswordCheck check)
+    private void DecrementWaiting(PasswordCheck check)
     {
         Interlocked.Decrement(ref _waitingByClient[check.Client]);
         Interlocked.Decrement(ref _waiting);

@@ -13,7 +13,7 @@ internal sealed class CallBudget(int callsPerHour, TimeProvider time)
     private TimeSpan _updatedAt;
     private TimeSpan _pausedUntil;
 
-    public bool TrySpend(bool isUrgent)
+    public bool TryAcquire(bool isUrgent)
     {
         lock (_lock)
         {

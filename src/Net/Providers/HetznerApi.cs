@@ -40,7 +40,7 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
     {
         var token = TokenFile.Read(settings, out var fault) ?? throw new ProviderException($"{settings.TokenFile} {fault}");
         if (_rejected is { } rejected && rejected.Token == token && time.GetElapsedTime(rejected.At) < LoginPause)
-            throw Unauthorized();
+            throw UnauthorizedError();
 
         using var response = await RequestAsync(path, content, token, cancel).ConfigureAwait(false);
         var body = Parse(await response.Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false));
@@ -52,7 +52,7 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
         {
             if (settings.Type == ProviderType.HetznerDedicated)
                 _rejected = new RejectedLogin(token, time.GetTimestamp());
-            throw Unauthorized();
+            throw UnauthorizedError();
         }
 
         // The Robot API reports its rate limit with status 403.
@@ -96,7 +96,7 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
         }
     }
 
-    private ProviderException Unauthorized() => new($"HTTP 401: the provider rejects the credentials in {settings.TokenFile}");
+    private ProviderException UnauthorizedError() => new($"HTTP 401: the provider rejects the credentials in {settings.TokenFile}");
 
     private static JsonObject? Parse(byte[] body)
     {

@@ -37,7 +37,7 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
         while ((string?)action["status"] == "running")
         {
             await Task.Delay(settings.Timings.RetryInterval / 2, time, cancel).ConfigureAwait(false);
-            if (budget.TrySpend(isUrgent: true))
+            if (budget.TryAcquire(isUrgent: true))
                 action = (await api.SendAsync($"/actions/{(long)action["id"]!}", null, cancel).ConfigureAwait(false))["action"]!;
         }
 
@@ -54,7 +54,7 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
                 return found;
             if (list["meta"]?["pagination"]?["next_page"] is null)
                 break;
-            while (!budget.TrySpend(isUrgent: true))
+            while (!budget.TryAcquire(isUrgent: true))
                 await Task.Delay(settings.Timings.RetryInterval, time, cancel).ConfigureAwait(false);
         }
 

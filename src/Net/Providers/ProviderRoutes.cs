@@ -11,7 +11,7 @@ namespace HaActors.Net.Providers;
 /// Keeps the providers' routes pointing to this node for the VIPs that it owns. One per process. It follows the redundancy engine
 /// directly, so it continues through reloads and restarts of the actor system. Idle until a VIP has a provider. Thread-safe.
 /// </summary>
-public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, TimeProvider time) : IDisposable
+public sealed class ProviderRoutes(IRedundancyEngine engine, SegmentMonitor wire, TimeProvider time) : IDisposable
 {
     private readonly Lock _lock = new();
     private readonly HashSet<string> _owned = [];
@@ -47,7 +47,7 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, T
 
             if (routed.Count > 0 && _subscription is null)
             {
-                wire.Changed += OnWireChanged;
+                wire.Changed += OnSegmentChanged;
                 _subscription = engine.Subscribe(OnTransition);
             }
         }
@@ -58,15 +58,15 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, T
     }
 
     /// <summary>Makes the owner query a VIP's routes now, because another node may have claimed them.</summary>
-    public void Suspect(string vip)
+    public void RecheckRoutes(string vip)
     {
         lock (_lock)
-            RoutesOf(vip).ForEach(route => route.Suspect());
+            RoutesOf(vip).ForEach(route => route.RecheckRoute());
     }
 
     public void Dispose()
     {
-        wire.Changed -= OnWireChanged;
+        wire.Changed -= OnSegmentChanged;
         _subscription?.Dispose();
         Configure("", []);
     }
@@ -98,13 +98,13 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, WireMonitor wire, T
         Publish();
     }
 
-    private void OnWireChanged()
+    private void OnSegmentChanged()
     {
         lock (_lock)
         {
             var adverts = wire.Current.RivalAdverts;
             foreach (var (vip, _) in adverts.Except(_rivalAdverts))
-                RoutesOf(vip).ForEach(route => route.OnRivalAdvert());
+                RoutesOf(vip).ForEach(route => route.OnCompetingAdvert());
             _rivalAdverts = adverts;
         }
     }

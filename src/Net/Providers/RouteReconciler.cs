@@ -62,13 +62,13 @@ internal sealed class RouteReconciler : IDisposable
 
     public void SetOwner(bool isOwner) => Update(() => _state.SetOwner(isOwner, Now));
 
-    public void Suspect() => Update(() => _state.Suspect(Now));
+    public void RecheckRoute() => Update(() => _state.ScheduleRecheck(Now));
 
-    public void OnRivalAdvert() => Update(() =>
+    public void OnCompetingAdvert() => Update(() =>
     {
         if (Now >= _conflictEndsAt)
-            _state.Suspect(Now);
-        _state.Watch(Now);
+            _state.ScheduleRecheck(Now);
+        _state.StartFastPolling(Now);
         _conflictEndsAt = Now + ConflictGap;
     });
 
@@ -124,7 +124,7 @@ internal sealed class RouteReconciler : IDisposable
                 return null;
             }
 
-            if (!_account.Budget.TrySpend(call.IsUrgent))
+            if (!_account.Budget.TryAcquire(call.IsUrgent))
             {
                 if (call.IsUrgent)
                     _state.OnThrottled();

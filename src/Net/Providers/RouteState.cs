@@ -95,21 +95,21 @@ internal sealed class RouteState(ProviderSettings provider)
             return;
 
         (_isOwner, _ownerSince, _isVerified, _isElsewhere) = (isOwner, now, false, false);
-        Suspect(now);
+        ScheduleRecheck(now);
     }
 
     /// <summary>Requests a query, because another node may have claimed the address or may still be claiming it.</summary>
-    public void Suspect(TimeSpan now)
+    public void ScheduleRecheck(TimeSpan now)
     {
         if (!_isOwner)
             return;
 
         (_isSuspect, _isQueryWanted, _recentClaims, _nextClaimAt) = (true, true, 0, default);
-        Watch(now);
+        StartFastPolling(now);
     }
 
     /// <summary>Switches to the short query interval for the maximum duration of a claim that starts now.</summary>
-    public void Watch(TimeSpan now) => _watchUntil = now + Timings.Timeout;
+    public void StartFastPolling(TimeSpan now) => _watchUntil = now + Timings.Timeout;
 
     /// <summary>Applies changed settings. Earlier query results are discarded if the API, account or program has changed.</summary>
     public void SetProvider(ProviderSettings next, TimeSpan now)
@@ -159,7 +159,7 @@ internal sealed class RouteState(ProviderSettings provider)
     {
         (Error, _failures, _lastCallAt, _isQueryWanted) = ("", 0, now, true);
         OnClaimEnded(now);
-        Watch(now);
+        StartFastPolling(now);
     }
 
     public void OnFailed(ProviderCall call, string error, TimeSpan now)

@@ -78,7 +78,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     public bool AcceptTls(TlsTerminator terminator) => TryStartTls(terminator.Accept(Fd), terminator);
 
     /// <summary>Starts TLS as the client. Returns false if out of memory.</summary>
-    public bool ConnectTls(TlsPeer peer) => TryStartTls(peer.Connect(Fd), peer);
+    public bool ConnectTls(TlsClientState peer) => TryStartTls(peer.Connect(Fd), peer);
 
     /// <summary>Appends this connection's TLS details to a PROXY protocol v2 header.</summary>
     /// <returns>The header's new length.</returns>
@@ -195,7 +195,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>
     /// Reads and discards a bounded amount of the available data. Returns true if the peer has closed or the connection has failed.
     /// </summary>
-    public bool Discard()
+    public bool DiscardInput()
     {
         for (var turn = 0; Readable && turn < MaxDiscardReads; turn++)
         {
@@ -284,7 +284,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
             // Omitting close_notify signals truncation to the peer.
             if (!abort && !_hasSentCloseNotify)
                 ShutdownSend();
-            (_tlsContext as TlsPeer)?.SaveSession(_tls);
+            (_tlsContext as TlsClientState)?.SaveSession(_tls);
             OpenSsl.Free(_tls);
             (_tls, _tlsContext) = (0, null);
         }
@@ -344,7 +344,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
         (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
         _awaitsFirstTlsData = result != TlsResult.Done;
         // Only TLS 1.3 session tickets may be held back. The client is waiting for any other handshake message.
-        if (_awaitsFirstTlsData || OpenSsl.Version(_tls) != (int)TlsVersion.Tls13)
+        if (_awaitsFirstTlsData || OpenSsl.GetTlsVersion(_tls) != (int)TlsVersion.Tls13)
             Uncork();
         return result;
     }
@@ -366,7 +366,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
         Readable = false;
         if (result == TlsResult.WantsWrite)
             WaitForWritable();
-        return result == TlsResult.Ended ? 0 : Fail(result);
+        return result == TlsResult.Ended ? 0 : FailWithErrno(result);
     }
 
     // Sends records until the data is sent or the socket is full. OpenSSL writes only one record per call, and callers would mistake such a
@@ -385,7 +385,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
             if (result is TlsResult.WantsRead or TlsResult.WantsWrite && all > 0)
                 break;
             if (result != TlsResult.Done)
-                return Fail(result);
+                return FailWithErrno(result);
             all += sent;
         }
 
@@ -393,7 +393,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return all;
     }
 
-    private static int Fail(TlsResult result)
+    private static int FailWithErrno(TlsResult result)
     {
         Marshal.SetLastSystemError(result is TlsResult.WantsRead or TlsResult.WantsWrite ? Errno.Again : Errno.ConnectionReset);
         return -1;

@@ -44,8 +44,8 @@ public sealed class DataPlane : IDataPlane
     private readonly ViolationLog _violations = new();
     private readonly Timer _rateTimer;
     private readonly Timer _kernelPollTimer;
-    private readonly KernelCounts _kernelBaseline = KernelCounts.Read();
-    private volatile KernelCounts _kernel = KernelCounts.None;
+    private readonly ListenQueueCounters _kernelBaseline = ListenQueueCounters.Read();
+    private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
     private readonly SessionLog? _log;
     private bool _holdsBinds;
     private bool _disposed;
@@ -76,7 +76,8 @@ public sealed class DataPlane : IDataPlane
         foreach (var loop in _loops)
             loop.Start();
         _rateTimer = new Timer(_ => SampleRates());
-        _kernelPollTimer = new Timer(_ => _kernel = KernelCounts.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
+        _kernelPollTimer =
+            new Timer(_ => _kernel = ListenQueueCounters.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
     }
 
     public ClientGuard Guard { get; } = new();
@@ -98,7 +99,7 @@ public sealed class DataPlane : IDataPlane
             var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, Certificates);
             // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
-            ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Of(frontend, loop))];
+            ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Create(frontend, loop))];
             var added = OpenMissingBinds(frontend);
             // A reload may give one frontend's port to another frontend. The listening sockets are then moved, so that their accept queues
             // and pending handshakes survive.
@@ -114,12 +115,12 @@ public sealed class DataPlane : IDataPlane
             _frontends[frontend.Name] = shared;
             shared.Settings = frontend;
 
-            OnEveryLoop((loop, i) =>
+            RunOnEveryLoop((loop, i) =>
             {
                 var local = shared.Loops[i];
                 local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
                 foreach (var sockets in added.Values)
-                    loop.Listen(local, sockets[i]);
+                    loop.AddListener(local, sockets[i]);
                 foreach (var (former, _, sockets) in taken)
                     loop.MoveListener(former.Loops[i], local, sockets[i]);
             });
@@ -130,7 +131,7 @@ public sealed class DataPlane : IDataPlane
             }
 
             if (!_holdsBinds)
-                CloseSurplus(shared);
+                CloseRemovedBinds(shared);
             foreach (var socket in shared.Binds.Values.SelectMany(sockets => sockets))
                 ListenSockets.ApplySettings(socket, frontend);
             foreach ((var endpoint, var sockets) in added)
@@ -167,7 +168,7 @@ public sealed class DataPlane : IDataPlane
                 return;
             _holdsBinds = false;
             foreach (var shared in _frontends.Values)
-                CloseSurplus(shared);
+                CloseRemovedBinds(shared);
             UpdateGuardedPorts();
         }
     }
@@ -184,7 +185,7 @@ public sealed class DataPlane : IDataPlane
                 pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
             var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
             // No need to wait: a connection that arrives meanwhile may still use a server of the previous pool.
-            PostToEveryLoop((loop, _) => loop.Backend(pool.Name).Replace(plan));
+            PostToEveryLoop((loop, _) => loop.GetBackend(pool.Name).ReplacePool(plan));
         }
     }
 
@@ -205,18 +206,18 @@ public sealed class DataPlane : IDataPlane
         {
             var killed = 0;
             if (!_disposed)
-                OnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.Kill(filter, outcome)));
+                RunOnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.KillSessions(filter, outcome)));
             return killed;
         }
     }
 
-    public ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max)
+    public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max)
     {
         lock (_lock)
         {
             var found = new ConcurrentBag<SessionInfo>();
             if (!_disposed)
-                OnEveryLoop((loop, _) => loop.List(filter, max, found));
+                RunOnEveryLoop((loop, _) => loop.ListSessions(filter, max, found));
             return [.. found.OrderBy(session => session.Id).Take(max)];
         }
     }
@@ -227,19 +228,19 @@ public sealed class DataPlane : IDataPlane
             return _stick.TakeChanges(max);
     }
 
-    public StickPage ReadStick(string? backend, StickCursor from, int max)
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int max)
     {
         lock (_lock)
             return _stick.Read(backend, from, max);
     }
 
-    public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries)
+    public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries)
     {
         lock (_lock)
             return _stick.Merge(entries);
     }
 
-    public IReadOnlyList<StickTableInfo> StickTables()
+    public IReadOnlyList<StickTableInfo> ListStickTables()
     {
         lock (_lock)
             return _stick.Describe();
@@ -252,7 +253,7 @@ public sealed class DataPlane : IDataPlane
             if (_disposed || _loops.All(loop => loop.Failures.IsEmpty))
                 return [];
             FailureRecorder[] recorders = [.. _loops.Select(_ => new FailureRecorder())];
-            OnEveryLoop((loop, i) => (loop.Failures, recorders[i]) = (recorders[i], loop.Failures));
+            RunOnEveryLoop((loop, i) => (loop.Failures, recorders[i]) = (recorders[i], loop.Failures));
             return [.. recorders.SelectMany(recorder => recorder.Read())];
         }
     }
@@ -277,7 +278,7 @@ public sealed class DataPlane : IDataPlane
             foreach (var shared in _frontends.Values)
                 shared.ResetPeaks();
             // Reset on each loop's own thread, because only that loop may write to its counter cells.
-            OnEveryLoop((_, i) =>
+            RunOnEveryLoop((_, i) =>
             {
                 foreach (var shared in _backends.Values)
                     shared.ResetPeaks(i);
@@ -285,13 +286,13 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    public DataPlaneCounters Read()
+    public DataPlaneCounters ReadCounters()
     {
         lock (_lock)
         {
             return new DataPlaneCounters(
-                [.. _frontends.Select(entry => entry.Value.Read(entry.Key))],
-                [.. _backends.Values.Select(shared => shared.Read())])
+                [.. _frontends.Select(entry => entry.Value.ReadCounters(entry.Key))],
+                [.. _backends.Values.Select(shared => shared.ReadCounters())])
             {
                 LostLogLines = _log?.Dropped ?? 0,
                 Places = _sessionLimit.MaxSessions,
@@ -308,7 +309,7 @@ public sealed class DataPlane : IDataPlane
     internal (int Buffers, int Pipes) GetHeldResources()
     {
         (var buffers, var pipes) = (0, 0);
-        OnEveryLoop((loop, _) =>
+        RunOnEveryLoop((loop, _) =>
         {
             Interlocked.Add(ref buffers, loop.Memory.HeldBuffers + loop.Streams.Memory.HeldBlocks + loop.Streams.Memory.HeldSegments);
             Interlocked.Add(ref pipes, loop.Memory.HeldPipes);
@@ -342,9 +343,9 @@ public sealed class DataPlane : IDataPlane
         lock (_lock)
         {
             foreach (var shared in _frontends.Values)
-                shared.Sample();
+                shared.SampleRates();
             foreach (var shared in _backends.Values)
-                shared.Sample();
+                shared.SampleRates();
         }
     }
 
@@ -370,16 +371,16 @@ public sealed class DataPlane : IDataPlane
         }
     }
 
-    private void CloseSurplus(SharedFrontend shared) => CloseBinds(shared, [.. shared.Binds.Keys.Except(shared.Settings!.Binds)]);
+    private void CloseRemovedBinds(SharedFrontend shared) => CloseBinds(shared, [.. shared.Binds.Keys.Except(shared.Settings!.Binds)]);
 
     private void CloseBinds(SharedFrontend shared, ImmutableArray<IPEndPoint> endpoints)
     {
         if (endpoints.IsEmpty)
             return;
-        OnEveryLoop((loop, i) =>
+        RunOnEveryLoop((loop, i) =>
         {
             foreach (var endpoint in endpoints)
-                loop.Unlisten(shared.Loops[i], shared.Binds[endpoint][i]);
+                loop.RemoveListener(shared.Loops[i], shared.Binds[endpoint][i]);
         });
         foreach (var endpoint in endpoints)
             shared.Binds.Remove(endpoint);
@@ -388,7 +389,7 @@ public sealed class DataPlane : IDataPlane
     /// <summary>
     /// Runs a change on every loop and waits until all have applied it. This takes one iteration of each loop, a few microseconds.
     /// </summary>
-    internal void OnEveryLoop(Action<EventLoop, int> change)
+    internal void RunOnEveryLoop(Action<EventLoop, int> change)
     {
         // The countdown is never disposed, because an event loop may still signal it after the wait has timed out.
         var done = new CountdownEvent(_loops.Length);
@@ -413,7 +414,7 @@ public sealed class DataPlane : IDataPlane
                 if (shared.Settings?.Tls is not { } settings || shared.Loops[0].Tls is not { } previous || !previous.IsOutdated(settings))
                     continue;
                 var renewed = new TlsTerminator(name, settings, TicketKeys, Certificates, previous);
-                OnEveryLoop((_, i) => shared.Loops[i].Tls = renewed);
+                RunOnEveryLoop((_, i) => shared.Loops[i].Tls = renewed);
             }
 
             foreach (var pool in _backends.Values.Select(shared => shared.PoolWithCertificate).OfType<ServerPool>())

@@ -83,7 +83,7 @@ internal sealed class EventLoop
         HttpSessions = new SocketTable<HttpSession>(index => new HttpSession(this, index));
         Streams = new Http2LoopState(this, budget, violations);
         ServerConnections = new SocketTable<ServerConnection>(index => new ServerConnection(this, index));
-        Epoll.Add(_wake.Fd, EpollEvents.In, Token(TokenKind.Wake, 0));
+        Epoll.Add(_wake.Fd, EpollEvents.In, CreateToken(TokenKind.Wake, 0));
         _thread = new Thread(Run) { Name = $"ha-loop-{index}", IsBackground = true };
     }
 
@@ -130,7 +130,7 @@ internal sealed class EventLoop
     /// <summary>The last value passed to <see cref="IDataPlane.SetStopping"/>.</summary>
     public bool IsNodeStopping { get; set; }
 
-    public static uint Token(TokenKind kind, int index) => ((uint)index << KindBits) | (uint)kind;
+    public static uint CreateToken(TokenKind kind, int index) => ((uint)index << KindBits) | (uint)kind;
 
     public void Start() => _thread.Start();
 
@@ -165,9 +165,9 @@ internal sealed class EventLoop
     /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
     /// thread, but the result belongs to the loop.
     /// </summary>
-    public LoopBackend Backend(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), this);
+    public LoopBackend GetBackend(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), this);
 
-    public void Listen(LoopFrontend frontend, int fd)
+    public void AddListener(LoopFrontend frontend, int fd)
     {
         var index = _listeners.IndexOf(null);
         if (index < 0)
@@ -176,20 +176,20 @@ internal sealed class EventLoop
             _listeners.Add(null);
         }
 
-        var listener = new Listener(this, frontend, fd, Token(TokenKind.Listener, index));
+        var listener = new Listener(this, frontend, fd, CreateToken(TokenKind.Listener, index));
         _listeners[index] = listener;
         frontend.Listeners.Add(listener);
         listener.Start();
     }
 
-    public void Unlisten(LoopFrontend frontend, int fd)
+    public void RemoveListener(LoopFrontend frontend, int fd)
     {
         if (frontend.Listeners.Find(each => each.Fd == fd) is not { } listener)
             return;
         frontend.Listeners.Remove(listener);
         _listeners[_listeners.IndexOf(listener)] = null;
         listener.Close();
-        EndIdleIfClosed(frontend);
+        CloseIdleClientsIfClosed(frontend);
     }
 
     /// <summary>Gives a listening socket to another frontend.</summary>
@@ -200,10 +200,10 @@ internal sealed class EventLoop
         from.Listeners.Remove(listener);
         to.Listeners.Add(listener);
         listener.MoveTo(to);
-        EndIdleIfClosed(from);
+        CloseIdleClientsIfClosed(from);
     }
 
-    private void EndIdleIfClosed(LoopFrontend frontend)
+    private void CloseIdleClientsIfClosed(LoopFrontend frontend)
     {
         if (!frontend.IsClosed)
             return;
@@ -216,7 +216,7 @@ internal sealed class EventLoop
 
     /// <summary>Ends the sessions that match the filter.</summary>
     /// <returns>The number of sessions ended.</returns>
-    public int Kill(SessionFilter filter, SessionOutcome outcome)
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome)
     {
         var killed = 0;
         foreach (var session in Sessions.Where(session => session.Matches(filter)))
@@ -229,7 +229,7 @@ internal sealed class EventLoop
     }
 
     /// <summary>Adds the sessions that match the filter to a collection.</summary>
-    public void List(SessionFilter filter, int max, ConcurrentBag<SessionInfo> into)
+    public void ListSessions(SessionFilter filter, int max, ConcurrentBag<SessionInfo> into)
     {
         foreach (var session in Sessions.Where(session => session.Matches(filter)).Take(max))
             into.Add(session.Describe(Now));
@@ -273,7 +273,7 @@ internal sealed class EventLoop
             Now = Environment.TickCount64;
             for (var i = 0; i < count; i++)
                 Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
-            Resume();
+            ResumeYielded();
             Wheel.Advance(Now);
             eventsSinceFlush = Streams.HasPendingFlush ? eventsSinceFlush + count : count;
             Streams.Flush(mayHoldBack: count > 0 && eventsSinceFlush < EventsPerFlush);
@@ -296,7 +296,7 @@ internal sealed class EventLoop
         // times.
         var holdsBack = Streams.HasPendingFlush;
         ref var coalescer = ref holdsBack ? ref _responseCoalescer : ref _coalescer;
-        var count = coalescer.IsCoalescing ? Epoll.Gather() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));
+        var count = coalescer.IsCoalescing ? Epoll.PollAfterDelay() : Epoll.Wait(holdsBack ? 0 : Wheel.TimeoutMilliseconds(Now));
         coalescer.RecordBatch(count);
         return count;
     }
@@ -326,7 +326,7 @@ internal sealed class EventLoop
         }
     }
 
-    private void Resume()
+    private void ResumeYielded()
     {
         if (_yielded.Count == 0)
             return;

@@ -18,15 +18,15 @@ internal class HttpStage(HttpRuleSettings settings, EventLoop loop, bool seesCha
 
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
     public ReservedHeaders? Reserved { get; protected init; } =
-        ReservedHeaders.Of(settings.Rules.SelectMany(rule => rule.IdentityHeaders()));
+        ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders()));
 
     public ErrorResponses Errors { get; } = new(settings.ErrorFiles);
 
     /// <summary>Null if responses are not compressed.</summary>
-    public Compression? Compression { get; } = Compression.Of(settings.Compression);
+    public Compression? Compression { get; } = Compression.Create(settings.Compression);
 
     /// <summary>Creates the stage of a backend. Returns null if nothing is configured, so that it costs nothing.</summary>
-    public static HttpStage? Of(HttpPoolSettings settings, EventLoop loop) =>
+    public static HttpStage? Create(HttpPoolSettings settings, EventLoop loop) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
             ? null
             : new HttpStage(settings, loop, seesChanges: true);

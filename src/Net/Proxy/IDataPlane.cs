@@ -51,7 +51,7 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Lists the matching open sessions.</summary>
     /// <param name="max">The maximum number to return.</param>
-    ImmutableArray<SessionInfo> Sessions(SessionFilter filter, int max);
+    ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max);
 
     /// <summary>Returns the stick table entries that this node's sessions changed since the last call.</summary>
     /// <param name="max">The approximate maximum; the next call returns the rest.</param>
@@ -60,13 +60,13 @@ public interface IDataPlane : IDisposable
     /// <summary>Reads a page of stick table entries, in no particular order.</summary>
     /// <param name="backend">Null for all backends.</param>
     /// <param name="max">The page size, at least 8.</param>
-    StickPage ReadStick(string? backend, StickCursor from, int max);
+    StickPage ReadStickEntries(string? backend, StickCursor from, int max);
 
     /// <summary>Merges entries from other nodes; the newer entry wins. The result does not depend on the order of merges.</summary>
     /// <returns>The entries of backends that have no table on this node, or none yet.</returns>
-    IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries);
+    IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries);
 
-    IReadOnlyList<StickTableInfo> StickTables();
+    IReadOnlyList<StickTableInfo> ListStickTables();
 
     /// <summary>The client limits and bans.</summary>
     ClientGuard Guard { get; }
@@ -84,7 +84,7 @@ public interface IDataPlane : IDisposable
     void ResetPeaks();
 
     /// <summary>Counters of every frontend, backend and server. Reads memory of the loops without stopping them.</summary>
-    DataPlaneCounters Read();
+    DataPlaneCounters ReadCounters();
 }
 
 /// <summary>A listening socket could not be opened. <see cref="Exception.Message"/> is one sentence for the operator.</summary>
@@ -112,7 +112,7 @@ public sealed record DataPlaneCounters(
     public int Places { get; init; }
     public int Descriptors { get; init; }
 
-    public KernelCounts Kernel { get; init; } = KernelCounts.None;
+    public ListenQueueCounters Kernel { get; init; } = ListenQueueCounters.None;
 
     public MemoryLoad Memory { get; init; }
 
@@ -206,7 +206,7 @@ public sealed record FrontendCounters(string Frontend, long Sessions, long Total
     public ImmutableArray<long> Offences { get; init; } = [0, 0, 0, 0, 0];
 
     /// <summary>The number of sessions that ended with an outcome.</summary>
-    public long OutcomeOf(SessionOutcome outcome) => Outcomes.Length > (int)outcome ? Outcomes[(int)outcome] : 0;
+    public long GetOutcomeCount(SessionOutcome outcome) => Outcomes.Length > (int)outcome ? Outcomes[(int)outcome] : 0;
 }
 
 /// <summary>Traffic of one server through this node.</summary>

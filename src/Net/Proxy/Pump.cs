@@ -122,7 +122,7 @@ internal sealed unsafe class Pump
                 _allRead = _remaining == 0;
                 break;
             case BodyKind.Chunked:
-                consumed = _chunked!.Filter.Run(Memory.InputWithMargin, at, count, out start, out length);
+                consumed = _chunked!.Filter.Process(Memory.InputWithMargin, at, count, out start, out length);
                 _allRead = _chunked!.Filter.IsComplete;
                 if (_chunked!.Filter.IsMalformed)
                     State = PumpState.Malformed;
@@ -166,7 +166,7 @@ internal sealed unsafe class Pump
     /// <summary>Moves as much data as possible.</summary>
     public PumpState Run()
     {
-        var state = Move();
+        var state = TransferData();
         if (_promisedMore && state != PumpState.Yielded)
         {
             _promisedMore = false;
@@ -176,7 +176,7 @@ internal sealed unsafe class Pump
         return state;
     }
 
-    private PumpState Move()
+    private PumpState TransferData()
     {
         ExcessLength = 0;
         for (var turn = 0; !IsDone; turn++)
@@ -187,7 +187,7 @@ internal sealed unsafe class Pump
                 continue;
             if (_allRead)
             {
-                _sink?.Stream?.RelayEnd();
+                _sink?.Stream?.ForwardEndOfStream();
                 State = !AwaitsTrailers ? PumpState.Finished : _source.Stream!.IsTruncated ? PumpState.SourceBroken : PumpState.Waiting;
                 break;
             }

@@ -88,7 +88,7 @@ internal abstract class Session : WheelTimer, IResumable
         && (filter.Id is null || filter.Id == Id)
         && (filter.Frontend is null || filter.Frontend == Frontend.Name)
         && (filter.Backend is not null
-            ? Uses(filter.Backend, filter.Server)
+            ? BelongsTo(filter.Backend, filter.Server)
             : filter.Server is null || Exchange.Server?.Name == filter.Server);
 
     /// <summary>Describes the session for a listing.</summary>
@@ -109,7 +109,7 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>
     /// Counts the session as an open connection of its client until it ends. Only the first table that tracks it applies.
     /// </summary>
-    public void Track(OpenConnections open)
+    public void TrackConnection(OpenConnections open)
     {
         if (_tracked is null && open.TryIncrement(Endpoints.Source.AddressBytes))
             _tracked = open;
@@ -201,7 +201,7 @@ internal abstract class Session : WheelTimer, IResumable
     /// True if the session belongs to the server or, if that is null, to any server of the backend. A session without a server belongs to
     /// the backend that it is queued for or would use.
     /// </summary>
-    private bool Uses(string backend, string? server) =>
+    private bool BelongsTo(string backend, string? server) =>
         Exchange.HasSlot
             ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
             : server is null && (Exchange.State == ExchangeState.Queued ? Exchange.Backend! : Frontend.Backend).Name == backend;

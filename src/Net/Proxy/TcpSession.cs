@@ -53,7 +53,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
 
     /// <param name="index">The index in <see cref="EventLoop.TcpSessions"/>.</param>
     public TcpSession(EventLoop loop, int index)
-        : base(new Connection(loop, EventLoop.Token(TokenKind.TcpClient, index)))
+        : base(new Connection(loop, EventLoop.CreateToken(TokenKind.TcpClient, index)))
     {
         _exchange = new Exchange(this, this, reuse: null);
         _tunnel = new Tunnel(_exchange, new Pump(), new Pump());
@@ -84,7 +84,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         frontend.Pending.Add(this);
         SetTimer(frontend.InspectTimeout);
         if (Client.TryRegister())
-            Inspect();
+            InspectFirstBytes();
         else
             End(SessionOutcome.NoResources);
     }
@@ -132,7 +132,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         switch (_phase)
         {
             case Phase.Inspecting:
-                Inspect();
+                InspectFirstBytes();
                 break;
             case Phase.Pausing:
                 RejectEarlyData();
@@ -155,7 +155,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
     }
 
     /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>
-    private unsafe void Inspect()
+    private unsafe void InspectFirstBytes()
     {
         if (!Endpoints.IsResolved && ReadProxyHeader(out var fault) is var state and not PrefaceState.Complete)
         {
@@ -283,7 +283,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Loop.Wheel.Cancel(this);
         var backend = _exchange.Backend ??= Frontend.Backend;
         _exchange.FindStickyServer(null, default);
-        _exchange.AcquireServer(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Of(Endpoints.Source) : 0);
+        _exchange.AcquireServer(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Compute(Endpoints.Source) : 0);
         Process();
     }
 

@@ -68,9 +68,9 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         var (upward, downward) = (up.Run(), down.Run());
         // A socket that failed on write may still have data or its error to read.
         if (upward == PumpState.SinkBroken && !down.IsDone)
-            downward = DrainFailed(server, down);
+            downward = DrainBrokenSide(server, down);
         else if (downward == PumpState.SinkBroken && !up.IsDone)
-            upward = DrainFailed(client, up);
+            upward = DrainBrokenSide(client, up);
         CountBytes();
 
         // End only when both directions are done or a read has failed. After a failed write, that side may still have data to send.
@@ -128,7 +128,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         down.Release();
     }
 
-    private static PumpState DrainFailed(Connection broken, Pump pump)
+    private static PumpState DrainBrokenSide(Connection broken, Pump pump)
     {
         broken.Readable = broken.HungUp = true;
         return pump.Run();

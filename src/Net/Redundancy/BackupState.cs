@@ -11,7 +11,7 @@ internal static class BackupState
     {
         if (e.Priority == 0)
         {
-            effects.Start(RedundancyTimer.MasterDown, p.Election.Skew(s.Priority, p.Unthrottled(s.MasterAdverInterval)));
+            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.UnthrottledInterval(s.MasterAdverInterval)));
             return s with { FastTakeoverReason = FastTakeoverReason.Released };
         }
 
@@ -39,7 +39,7 @@ internal static class BackupState
     {
         if (s.FastTakeoverReason != FastTakeoverReason.None || !s.Master.IsNone)
             return s;
-        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, Math.Max(p.Interval, UnknownOwnerInterval)));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, Math.Max(p.Interval, UnknownOwnerInterval)));
         return s with { HasUnknownOwner = true };
     }
 
@@ -51,7 +51,7 @@ internal static class BackupState
     public static RedundancyState OnPromotedWithoutMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
         if (p.CanProbeOwner && p.ThrottledInterval > 0 && p.Interval > OwnerProbeTimeout && !s.HasUnknownOwner)
-            effects.Start(RedundancyTimer.MasterDown, OwnerProbeTimeout + p.Election.Skew(s.Priority, p.Interval));
+            effects.StartTimer(RedundancyTimer.MasterDown, OwnerProbeTimeout + p.Election.SkewTime(s.Priority, p.Interval));
         return s;
     }
 
@@ -66,7 +66,7 @@ internal static class BackupState
         if (s.FastTakeoverReason != FastTakeoverReason.None || s.Master.IsNone)
             return s;
         effects.Add(RedundancyEffectKind.ProbeMaster, LeavingPriority);
-        effects.Start(RedundancyTimer.MasterDown, wait);
+        effects.StartTimer(RedundancyTimer.MasterDown, wait);
         return s with { FastTakeoverReason = FastTakeoverReason.Suspecting, IsTimerExtended = false };
     }
 
@@ -78,7 +78,7 @@ internal static class BackupState
     {
         if (s.FastTakeoverReason is not (FastTakeoverReason.None or FastTakeoverReason.Suspecting) || s.Master.IsNone)
             return s;
-        effects.Start(RedundancyTimer.MasterDown, VrrpTimers.Skew(s.Priority, SuccessionInterval));
+        effects.StartTimer(RedundancyTimer.MasterDown, VrrpTimers.SkewTime(s.Priority, SuccessionInterval));
         return s with { FastTakeoverReason = FastTakeoverReason.Succeeding, IsTimerExtended = false };
     }
 
@@ -88,12 +88,12 @@ internal static class BackupState
     /// </summary>
     public static RedundancyState OnMasterDownTimer(in RedundancyParameters p, in RedundancyState s, long lateness, ref EffectList effects)
     {
-        var wait = s.FastTakeoverReason == FastTakeoverReason.None ? p.Unthrottled(s.MasterAdverInterval) : MasterProbeTimeout;
+        var wait = s.FastTakeoverReason == FastTakeoverReason.None ? p.UnthrottledInterval(s.MasterAdverInterval) : MasterProbeTimeout;
         if (s.FastTakeoverReason is FastTakeoverReason.None or FastTakeoverReason.Suspecting or FastTakeoverReason.Succeeding
             && !s.IsTimerExtended
             && lateness > wait / 2)
         {
-            effects.Start(RedundancyTimer.MasterDown, Math.Max(MasterProbeTimeout, Math.Min(lateness, wait)));
+            effects.StartTimer(RedundancyTimer.MasterDown, Math.Max(MasterProbeTimeout, Math.Min(lateness, wait)));
             return s with { IsTimerExtended = true };
         }
 
@@ -118,13 +118,13 @@ internal static class BackupState
     {
         if (p.PreemptDelay == 0 || s.IsPreemptDelayOver)
         {
-            effects.Start(RedundancyTimer.MasterDown, p.Election.Skew(s.Priority, p.Unthrottled(s.MasterAdverInterval)));
+            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.UnthrottledInterval(s.MasterAdverInterval)));
             return s with { FastTakeoverReason = FastTakeoverReason.Preempting };
         }
 
-        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, s.MasterAdverInterval));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, s.MasterAdverInterval));
         if (!s.IsPreemptDelayRunning)
-            effects.Start(RedundancyTimer.PreemptDelay, p.PreemptDelay);
+            effects.StartTimer(RedundancyTimer.PreemptDelay, p.PreemptDelay);
         return s with { FastTakeoverReason = FastTakeoverReason.None, IsPreemptDelayRunning = true };
     }
 
@@ -140,8 +140,8 @@ internal static class BackupState
     public static RedundancyState FollowMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
         if (s.IsPreemptDelayRunning)
-            effects.Stop(RedundancyTimer.PreemptDelay);
-        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, s.MasterAdverInterval));
+            effects.StopTimer(RedundancyTimer.PreemptDelay);
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, s.MasterAdverInterval));
         return s with { FastTakeoverReason = FastTakeoverReason.None, IsPreemptDelayRunning = false, IsPreemptDelayOver = false };
     }
 
@@ -152,7 +152,7 @@ internal static class BackupState
         s.FastTakeoverReason == FastTakeoverReason.Succeeding
             ? ProbeMaster(
                 s with { FastTakeoverReason = FastTakeoverReason.None },
-                MasterProbeTimeout + VrrpTimers.Skew(s.Priority, SuccessionInterval),
+                MasterProbeTimeout + VrrpTimers.SkewTime(s.Priority, SuccessionInterval),
                 ref effects)
             : AdjustMasterDownTimer(p, s, 0, ref effects);
 
@@ -166,14 +166,14 @@ internal static class BackupState
     {
         if (s.FastTakeoverReason != FastTakeoverReason.None
             || s.Master.IsNone
-            || p.Unthrottled(s.MasterAdverInterval) == s.MasterAdverInterval)
+            || p.UnthrottledInterval(s.MasterAdverInterval) == s.MasterAdverInterval)
         {
             return s;
         }
 
-        effects.Start(RedundancyTimer.MasterDown, silence == 0
-            ? p.MasterDown(s.Priority, s.MasterAdverInterval)
-            : Math.Max(0, p.MasterDown(s.Priority, p.Interval) - silence));
+        effects.StartTimer(RedundancyTimer.MasterDown, silence == 0
+            ? p.MasterDownInterval(s.Priority, s.MasterAdverInterval)
+            : Math.Max(0, p.MasterDownInterval(s.Priority, p.Interval) - silence));
         return s;
     }
 }

@@ -28,19 +28,19 @@ internal sealed class CarpElection : Election
     /// <param name="interval">The local advbase, in microseconds.</param>
     public static RedundancyEvent ToEvent(in CarpAdvert advert, long interval)
     {
-        var other = advert.AdvBase * MicrosecondsPerSecond + Fraction(advert.AdvSkew);
+        var other = advert.AdvBase * MicrosecondsPerSecond + SkewMicroseconds(advert.AdvSkew);
         var releases = advert.IsBowOut || advert.Demotion > 0 || other > DeadRatio * interval;
         var priority = releases ? 0 : Math.Max(1, MaxSkew - advert.AdvSkew);
-        return RedundancyEvent.Advert((byte)priority, advert.Source, other);
+        return RedundancyEvent.ForAdvert((byte)priority, advert.Source, other);
     }
 
-    public override long AdvertInterval(byte priority, long interval) => interval + Fraction(AdvSkew(priority));
+    public override long AdvertInterval(byte priority, long interval) => interval + SkewMicroseconds(AdvSkew(priority));
 
-    public override long Skew(byte priority, long masterInterval) => Fraction(AdvSkew(priority));
+    public override long SkewTime(byte priority, long masterInterval) => SkewMicroseconds(AdvSkew(priority));
 
     /// <summary>Uses the local advbase, because CARP does not learn the Master's.</summary>
-    public override long MasterDown(byte priority, long interval, long masterInterval) =>
-        DeadRatio * interval + Fraction(AdvSkew(priority));
+    public override long MasterDownInterval(byte priority, long interval, long masterInterval) =>
+        DeadRatio * interval + SkewMicroseconds(AdvSkew(priority));
 
     public override int Compare(byte otherPriority, long otherInterval, byte priority, long interval) =>
         AdvertInterval(priority, interval).CompareTo(otherInterval);
@@ -53,5 +53,5 @@ internal sealed class CarpElection : Election
         ? BinaryPrimitives.ReverseEndianness(other.V4) <= BinaryPrimitives.ReverseEndianness(own.V4)
         : other.CompareTo(own) <= 0;
 
-    private static long Fraction(byte advSkew) => advSkew * MicrosecondsPerSecond / 256;
+    private static long SkewMicroseconds(byte advSkew) => advSkew * MicrosecondsPerSecond / 256;
 }

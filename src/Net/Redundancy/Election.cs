@@ -19,7 +19,7 @@ public abstract class Election
     public static Election Carp { get; } = new CarpElection();
 
     /// <summary>Returns the election for a protocol.</summary>
-    public static Election Of(RedundancyProtocol protocol) => protocol switch
+    public static Election ForProtocol(RedundancyProtocol protocol) => protocol switch
     {
         RedundancyProtocol.Vrrp2 => Vrrp2,
         RedundancyProtocol.Vrrp3 => Vrrp3,
@@ -36,12 +36,12 @@ public abstract class Election
     /// waits least.
     /// </summary>
     /// <param name="masterInterval">Learned from the Master.</param>
-    public abstract long Skew(byte priority, long masterInterval);
+    public abstract long SkewTime(byte priority, long masterInterval);
 
     /// <summary>How long the Master may be silent before a Backup takes over.</summary>
     /// <param name="interval">The configured interval.</param>
     /// <param name="masterInterval">Learned from the Master.</param>
-    public abstract long MasterDown(byte priority, long interval, long masterInterval);
+    public abstract long MasterDownInterval(byte priority, long interval, long masterInterval);
 
     /// <summary>Returns a positive value if the other node's last advert outranks this node, and 0 for a tie.</summary>
     /// <param name="interval">The locally configured interval.</param>

@@ -6,15 +6,15 @@ namespace HaActors.Net.Redundancy;
 public readonly record struct GarpTimes(
     int Repeat, long Delay, long Interval, long Refresh, int RefreshRepeat, int LowerPrioRepeat, long LowerPrioDelay, int Verify)
 {
-    public static GarpTimes Of(GarpSettings settings) => new(
+    public static GarpTimes From(GarpSettings settings) => new(
         settings.Repeat,
-        Microseconds(settings.Delay),
-        Microseconds(settings.Interval),
-        Microseconds(settings.Refresh),
+        ToMicroseconds(settings.Delay),
+        ToMicroseconds(settings.Interval),
+        ToMicroseconds(settings.Refresh),
         settings.RefreshRepeat,
         settings.LowerPrioRepeat,
-        Microseconds(settings.LowerPrioDelay),
+        ToMicroseconds(settings.LowerPrioDelay),
         settings.Verify);
 
-    private static long Microseconds(TimeSpan duration) => duration.Ticks / TimeSpan.TicksPerMicrosecond;
+    private static long ToMicroseconds(TimeSpan duration) => duration.Ticks / TimeSpan.TicksPerMicrosecond;
 }

@@ -25,7 +25,7 @@ public interface IRedundancyEngine : IDisposable
     /// Reports that the process of the VIP's Master seems to have exited. The state machine probes the Master and takes over within
     /// milliseconds if there is no reply. A live Master keeps the address. Unknown names are ignored.
     /// </summary>
-    void Suspect(string vip);
+    void SuspectOwner(string vip);
 
     /// <summary>
     /// Reports that a node's process seems to have exited, which shortens its heartbeat timeout (<see cref="WatchNodes"/>).

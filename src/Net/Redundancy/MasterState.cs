@@ -22,7 +22,7 @@ internal static class MasterState
         effects.Add(SendAdvert, s.Priority);
         if (s.Leaving)
             return RedundancyState.Initial(s.Priority, p.Interval) with { Cause = TransitionCause.Shutdown };
-        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, e.Interval));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, e.Interval));
         return RedundancyState.Initial(s.Priority, e.Interval) with
         {
             State = VipState.Backup,
@@ -40,13 +40,13 @@ internal static class MasterState
         var next = SendGarpRound(p, s with { RoundsLeft = p.Garp.Repeat }, ref effects);
         if (s.FastTakeoverReason == FastTakeoverReason.Preempting)
             effects.Add(SendAdvert, s.Priority);
-        effects.Start(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, p.Interval));
+        effects.StartTimer(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, p.Interval));
         if (p.Garp.Delay > 0)
-            effects.Start(RedundancyTimer.GarpBurst, p.Garp.Delay);
+            effects.StartTimer(RedundancyTimer.GarpBurst, p.Garp.Delay);
         if (p.Garp.Refresh > 0)
-            effects.Start(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
+            effects.StartTimer(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
         if (p.Garp.Verify > 0)
-            effects.Start(RedundancyTimer.Verify, NeighbourProbeInterval);
+            effects.StartTimer(RedundancyTimer.Verify, NeighbourProbeInterval);
         return RedundancyState.Initial(s.Priority, p.Interval) with
         {
             State = VipState.Master,
@@ -66,7 +66,7 @@ internal static class MasterState
     public static RedundancyState SendNextAdvert(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
         effects.Add(SendAdvert, s.Priority);
-        effects.Start(
+        effects.StartTimer(
             RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, s.FastAdvertsLeft > 0 ? p.Interval : p.AdvertisedInterval));
         return s with { FastAdvertsLeft = Math.Max(0, s.FastAdvertsLeft - 1) };
     }
@@ -98,7 +98,7 @@ internal static class MasterState
         if (p.Garp.LowerPrioRepeat == 0)
             return s;
         if (p.Garp.LowerPrioDelay > 0)
-            effects.Start(RedundancyTimer.GarpBurst, p.Garp.LowerPrioDelay);
+            effects.StartTimer(RedundancyTimer.GarpBurst, p.Garp.LowerPrioDelay);
         return SendGarpRound(p, s with
         {
             RoundsLeft = Math.Max(s.RoundsLeft, p.Garp.LowerPrioRepeat),
@@ -115,13 +115,13 @@ internal static class MasterState
             return s;
         effects.Add(SendGratuitous);
         if (s.RoundsLeft > 1)
-            effects.Start(RedundancyTimer.GarpRound, p.Garp.Interval);
+            effects.StartTimer(RedundancyTimer.GarpRound, p.Garp.Interval);
         return s with { RoundsLeft = s.RoundsLeft - 1 };
     }
 
     public static RedundancyState RefreshGarp(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
-        effects.Start(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
+        effects.StartTimer(RedundancyTimer.GarpRefresh, p.Garp.Refresh);
         return SendGarpRound(p, s with { RoundsLeft = Math.Max(s.RoundsLeft, p.Garp.RefreshRepeat) }, ref effects);
     }
 
@@ -134,7 +134,7 @@ internal static class MasterState
         }
 
         effects.Add(ProbeNeighbours);
-        effects.Start(RedundancyTimer.Verify, NeighbourProbeInterval);
+        effects.StartTimer(RedundancyTimer.Verify, NeighbourProbeInterval);
         return s with { ProbesLeft = s.ProbesLeft - 1 };
     }
 }

@@ -49,7 +49,7 @@ internal static class PeerFailureDetector
     private const long PauseRetention = 24 * 3600 * 1_000_000L;
 
     /// <summary>The state after a peer's first heartbeat. The first probe is due immediately.</summary>
-    public static PeerState Initial(long at, uint sequence) => new(PeerPhase.Unproven, at, at, sequence, 0, false, 0, 0, 0);
+    public static PeerState InitialState(long at, uint sequence) => new(PeerPhase.Unproven, at, at, sequence, 0, false, 0, 0, 0);
 
     /// <summary>Returns the next state and the action to perform.</summary>
     public static PeerState Step(in PeerState s, in PeerEvent e, out PeerEffect effect)
@@ -82,10 +82,10 @@ internal static class PeerFailureDetector
         if (s.IsStalled && !s.HasClosed)
             effect = PeerEffect.End;
         var next = s with { ClosedAt = at };
-        return s.Phase == PeerPhase.Alive ? next with { Due = Math.Max(at, DueAfter(next, s.LastHeartbeatAt)) } : next;
+        return s.Phase == PeerPhase.Alive ? next with { Due = Math.Max(at, HeartbeatDeadline(next, s.LastHeartbeatAt)) } : next;
     }
 
-    private static long DueAfter(in PeerState s, long heartbeatAt) =>
+    private static long HeartbeatDeadline(in PeerState s, long heartbeatAt) =>
         heartbeatAt + (heartbeatAt < s.ClosedAt ? SuspectTimeout(s) * 4 / 5 : SuspectTimeout(s));
 
     private static PeerState OnHeartbeat(in PeerState s, in PeerEvent e, ref PeerEffect effect)
@@ -99,7 +99,7 @@ internal static class PeerFailureDetector
             return next with { Due = Math.Min(s.Due, e.At + InitialProbeInterval) };
         if (s.IsStalled || s.Phase is PeerPhase.Dead or PeerPhase.Gone)
             effect = PeerEffect.MarkAlive;
-        return next with { Phase = PeerPhase.Alive, Due = DueAfter(next, e.At), ProbesSent = 0, IsStalled = false };
+        return next with { Phase = PeerPhase.Alive, Due = HeartbeatDeadline(next, e.At), ProbesSent = 0, IsStalled = false };
     }
 
     /// <summary>

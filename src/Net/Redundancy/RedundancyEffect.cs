@@ -67,9 +67,9 @@ public struct EffectList
 
     internal void Add(RedundancyEffectKind kind, byte priority = 0) => _items[Count++] = new(kind, priority);
 
-    internal void Start(RedundancyTimer timer, long delay) => _items[Count++] = new(RedundancyEffectKind.StartTimer, 0, timer, delay);
+    internal void StartTimer(RedundancyTimer timer, long delay) => _items[Count++] = new(RedundancyEffectKind.StartTimer, 0, timer, delay);
 
-    internal void Stop(RedundancyTimer timer) => _items[Count++] = new(RedundancyEffectKind.StopTimer, 0, timer);
+    internal void StopTimer(RedundancyTimer timer) => _items[Count++] = new(RedundancyEffectKind.StopTimer, 0, timer);
 
     [InlineArray(Capacity)]
     private struct Buffer

@@ -117,16 +117,16 @@ public readonly struct RedundancyEvent
     /// <summary>AdvertReceived: Max Advertise Interval. MasterStalled: how long the Master has been silent. In microseconds.</summary>
     public long Interval { get; private init; }
 
-    public static RedundancyEvent Of(RedundancyEventKind kind) => new() { Kind = kind };
+    public static RedundancyEvent From(RedundancyEventKind kind) => new() { Kind = kind };
 
-    public static RedundancyEvent Fired(RedundancyTimer timer, long lateness = 0) =>
+    public static RedundancyEvent TimerFired(RedundancyTimer timer, long lateness = 0) =>
         new() { Kind = RedundancyEventKind.TimerFired, Timer = timer, Lateness = lateness };
 
-    public static RedundancyEvent Advert(byte priority, WireAddress source, long interval) =>
+    public static RedundancyEvent ForAdvert(byte priority, WireAddress source, long interval) =>
         new() { Kind = RedundancyEventKind.AdvertReceived, Priority = priority, Source = source, Interval = interval };
 
-    public static RedundancyEvent Stalled(long silence) => new() { Kind = RedundancyEventKind.MasterStalled, Interval = silence };
+    public static RedundancyEvent MasterStalled(long silence) => new() { Kind = RedundancyEventKind.MasterStalled, Interval = silence };
 
-    public static RedundancyEvent NewPriority(byte priority, bool isPlanned = false) =>
+    public static RedundancyEvent PriorityChanged(byte priority, bool isPlanned = false) =>
         new() { Kind = RedundancyEventKind.PriorityChanged, Priority = priority, IsPlanned = isPlanned };
 }

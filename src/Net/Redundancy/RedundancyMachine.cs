@@ -91,7 +91,7 @@ public static class RedundancyMachine
             RedundancyEventKind.MasterSuspected when s.State == VipState.Backup =>
                 BackupState.ProbeMaster(s, MasterProbeTimeout, ref effects),
             RedundancyEventKind.MasterEnded when s.State == VipState.Backup =>
-                BackupState.ProbeMaster(s, MasterProbeTimeout + VrrpTimers.Skew(s.Priority, SuccessionInterval), ref effects),
+                BackupState.ProbeMaster(s, MasterProbeTimeout + VrrpTimers.SkewTime(s.Priority, SuccessionInterval), ref effects),
             RedundancyEventKind.AddressAnswered when s.State == VipState.Backup => BackupState.OnUnknownOwner(p, s, ref effects),
             RedundancyEventKind.MasterStalled when s.State == VipState.Backup =>
                 BackupState.AdjustMasterDownTimer(p, s, e.Interval, ref effects),
@@ -117,7 +117,7 @@ public static class RedundancyMachine
         }
 
         effects.Add(RemoveAddresses);
-        effects.Start(RedundancyTimer.MasterDown, p.MasterDown(s.Priority, p.Interval));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, p.Interval));
         return RedundancyState.Initial(s.Priority, p.Interval) with { State = VipState.Backup, Failures = s.Failures, Cause = cause };
     }
 
@@ -137,7 +137,7 @@ public static class RedundancyMachine
     {
         if (s.State != VipState.Master || s.Leaving)
             return LeaveElection(s, TransitionCause.Shutdown, ref effects);
-        effects.Start(RedundancyTimer.Handover, Math.Min(2 * p.Interval, MaxHandoverTime));
+        effects.StartTimer(RedundancyTimer.Handover, Math.Min(2 * p.Interval, MaxHandoverTime));
         return MasterState.Advertise(p, s with { Priority = LeavingPriority, Leaving = true }, ref effects);
     }
 
@@ -148,7 +148,7 @@ public static class RedundancyMachine
         if (s.Leaving)
             return LeaveElection(s, TransitionCause.Shutdown, ref effects);
         var next = LeaveElection(s, TransitionCause.AddressFailed, ref effects);
-        effects.Start(RedundancyTimer.Retry, Math.Min(MinRetryDelay << Math.Min(s.Failures, 5), MaxRetryDelay));
+        effects.StartTimer(RedundancyTimer.Retry, Math.Min(MinRetryDelay << Math.Min(s.Failures, 5), MaxRetryDelay));
         return next with { Failures = s.Failures + 1 };
     }
 
@@ -165,7 +165,7 @@ public static class RedundancyMachine
         var isPromoted = e.IsPlanned && e.Priority > s.Priority;
         var next = s with { Priority = e.Priority, Leaving = false, IsPreemptDelayOver = s.IsPreemptDelayOver || isPromoted };
         if (s.Leaving)
-            effects.Stop(RedundancyTimer.Handover);
+            effects.StopTimer(RedundancyTimer.Handover);
         if (s.State == VipState.Master)
             return MasterState.Advertise(p, next, ref effects);
         if (s.State == VipState.Initialize || s.FastTakeoverReason == FastTakeoverReason.Released)

@@ -34,10 +34,10 @@ public readonly record struct RedundancyParameters(
     /// order its successors.
     /// </summary>
     /// <param name="advertised">The interval in the Master's adverts.</param>
-    public long Unthrottled(long advertised) => advertised == ThrottledInterval ? Interval : advertised;
+    public long UnthrottledInterval(long advertised) => advertised == ThrottledInterval ? Interval : advertised;
 
     /// <summary>How long a Master with the given interval may be silent before a Backup with the given priority takes over.</summary>
-    public long MasterDown(byte priority, long masterInterval) => Election.MasterDown(priority, Interval, masterInterval);
+    public long MasterDownInterval(byte priority, long masterInterval) => Election.MasterDownInterval(priority, Interval, masterInterval);
 }
 
 /// <summary>Why the last transition happened.</summary>

@@ -19,16 +19,17 @@ internal sealed class Vrrp2Election : VrrpElection
 {
     private const long MicrosecondsPerSecond = 1_000_000;
 
-    public override long Skew(byte priority, long masterInterval) => VrrpTimers.Skew(priority, MicrosecondsPerSecond);
+    public override long SkewTime(byte priority, long masterInterval) => VrrpTimers.SkewTime(priority, MicrosecondsPerSecond);
 
-    public override long MasterDown(byte priority, long interval, long masterInterval) =>
-        3 * interval + VrrpTimers.Skew(priority, MicrosecondsPerSecond);
+    public override long MasterDownInterval(byte priority, long interval, long masterInterval) =>
+        3 * interval + VrrpTimers.SkewTime(priority, MicrosecondsPerSecond);
 }
 
 /// <summary>RFC 9568 sections 6.1 and 6.4.</summary>
 internal sealed class Vrrp3Election : VrrpElection
 {
-    public override long Skew(byte priority, long masterInterval) => VrrpTimers.Skew(priority, masterInterval);
+    public override long SkewTime(byte priority, long masterInterval) => VrrpTimers.SkewTime(priority, masterInterval);
 
-    public override long MasterDown(byte priority, long interval, long masterInterval) => VrrpTimers.MasterDown(priority, masterInterval);
+    public override long MasterDownInterval(byte priority, long interval, long masterInterval) =>
+        VrrpTimers.MasterDownInterval(priority, masterInterval);
 }

@@ -10,10 +10,10 @@ internal static class VrrpTimers
 
     /// <summary>Skew_Time = (256 - priority) * Master_Adver_Interval / 256.</summary>
     /// <param name="masterAdverInterval">Microseconds.</param>
-    public static long Skew(byte priority, long masterAdverInterval) => (256 - priority) * masterAdverInterval / 256;
+    public static long SkewTime(byte priority, long masterAdverInterval) => (256 - priority) * masterAdverInterval / 256;
 
     /// <summary>Master_Down_Interval = 3 * Master_Adver_Interval + Skew_Time.</summary>
     /// <param name="masterAdverInterval">Microseconds.</param>
-    public static long MasterDown(byte priority, long masterAdverInterval) =>
-        3 * masterAdverInterval + Skew(priority, masterAdverInterval);
+    public static long MasterDownInterval(byte priority, long masterAdverInterval) =>
+        3 * masterAdverInterval + SkewTime(priority, masterAdverInterval);
 }

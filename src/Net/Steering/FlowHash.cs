@@ -46,7 +46,7 @@ internal sealed record FlowHash(bool IsV4)
     private string Ip => IsV4 ? "ip" : "ip6";
 
     /// <summary>The value that the kernel computes for <see cref="OfPacket"/>. nft pads each field to four bytes.</summary>
-    public static uint Of(TcpFlow flow)
+    public static uint Compute(TcpFlow flow)
     {
         Span<byte> key = stackalloc byte[2 * (WireAddress.V6Size + sizeof(uint))];
         key.Clear();

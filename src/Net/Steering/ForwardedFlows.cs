@@ -36,7 +36,7 @@ internal static class ForwardedFlows
     private static void Visit(TrackedConnections.Visitor visitor)
     {
         // Skip the query if no connections are tracked, because it would load the conntrack modules on a machine that does not use them.
-        if (!SystemSettings.Has(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
+        if (!SystemSettings.Exists(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
             return;
         try
         {

@@ -31,7 +31,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     private readonly KernelStateMonitor _states;
     private readonly RedirectTables _redirects;
     private readonly SlotTables _slots;
-    private readonly ConnectionCounts _connections = new(TcpSockets.Count);
+    private readonly ConnectionCounts _connections = new(TcpSockets.CountByLocalAddress);
     private readonly Thread _thread;
     private CrashGuard? _guard;
     private bool _isUnsupported;
@@ -61,7 +61,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         _thread.Start();
     }
 
-    public Task<Neighbour?> KeepAsync(VipSettings vip, TimeSpan lifetime) => InvokeAsync(() => Keep(vip, lifetime), null);
+    public Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime) => InvokeAsync(() => KeepAddresses(vip, lifetime), null);
 
     public Task StopKeepingAsync(VipSettings vip, bool abort) => InvokeAsync(
         () =>
@@ -71,7 +71,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         },
         false);
 
-    public Task<int> CountAsync(VipSettings vip)
+    public Task<int> CountConnectionsAsync(VipSettings vip)
     {
         var requestedAt = Stopwatch.GetTimestamp();
         return InvokeAsync(() => _connections.CountFor(MovableAddresses(vip), requestedAt), 0);
@@ -131,18 +131,18 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     }
 
     /// <summary>Stops the thread without reverting anything, as if the process and its guard had both died.</summary>
-    internal void Abandon()
+    internal void StopWithoutCleanup()
     {
         StopWorker();
-        _guard?.Watch([]);
+        _guard?.SetCleanupItems([]);
         _guard?.Dispose();
     }
 
     /// <summary>Simulates a killed process, and waits until the crash guard has reverted everything.</summary>
-    internal void Crash()
+    internal void SimulateCrash()
     {
         StopWorker();
-        _guard?.Abandon();
+        _guard?.SimulateCrash();
     }
 
     private void StopWorker()
@@ -187,7 +187,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private bool Initialize()
     {
-        foreach (var address in _loopback.Ours())
+        foreach (var address in _loopback.ListOwnAddresses())
             _ = _loopback.Remove(address);
         var listed = _nft.TryRun("list tables netdev", out var output);
         foreach (var name in listed ? output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Where(IsOurs) : [])
@@ -200,7 +200,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
         // Check kernel support by creating and deleting a table.
         var probe = $"{RedirectScript.Prefix}probe";
-        var script = RedirectScript.Install(
+        var script = RedirectScript.Build(
             probe,
             _nft.Flags,
             "lo",
@@ -220,7 +220,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private static bool IsOurs(string name) => name.StartsWith(RedirectScript.Prefix, StringComparison.Ordinal);
 
-    private Neighbour? Keep(VipSettings vip, TimeSpan lifetime)
+    private Neighbour? KeepAddresses(VipSettings vip, TimeSpan lifetime)
     {
         if (_isUnsupported || InterfaceInfo.Find(vip.Interface) is not { } info)
             return null;
@@ -232,7 +232,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
             if (error is not null)
             {
                 LogKeepFailed(_logger, vip.Name, Nft.FirstLine(error));
-                RestoreUnused();
+                RestoreUnusedArpSettings();
                 return null;
             }
 
@@ -281,7 +281,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
         if (_kept.Count == 0)
             _states.Remove(_loopback.State.Description);
-        RestoreUnused();
+        RestoreUnusedArpSettings();
         UpdateCrashGuard();
     }
 
@@ -295,7 +295,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
             return false;
         _redirects.Register(vip, info.Index);
         UpdateCrashGuard();
-        if (_redirects.Set(
+        if (_redirects.SetRedirect(
             vip, MovableAddresses(vip), to, lifetime, isOwner, hasFlows: _connections.CountFor(MovableAddresses(vip), requestedAt) > 0)
                 is not { } error)
         {
@@ -322,7 +322,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
             _slots.WarmUp(vip);
         _slots.Register(vip, info.Index);
         UpdateCrashGuard();
-        return _slots.Set(vip, MovableAddresses(vip), routing);
+        return _slots.SetRouting(vip, MovableAddresses(vip), routing);
     }
 
     private void StopSpread(string name)
@@ -343,7 +343,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         }
     }
 
-    private void RestoreUnused()
+    private void RestoreUnusedArpSettings()
     {
         foreach (var name in _settings.Keys.Where(name => _kept.Values.All(vip => vip.Interface != name || !vip.Addresses.Any(IsV4)))
             .ToArray())
@@ -360,7 +360,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         // The guard keeps the nftables descriptor open, so that the rules are removed last. A node that redirects packets must never treat
         // them as its own, even while it is crashing.
         _guard ??= CrashGuard.TryStart(out _, _nft.Descriptor);
-        _guard?.Watch([
+        _guard?.SetCleanupItems([
             .. _kept.Values.SelectMany(vip => MovableAddresses(vip)).Where(address => !_loopback.IsForeign(address.Address))
                 .Select(address => CrashGuard.AddressItem(address with { Length = 128 }, "lo")),
             .. _redirects.GuardItems,

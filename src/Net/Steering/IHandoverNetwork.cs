@@ -15,14 +15,14 @@ public interface IHandoverNetwork : IDisposable
     /// <summary>Previous owner: keeps receiving for a VIP's addresses, even when they are no longer on the interface.</summary>
     /// <param name="lifetime">The time after which the kernel stops this automatically, even if the process has died.</param>
     /// <returns>The addresses at which the new owner can reach this node; null on failure, which has been logged.</returns>
-    Task<Neighbour?> KeepAsync(VipSettings vip, TimeSpan lifetime);
+    Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime);
 
-    /// <summary>Previous owner: undoes <see cref="KeepAsync"/>.</summary>
+    /// <summary>Previous owner: undoes <see cref="KeepAddressesAsync"/>.</summary>
     /// <param name="abort">True to reset the remaining connections, so their clients notice immediately.</param>
     Task StopKeepingAsync(VipSettings vip, bool abort);
 
     /// <summary>Previous owner: counts this node's open TCP connections to a VIP's addresses.</summary>
-    Task<int> CountAsync(VipSettings vip);
+    Task<int> CountConnectionsAsync(VipSettings vip);
 
     /// <summary>
     /// New owner: forwards a VIP's TCP packets to another node, except those of this node's existing and future connections.
@@ -42,8 +42,8 @@ public interface IHandoverNetwork : IDisposable
     Task ResetAsync();
 
     /// <summary>
-    /// Distributes the packets of a spread VIP, which this node receives through <see cref="KeepAsync"/>, to the holders of their slots.
-    /// The rules apply whenever packets arrive here, so a new owner needs no preparation.
+    /// Distributes the packets of a spread VIP, which this node receives through <see cref="KeepAddressesAsync"/>, to the holders of their
+    /// slots. The rules apply whenever packets arrive here, so a new owner needs no preparation.
     /// </summary>
     /// <returns>Null on success. Otherwise the error, and this node handles all packets itself.</returns>
     Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing);
@@ -55,7 +55,7 @@ public interface IHandoverNetwork : IDisposable
     /// <param name="node">The node's addresses.</param>
     void FailOverSlots(ImmutableArray<IPAddress> node);
 
-    /// <summary>Undoes <see cref="SpreadAsync"/> and <see cref="KeepAsync"/>.</summary>
+    /// <summary>Undoes <see cref="SpreadAsync"/> and <see cref="KeepAddressesAsync"/>.</summary>
     Task StopSpreadAsync(VipSettings vip);
 }
 

@@ -36,7 +36,7 @@ internal sealed class LoopbackAddresses : IDisposable
     public int Add(IPAddress address, TimeSpan lifetime)
     {
         var seconds = (uint)Math.Ceiling(lifetime.TotalSeconds);
-        var errno = Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Exclusive, address, seconds);
+        var errno = SendAddressRequest(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Exclusive, address, seconds);
         if (errno == Errno.Exists && List().Any(entry => entry.IsPermanent && entry.Address.Equals(address)))
         {
             _expiry.Remove(address);
@@ -47,7 +47,7 @@ internal sealed class LoopbackAddresses : IDisposable
         _foreign.Remove(address);
         _expiry[address] = Stopwatch.GetTimestamp() + (long)(lifetime.TotalSeconds * Stopwatch.Frequency);
         return errno == Errno.Exists
-            ? Change(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds)
+            ? SendAddressRequest(NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace, address, seconds)
             : errno;
     }
 
@@ -58,7 +58,7 @@ internal sealed class LoopbackAddresses : IDisposable
         if (_foreign.Remove(address))
             return 0;
         _expiry.Remove(address);
-        var errno = Change(NetlinkMessage.DelAddress, 0, address, null);
+        var errno = SendAddressRequest(NetlinkMessage.DelAddress, 0, address, null);
         return errno == Errno.AddressNotAvailable ? 0 : errno;
     }
 
@@ -66,7 +66,7 @@ internal sealed class LoopbackAddresses : IDisposable
     public bool IsForeign(IPAddress address) => _foreign.Contains(address);
 
     /// <summary>The addresses that this or an earlier run has added. Empty before Linux 5.18, where leftovers expire instead.</summary>
-    public List<IPAddress> Ours() => [.. List().Where(entry => entry.HasOurOrigin).Select(entry => entry.Address)];
+    public List<IPAddress> ListOwnAddresses() => [.. List().Where(entry => entry.HasOurOrigin).Select(entry => entry.Address)];
 
     public void Dispose() => _socket.Dispose();
 
@@ -80,8 +80,9 @@ internal sealed class LoopbackAddresses : IDisposable
             if (MemoryMarshal.Read<int>(body[4..]) != Loopback)
                 return;
             var attributes = body[NetlinkMessage.AddressSize..];
-            var address = new IPAddress(NetlinkMessage.Find(attributes, NetlinkMessage.IfaAddress));
-            entries.Add((address, NetlinkMessage.Find(attributes, NetlinkMessage.IfaProtocol) is [Origin], (body[2] & Permanent) != 0));
+            var address = new IPAddress(NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaAddress));
+            entries.Add(
+                (address, NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaProtocol) is [Origin], (body[2] & Permanent) != 0));
         });
         return entries;
     }
@@ -106,7 +107,7 @@ internal sealed class LoopbackAddresses : IDisposable
         return failure == 0 ? null : new LinuxException("RTM_NEWADDR on lo", failure).Message;
     }
 
-    private int Change(ushort type, int flags, IPAddress address, uint? lifetimeSeconds)
+    private int SendAddressRequest(ushort type, int flags, IPAddress address, uint? lifetimeSeconds)
     {
         var bytes = address.GetAddressBytes();
         var end = NetlinkMessage.Begin(
@@ -134,7 +135,7 @@ internal sealed class LoopbackAddresses : IDisposable
             return errno;
         ReadOnlySpan<byte> reply = _buffer.AsSpan(0, Math.Max(0, _socket.Receive(_buffer)));
         return NetlinkMessage.TryReadNext(ref reply, out var kind, out var body) && kind == NetlinkMessage.Error
-            ? NetlinkMessage.ErrorOf(body)
+            ? NetlinkMessage.ReadErrno(body)
             : 0;
     }
 }

@@ -34,7 +34,7 @@ internal static class RedirectScript
     /// <param name="isOwner">True to keep the connections that the table already knows.</param>
     /// <param name="flows">The host's existing connections.</param>
     /// <param name="handoverDevice">The interface that leads to the other node; null if it is the same one.</param>
-    public static string Install(
+    public static string Build(
         string table, string flags, string device, ImmutableArray<IpPrefix> addresses, Neighbour to, TimeSpan lifetime, bool isOwner,
         IEnumerable<TcpFlow> flows, string? handoverDevice = null)
     {
@@ -51,8 +51,9 @@ internal static class RedirectScript
         foreach (var group in flows.GroupBy(flow => flow.Local.AddressFamily))
         {
             var family = new Family(group.Key, []);
-            text.Append($"add element netdev {table} {family.Set} {{ {string.Join(", ", group.Select(ElementOf))} }}\n");
-            text.Append($"add element netdev {table} {family.Hashes} {{ {string.Join(", ", group.Select(FlowHash.Of).Distinct())} }}\n");
+            text.Append($"add element netdev {table} {family.Set} {{ {string.Join(", ", group.Select(FormatSetElement))} }}\n");
+            text.Append(
+                $"add element netdev {table} {family.Hashes} {{ {string.Join(", ", group.Select(FlowHash.Compute).Distinct())} }}\n");
         }
 
         handoverDevice ??= device;
@@ -67,9 +68,9 @@ internal static class RedirectScript
             text.Append($"add chain netdev {table} {chain} ");
             text.Append($"{{ type filter hook ingress device \"{input}\" priority {Priority}; policy accept; }}\n");
             text.Append($"flush chain netdev {table} {chain}\n");
-            foreach (var family in families.Where(family => family.Gateway(to) is not null))
+            foreach (var family in families.Where(family => family.GatewayTo(to) is not null))
             {
-                foreach (var rule in Rules(family, $"counter fwd {family.Ip} to {family.Gateway(to)} device \"{handoverDevice}\""))
+                foreach (var rule in BuildRules(family, $"counter fwd {family.Ip} to {family.GatewayTo(to)} device \"{handoverDevice}\""))
                     text.Append($"add rule netdev {table} {chain} {family.Ip} daddr {{ {family.List} }} {rule}\n");
             }
         }
@@ -85,7 +86,7 @@ internal static class RedirectScript
 
     // nftables stops evaluating a rule if it updates a set that is full, so the auxiliary sets are updated in separate rules that have no
     // verdict.
-    private static IEnumerable<string> Rules(Family family, string forward)
+    private static IEnumerable<string> BuildRules(Family family, string forward)
     {
         var hash = new FlowHash(family.IsV4);
         var flow = $"{family.Ip} saddr . tcp sport . {family.Ip} daddr . tcp dport";
@@ -111,7 +112,7 @@ internal static class RedirectScript
     }
 
     /// <summary>Formats a connection as an element of the sets of known connections.</summary>
-    public static string ElementOf(TcpFlow flow) => $"{flow.Client} . {flow.ClientPort} . {flow.Local} . {flow.LocalPort}";
+    public static string FormatSetElement(TcpFlow flow) => $"{flow.Client} . {flow.ClientPort} . {flow.Local} . {flow.LocalPort}";
 
     /// <summary>A node's next-hop address for a family, or null if it has none.</summary>
     public static string? GatewayOf(Neighbour node, bool isV4) =>
@@ -131,6 +132,6 @@ internal static class RedirectScript
 
         public string List => string.Join(", ", Addresses.Select(address => address.Address));
 
-        public string? Gateway(Neighbour to) => GatewayOf(to, IsV4);
+        public string? GatewayTo(Neighbour to) => GatewayOf(to, IsV4);
     }
 }

@@ -34,7 +34,8 @@ internal sealed class RedirectTables(Nft nft, KernelStateMonitor states)
     /// <param name="isOwner">See <see cref="IHandoverNetwork.RedirectAsync"/>.</param>
     /// <param name="hasFlows">Whether this node has connections to the VIP.</param>
     /// <returns>Null on success, otherwise the error.</returns>
-    public string? Set(VipSettings vip, ImmutableArray<IpPrefix> addresses, Neighbour to, TimeSpan lifetime, bool isOwner, bool hasFlows)
+    public string? SetRedirect(
+        VipSettings vip, ImmutableArray<IpPrefix> addresses, Neighbour to, TimeSpan lifetime, bool isOwner, bool hasFlows)
     {
         var name = _tables[vip.Name].Name;
         var error = Install(hasFlows);
@@ -45,7 +46,7 @@ internal sealed class RedirectTables(Nft nft, KernelStateMonitor states)
         string? Install(bool hasFlows)
         {
             var flows = hasFlows ? addresses.SelectMany(address => TcpSockets.ListConnectionsTo(address.Address)) : [];
-            var script = RedirectScript.Install(
+            var script = RedirectScript.Build(
                 name, nft.Flags, vip.Interface, addresses, to, lifetime, isOwner, flows, vip.HandoverInterface);
             return nft.Run(script);
         }

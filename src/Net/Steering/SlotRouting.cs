@@ -55,7 +55,7 @@ public sealed record SlotRouting(
     /// </summary>
     /// <param name="node">Its index in <see cref="Nodes"/>.</param>
     /// <returns>Null if nothing changes.</returns>
-    public SlotRouting? Without(int node)
+    public SlotRouting? WithoutNode(int node)
     {
         var (holders, previousHolders) = (Holders.ToBuilder(), PreviousHolders.ToBuilder());
         var hasChanged = false;

@@ -36,7 +36,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     /// being reassigned.
     /// </summary>
     /// <param name="flags">The table flags; see <see cref="Nft.Flags"/>.</param>
-    public string Install(string flags, ImmutableArray<IpPrefix> addresses)
+    public string BuildFull(string flags, ImmutableArray<IpPrefix> addresses)
     {
         _text.Append($"add table netdev {table}{flags}\nadd set netdev {table} nodes {{ type ether_addr; }}\n");
         foreach (var map in (string[])[Holders, PreviousHolders])
@@ -50,17 +50,21 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             + $"policy accept; }}\nflush chain netdev {table} ingress\n");
         foreach (var chain in (string[])["here", "learn", .. routing.Nodes.SelectMany((_, i) => (string[])[$"to{i}", $"ask{i}"])])
             _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
-        Fill("set", "nodes", routing.Nodes.Select(node => node.Mac).Where(mac => mac != default).Distinct().Select(mac => mac.ToString()));
-        Fill("map", Holders, Slots(routing.Holders, HolderChain));
-        Fill("map", PreviousHolders, Slots(routing.PreviousHolders, PreviousHolderChain));
+        ReplaceElements(
+            "set", "nodes", routing.Nodes.Select(node => node.Mac).Where(mac => mac != default).Distinct().Select(mac => mac.ToString()));
+        ReplaceElements("map", Holders, FormatSlotElements(routing.Holders, HolderChain));
+        ReplaceElements("map", PreviousHolders, FormatSlotElements(routing.PreviousHolders, PreviousHolderChain));
         foreach (var family in addresses.GroupBy(address => address.Address.AddressFamily))
-            Write(new Family(family.Key == AddressFamily.InterNetwork), string.Join(", ", family.Select(address => address.Address)));
+        {
+            WriteFamilyRules(
+                new Family(family.Key == AddressFamily.InterNetwork), string.Join(", ", family.Select(address => address.Address)));
+        }
         return _text.ToString();
     }
 
     /// <summary>Returns a script that only reassigns slots in an existing table, which is much shorter than a full one.</summary>
     /// <param name="present">The active routing, which must differ in nothing else.</param>
-    public string Change(SlotRouting present)
+    public string BuildUpdate(SlotRouting present)
     {
         UpdateMap(Holders, present.Holders, routing.Holders, HolderChain);
         UpdateMap(PreviousHolders, present.PreviousHolders, routing.PreviousHolders, PreviousHolderChain);
@@ -72,21 +76,22 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     {
         foreach (var group in flows.GroupBy(flow => flow.Local.AddressFamily))
         {
-            var known = new Family(group.Key == AddressFamily.InterNetwork).Known(activeSet);
-            Element("add", known, group.Select(RedirectScript.ElementOf));
-            Element("add", HashesOf(known), group.Select(flow => $"{FlowHash.Of(flow)}").Distinct());
+            var known = new Family(group.Key == AddressFamily.InterNetwork).KnownFlowsSetName(activeSet);
+            WriteElements("add", known, group.Select(RedirectScript.FormatSetElement));
+            WriteElements("add", HashesSetName(known), group.Select(flow => $"{FlowHash.Compute(flow)}").Distinct());
         }
 
         return _text.ToString();
     }
 
-    private void Write(Family family, string addresses)
+    private void WriteFamilyRules(Family family, string addresses)
     {
-        var (ip, known, next, hash) = (family.Ip, family.Known(activeSet), family.Known(1 - activeSet), new FlowHash(family.IsV4));
+        var (ip, known, next, hash) =
+            (family.Ip, family.KnownFlowsSetName(activeSet), family.KnownFlowsSetName(1 - activeSet), new FlowHash(family.IsV4));
         foreach (var set in (string[])[known, next])
         {
             AddSet(set, $"type {family.Type} . inet_service . {family.Type} . inet_service", isEmptied: routing.IsStable || set == next);
-            AddSet(HashesOf(set), FlowHash.SetType, isEmptied: routing.IsStable || set == next);
+            AddSet(HashesSetName(set), FlowHash.SetType, isEmptied: routing.IsStable || set == next);
         }
 
         // nftables stops evaluating a rule if it updates a set that is full, so hashes are updated in separate rules that have no verdict.
@@ -99,15 +104,15 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             AddRule($"ask{i}", $"meta protocol {ip} {TcpSyn} {begin} accept");
             AddRule($"ask{i}", $"{family.Flow} @{known} {RememberHash(known)}");
             AddRule($"ask{i}", $"{family.Flow} @{known} {Remember(known)} accept");
-            AddRule($"ask{i}", $"{hash.IsError} {hash.OfError} @{HashesOf(known)} accept");
+            AddRule($"ask{i}", $"{hash.IsError} {hash.OfError} @{HashesSetName(known)} accept");
             AddRule($"ask{i}", $"meta protocol {ip} goto to{i}");
             if (RedirectScript.GatewayOf(routing.Nodes[i], family.IsV4) is { } gateway)
                 AddRule($"to{i}", $"meta protocol {ip} fwd {ip} to {gateway} device \"{device}\"");
         }
 
         AddRule("learn", $"meta protocol {ip} {TcpSyn} {begin} {beginHash}");
-        AddRule("here", $"meta l4proto tcp {SlotLookup($"{ip} saddr", "tcp sport", PreviousHolders)}");
-        AddRule("here", $"{hash.IsTcpError} {SlotLookup(hash.QuotedClient, hash.QuotedClientPort, PreviousHolders)}");
+        AddRule("here", $"meta l4proto tcp {FormatSlotLookup($"{ip} saddr", "tcp sport", PreviousHolders)}");
+        AddRule("here", $"{hash.IsTcpError} {FormatSlotLookup(hash.QuotedClient, hash.QuotedClientPort, PreviousHolders)}");
         foreach (var chain in (string[])[family.Client, family.Error])
             _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
         WriteDispatch(family.Client, "", $"{ip} saddr", "tcp sport");
@@ -123,7 +128,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
 
         string Remember(string set) => $"update @{set} {{ {family.Flow} }}";
 
-        string RememberHash(string set) => $"update @{HashesOf(set)} {{ {hash.OfPacket} }}";
+        string RememberHash(string set) => $"update @{HashesSetName(set)} {{ {hash.OfPacket} }}";
     }
 
     private void AddSet(string name, string type, bool isEmptied)
@@ -134,44 +139,45 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             _text.Append($"flush set netdev {table} {name}\n");
     }
 
-    private static string HashesOf(string set) => $"{set}_hashes";
+    private static string HashesSetName(string set) => $"{set}_hashes";
 
     // UDP is always hashed by client address alone, because only a datagram's first fragment has a port.
     private void WriteDispatch(string chain, string protocol, string address, string port)
     {
         if (spread == VipSpread.Connections)
-            AddRule(chain, $"{(protocol.Length > 0 ? $"{protocol} 6" : "meta l4proto tcp")} {SlotLookup(address, port, Holders)}");
+            AddRule(chain, $"{(protocol.Length > 0 ? $"{protocol} 6" : "meta l4proto tcp")} {FormatSlotLookup(address, port, Holders)}");
         var rest = spread != VipSpread.Connections ? "" : protocol.Length > 0 ? $"{protocol} 17 " : "meta l4proto udp ";
         AddRule(chain, $"{rest}jhash {address} {Hash} vmap @{Holders}");
     }
 
-    private string SlotLookup(string address, string port, string map) =>
+    private string FormatSlotLookup(string address, string port, string map) =>
         $"jhash {(spread == VipSpread.Connections ? $"{address} . {port}" : address)} {Hash} vmap @{map}";
 
     private void AddRule(string chain, string rule) => _text.Append($"add rule netdev {table} {chain} {rule}\n");
 
-    private void Fill(string kind, string name, IEnumerable<string> elements)
+    private void ReplaceElements(string kind, string name, IEnumerable<string> elements)
     {
         _text.Append($"flush {kind} netdev {table} {name}\n");
-        Element("add", name, elements);
+        WriteElements("add", name, elements);
     }
 
     private void UpdateMap(string map, ImmutableArray<int> before, ImmutableArray<int> now, Func<int, string> chainOf)
     {
-        Element(
+        WriteElements(
             "delete",
             map,
             before.Index().Where(each => each.Item != SlotRouting.NoNode && each.Item != now[each.Index]).Select(each => $"{each.Index}"));
-        Element("add", map, Slots([.. now.Zip(before, (next, former) => next == former ? SlotRouting.NoNode : next)], chainOf));
+        WriteElements(
+            "add", map, FormatSlotElements([.. now.Zip(before, (next, former) => next == former ? SlotRouting.NoNode : next)], chainOf));
     }
 
-    private void Element(string verb, string name, IEnumerable<string> elements)
+    private void WriteElements(string verb, string name, IEnumerable<string> elements)
     {
         if (string.Join(", ", elements) is { Length: > 0 } all)
             _text.Append($"{verb} element netdev {table} {name} {{ {all} }}\n");
     }
 
-    private static IEnumerable<string> Slots(ImmutableArray<int> nodes, Func<int, string> chainOf) =>
+    private static IEnumerable<string> FormatSlotElements(ImmutableArray<int> nodes, Func<int, string> chainOf) =>
         nodes.Index().Where(each => each.Item != SlotRouting.NoNode).Select(each => $"{each.Index} : goto {chainOf(each.Item)}");
 
     private static string HolderChain(int node) => $"to{node}";
@@ -188,7 +194,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         public string Type => IsV4 ? "ipv4_addr" : "ipv6_addr";
 
         /// <summary>The name of one of the two sets of known local connections.</summary>
-        public string Known(int activeSet) => $"own{Version}_{activeSet}";
+        public string KnownFlowsSetName(int activeSet) => $"own{Version}_{activeSet}";
 
         public string Client => $"client{Version}";
 

@@ -43,9 +43,9 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
             All(0), All(SlotRouting.NoNode), [new Neighbour(address.Address, null)], TimeSpan.FromSeconds(1))
         { IsStable = true };
         Register(dummy, 1);
-        _ = Set(dummy, dummy.Addresses, stable with { Successors = All(SlotRouting.Here) });
+        _ = SetRouting(dummy, dummy.Addresses, stable with { Successors = All(SlotRouting.Here) });
         FailOverSlots([address.Address]);
-        _ = Set(dummy, dummy.Addresses, stable with { Holders = All(SlotRouting.Here), PreviousHolders = All(0), IsStable = false });
+        _ = SetRouting(dummy, dummy.Addresses, stable with { Holders = All(SlotRouting.Here), PreviousHolders = All(0), IsStable = false });
         _ = Remove(dummy.Name);
 
         static ImmutableArray<int> All(int node) => [.. Enumerable.Repeat(node, SlotRouting.Count)];
@@ -53,7 +53,7 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
 
     /// <summary>Creates the registered table, or replaces its rules.</summary>
     /// <returns>Null on success, otherwise the error.</returns>
-    public string? Set(VipSettings vip, ImmutableArray<IpPrefix> addresses, SlotRouting routing)
+    public string? SetRouting(VipSettings vip, ImmutableArray<IpPrefix> addresses, SlotRouting routing)
     {
         var entry = _tables[vip.Name];
         var activeSet = entry.Routing is { } present && present.Generation != routing.Generation ? 1 - entry.ActiveSet : entry.ActiveSet;
@@ -69,18 +69,18 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
         string? Install(SlotRouting? before)
         {
             if (routing.GetPreparatoryStep(before) is { } first
-                && (nft.Run(entry.Script(first, before is null ? activeSet : entry.ActiveSet).Install(nft.Flags, addresses))
+                && (nft.Run(entry.CreateScript(first, before is null ? activeSet : entry.ActiveSet).BuildFull(nft.Flags, addresses))
                     ?? AddKnownFlows()) is { } error)
             {
                 return error;
             }
 
-            return nft.Run(entry.Script(routing, activeSet).Install(nft.Flags, addresses));
+            return nft.Run(entry.CreateScript(routing, activeSet).BuildFull(nft.Flags, addresses));
         }
 
         string? AddKnownFlows() =>
             nft.Run(
-                entry.Script(routing, activeSet)
+                entry.CreateScript(routing, activeSet)
                     .AddKnownFlows(addresses.SelectMany(address => TcpSockets.ListConnectionsTo(address.Address))));
     }
 
@@ -94,8 +94,8 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
         {
             var index = entry.Routing?.Nodes.Index().Where(each => IsAt(each.Item)).Select(each => (int?)each.Index).FirstOrDefault();
             if (index is { } silent
-                && entry.Routing!.Without(silent) is { } failover
-                && nft.Run(entry.Script(failover, entry.ActiveSet).Change(entry.Routing)) is null)
+                && entry.Routing!.WithoutNode(silent) is { } failover
+                && nft.Run(entry.CreateScript(failover, entry.ActiveSet).BuildUpdate(entry.Routing)) is null)
             {
                 _tables[name] = entry with { Routing = failover };
             }
@@ -122,6 +122,6 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
     /// <param name="ActiveSet">See <see cref="SlotScript"/>.</param>
     private sealed record Entry(VipSettings Vip, string Name, SlotRouting? Routing, int ActiveSet = 0)
     {
-        public SlotScript Script(SlotRouting routing, int activeSet) => new(Name, Vip.Interface, Vip.Spread, routing, activeSet);
+        public SlotScript CreateScript(SlotRouting routing, int activeSet) => new(Name, Vip.Interface, Vip.Spread, routing, activeSet);
     }
 }

@@ -36,8 +36,8 @@ internal static class TcpSockets
         var flows = new List<TcpFlow>();
         // The IPv4 connections of a dual-stack wildcard listener are listed under IPv6.
         if (local.AddressFamily == AddressFamily.InterNetwork)
-            Collect(socket, NetlinkMessage.Inet, local, body => flows.Add(FlowIn(body)));
-        Collect(socket, NetlinkMessage.Inet6, local, body => flows.Add(FlowIn(body)));
+            DumpSockets(socket, NetlinkMessage.Inet, local, body => flows.Add(ParseFlow(body)));
+        DumpSockets(socket, NetlinkMessage.Inet6, local, body => flows.Add(ParseFlow(body)));
         ForwardedFlows.AddTo(flows, local);
         var to = WireAddress.From(local);
         DirectFlows.VisitOpen(flow =>
@@ -50,12 +50,12 @@ internal static class TcpSockets
 
     /// <summary>Counts the connections to each local address. Every query scans the kernel's whole table, however narrow it is.</summary>
     /// <exception cref="LinuxException">The kernel does not support the query.</exception>
-    public static Dictionary<WireAddress, int> Count()
+    public static Dictionary<WireAddress, int> CountByLocalAddress()
     {
         using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
         var counts = new Dictionary<WireAddress, int>();
-        Collect(socket, NetlinkMessage.Inet, null, body => Count(body, WireAddress.V4Size));
-        Collect(socket, NetlinkMessage.Inet6, null, body => Count(body, WireAddress.V6Size));
+        DumpSockets(socket, NetlinkMessage.Inet, null, body => Count(body, WireAddress.V4Size));
+        DumpSockets(socket, NetlinkMessage.Inet6, null, body => Count(body, WireAddress.V6Size));
         ForwardedFlows.CountInto(counts);
         DirectFlows.VisitOpen(flow => counts[flow.Local] = counts.GetValueOrDefault(flow.Local) + 1);
         return counts;
@@ -92,13 +92,13 @@ internal static class TcpSockets
     }
 
     // A null address selects all local addresses.
-    private static void Collect(NetlinkSocket socket, byte family, IPAddress? local, Action<ReadOnlySpan<byte>> onSocket)
+    private static void DumpSockets(NetlinkSocket socket, byte family, IPAddress? local, Action<ReadOnlySpan<byte>> onSocket)
     {
         var buffer = new byte[64 * 1024];
         var end = NetlinkMessage.Begin(buffer, ByFamily, NetlinkMessage.Request | NetlinkMessage.Dump, RequestSize);
         WriteRequest(buffer, family);
         if (local is not null)
-            end = NetlinkMessage.Append(buffer, end, ByteCode, ConditionOn(local));
+            end = NetlinkMessage.Append(buffer, end, ByteCode, BuildAddressFilter(local));
         NetlinkDump.Read(socket, buffer, end, ByFamily, "SOCK_DIAG_BY_FAMILY", body =>
         {
             if (body.Length >= ReplySize && IsOpen(body))
@@ -116,7 +116,7 @@ internal static class TcpSockets
     /// <summary>
     /// Builds a one-step filter (struct inet_diag_bc_op and inet_diag_hostcond) that accepts sockets with this local address.
     /// </summary>
-    private static byte[] ConditionOn(IPAddress local)
+    private static byte[] BuildAddressFilter(IPAddress local)
     {
         var address = local.GetAddressBytes();
         var program = new byte[4 + 8 + address.Length];
@@ -133,7 +133,7 @@ internal static class TcpSockets
     /// <summary>An orphaned socket in FIN_WAIT2 does not count, as it only waits for a client that may never respond.</summary>
     private static bool IsOpen(ReadOnlySpan<byte> body) => body[1] != FinWait2 || MemoryMarshal.Read<uint>(body[68..]) != 0;
 
-    private static TcpFlow FlowIn(ReadOnlySpan<byte> body)
+    private static TcpFlow ParseFlow(ReadOnlySpan<byte> body)
     {
         var id = body.Slice(4, IdSize);
         var size = body[0] == NetlinkMessage.Inet ? 4 : 16;

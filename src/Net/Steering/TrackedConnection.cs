@@ -33,15 +33,16 @@ internal readonly ref struct TrackedConnection
     {
         Family = body[0];
         _attributes = body[TrackedConnections.HeaderSize..];
-        var original = NetlinkMessage.Find(_attributes, Original);
-        var reply = NetlinkMessage.Find(_attributes, Reply);
-        var ports = NetlinkMessage.Find(original, Ports);
-        Protocol = NetlinkMessage.Find(ports, 1) is [var number, ..] ? number : (byte)0;
-        (Client, Destination) = (AddressIn(original, 1), AddressIn(original, 2));
-        (ClientPort, DestinationPort) = (PortIn(ports, 2), PortIn(ports, 3));
-        Server = AddressIn(reply, 1);
-        ServerPort = PortIn(NetlinkMessage.Find(reply, Ports), 2);
-        _state = NetlinkMessage.Find(NetlinkMessage.Find(NetlinkMessage.Find(_attributes, ProtocolState), TcpState), 1) is [var state, ..]
+        var original = NetlinkMessage.FindAttribute(_attributes, Original);
+        var reply = NetlinkMessage.FindAttribute(_attributes, Reply);
+        var ports = NetlinkMessage.FindAttribute(original, Ports);
+        Protocol = NetlinkMessage.FindAttribute(ports, 1) is [var number, ..] ? number : (byte)0;
+        (Client, Destination) = (ReadAddress(original, 1), ReadAddress(original, 2));
+        (ClientPort, DestinationPort) = (ReadPort(ports, 2), ReadPort(ports, 3));
+        Server = ReadAddress(reply, 1);
+        ServerPort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 2);
+        _state = NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(_attributes, ProtocolState),
+            TcpState), 1) is [var state, ..]
             ? state
             : (byte)0;
     }
@@ -82,8 +83,8 @@ internal readonly ref struct TrackedConnection
     {
         get
         {
-            var original = NetlinkMessage.Find(_attributes, Original);
-            var zone = NetlinkMessage.Find(_attributes, Zone);
+            var original = NetlinkMessage.FindAttribute(_attributes, Original);
+            var zone = NetlinkMessage.FindAttribute(_attributes, Zone);
             var id = new byte[16 + original.Length + zone.Length];
             var end = NetlinkMessage.Append(id, 0, Original, original);
             if (!zone.IsEmpty)
@@ -92,16 +93,16 @@ internal readonly ref struct TrackedConnection
         }
     }
 
-    private static WireAddress AddressIn(ReadOnlySpan<byte> tuple, ushort attribute)
+    private static WireAddress ReadAddress(ReadOnlySpan<byte> tuple, ushort attribute)
     {
-        var addresses = NetlinkMessage.Find(tuple, Addresses);
+        var addresses = NetlinkMessage.FindAttribute(tuple, Addresses);
         // CTA_IP_V4_SRC and _DST are 1 and 2, those of IPv6 3 and 4.
-        var address = NetlinkMessage.Find(addresses, attribute) is { IsEmpty: false } v4
+        var address = NetlinkMessage.FindAttribute(addresses, attribute) is { IsEmpty: false } v4
             ? v4
-            : NetlinkMessage.Find(addresses, (ushort)(attribute + 2));
+            : NetlinkMessage.FindAttribute(addresses, (ushort)(attribute + 2));
         return address.Length is WireAddress.V4Size or WireAddress.V6Size ? WireAddress.Read(address) : default;
     }
 
-    private static int PortIn(ReadOnlySpan<byte> ports, ushort type) =>
-        NetlinkMessage.Find(ports, type) is { Length: sizeof(ushort) } port ? BinaryPrimitives.ReadUInt16BigEndian(port) : 0;
+    private static int ReadPort(ReadOnlySpan<byte> ports, ushort type) =>
+        NetlinkMessage.FindAttribute(ports, type) is { Length: sizeof(ushort) } port ? BinaryPrimitives.ReadUInt16BigEndian(port) : 0;
 }

@@ -51,7 +51,7 @@ internal sealed class InterfaceMonitor : IDisposable
             foreach (var (name, onState) in _watched)
                 succeeded &= TryReport(name, onState);
             poll.Wait(succeeded ? -1 : RetryDelay);
-            while (_links.TryNext(out _))
+            while (_links.TryReadNext(out _))
             {
             }
         }

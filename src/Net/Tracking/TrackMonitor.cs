@@ -45,7 +45,7 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
     public static TrackMonitor Start(ImmutableArray<TrackSettings> tracks, TimeProvider time, Action<TrackState> applyEffect)
     {
         var board = new TrackMonitor(time, applyEffect);
-        board.Run(tracks, InitialEffect);
+        board.StartTrackers(tracks, InitialEffect);
         return board;
     }
 
@@ -68,7 +68,7 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
                 _states.Remove(name);
         }
 
-        Run(tracks, track => _states.TryGetValue(track.Name, out var state) ? state.Effect : default);
+        StartTrackers(tracks, track => _states.TryGetValue(track.Name, out var state) ? state.Effect : default);
     }
 
     public IDisposable Subscribe(Action<TrackState> observer)
@@ -94,15 +94,15 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
         _interfaces?.Dispose();
     }
 
-    private void Run(ImmutableArray<TrackSettings> tracks, Func<TrackSettings, TrackEffect> before)
+    private void StartTrackers(ImmutableArray<TrackSettings> tracks, Func<TrackSettings, TrackEffect> before)
     {
         foreach (var track in tracks.Where(track => !_trackers.ContainsKey(track.Name)))
         {
-            Set(new TrackState(track, true, before(track), "not checked yet", _time.GetTimestamp()));
+            PublishState(new TrackState(track, true, before(track), "not checked yet", _time.GetTimestamp()));
             if (track.Target is not InterfaceTarget)
             {
                 _trackers[track.Name] =
-                    new Tracker(track, TrackProbes.Of(track, _time), _time, (effect, detail) => Set(track, effect, detail));
+                    new Tracker(track, TrackProbes.Create(track, _time), _time, (effect, detail) => SetResult(track, effect, detail));
             }
         }
 
@@ -111,7 +111,8 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
         {
             var watched = interfaces.Select(track => (
                 ((InterfaceTarget)track.Target).Interface,
-                (Action<bool, string>)((carrier, detail) => Set(track, TrackEffect.Of(track, carrier != track.Reverse), detail))));
+                (Action<bool, string>)((carrier, detail) =>
+                    SetResult(track, TrackEffect.FromResult(track, carrier != track.Reverse), detail))));
             _interfaces = new InterfaceMonitor(watched, InterfaceInfo.Find);
         }
     }
@@ -130,10 +131,10 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
     /// <summary>The effect of a track until its first probe completes.</summary>
     private static TrackEffect InitialEffect(TrackSettings track) =>
         track.Weight == 0 ? new TrackEffect(true, 0)
-        : track.InitFail && track.Target is not FileTarget ? TrackEffect.Of(track, passed: false)
+        : track.InitFail && track.Target is not FileTarget ? TrackEffect.FromResult(track, passed: false)
         : default;
 
-    private void Set(TrackSettings track, TrackEffect effect, string detail)
+    private void SetResult(TrackSettings track, TrackEffect effect, string detail)
     {
         lock (_gate)
         {
@@ -141,11 +142,14 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
             if (!_states.TryGetValue(track.Name, out var before) || !ReferenceEquals(before.Settings, track))
                 return;
             if (before.Effect != effect || before.IsPending || before.Detail != detail)
-                Set(new TrackState(track, false, effect, detail, before.Effect == effect ? before.Timestamp : _time.GetTimestamp()));
+            {
+                PublishState(
+                    new TrackState(track, false, effect, detail, before.Effect == effect ? before.Timestamp : _time.GetTimestamp()));
+            }
         }
     }
 
-    private void Set(TrackState state)
+    private void PublishState(TrackState state)
     {
         lock (_gate)
         {

@@ -20,9 +20,9 @@ internal static class TrackProbes
     private const int MaxFileBytes = 64;
 
     /// <summary>Creates the probe for a target. Interfaces are not polled; see <see cref="InterfaceMonitor"/>.</summary>
-    public static Func<CancellationToken, Task<TrackReading>> Of(TrackSettings track, TimeProvider time) => track.Target switch
+    public static Func<CancellationToken, Task<TrackReading>> Create(TrackSettings track, TimeProvider time) => track.Target switch
     {
-        ScriptTarget script => Script(track, script, time),
+        ScriptTarget script => CreateScriptProbe(track, script, time),
         ProcessTarget process => _ => Task.FromResult(CountProcesses(process, "/proc")),
         FileTarget file => _ => Task.FromResult(ReadNumber(file.Path)),
         _ => throw new ArgumentException($"{track.Target} cannot be polled", nameof(track)),
@@ -35,7 +35,7 @@ internal static class TrackProbes
         var count = 0;
         foreach (var folder in Directory.EnumerateDirectories(proc))
         {
-            if (char.IsAsciiDigit(Path.GetFileName(folder)[0]) && NameIn(folder) == target.Process)
+            if (char.IsAsciiDigit(Path.GetFileName(folder)[0]) && ReadProcessName(folder) == target.Process)
                 count++;
         }
 
@@ -65,7 +65,8 @@ internal static class TrackProbes
         }
     }
 
-    private static Func<CancellationToken, Task<TrackReading>> Script(TrackSettings track, ScriptTarget script, TimeProvider time)
+    private static Func<CancellationToken,
+    Task<TrackReading>> CreateScriptProbe(TrackSettings track, ScriptTarget script, TimeProvider time)
     {
         var check =
             new CheckSettings(script.Program, track.Interval, track.Interval, track.Interval, script.Timeout, track.Rise, track.Fall);
@@ -77,7 +78,7 @@ internal static class TrackProbes
         };
     }
 
-    private static string NameIn(string folder)
+    private static string ReadProcessName(string folder)
     {
         try
         {

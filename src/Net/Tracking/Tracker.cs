@@ -70,11 +70,11 @@ internal sealed class Tracker : IDisposable
         if (_track.Target is FileTarget)
         {
             if (reading.Number is { } number)
-                _onResult(TrackEffect.Of(_track, number), reading.Detail);
+                _onResult(TrackEffect.FromNumber(_track, number), reading.Detail);
             return;
         }
 
-        _counter = _counter.After(reading.Passed != _track.Reverse, _thresholds);
-        _onResult(TrackEffect.Of(_track, _counter.IsUsable), reading.Detail);
+        _counter = _counter.AfterCheck(reading.Passed != _track.Reverse, _thresholds);
+        _onResult(TrackEffect.FromResult(_track, _counter.IsUsable), reading.Detail);
     }
 }

@@ -23,7 +23,7 @@ public readonly record struct MacAddress(ulong Value)
     public static readonly MacAddress AllNodes = new(0x3333_0000_0001);
 
     /// <summary>The MAC address of an IPv6 multicast group (RFC 2464 section 7).</summary>
-    public static MacAddress OfGroup(WireAddress group)
+    public static MacAddress ForMulticastGroup(WireAddress group)
     {
         Span<byte> bytes = stackalloc byte[WireAddress.V6Size];
         group.Write(bytes);
@@ -34,7 +34,7 @@ public readonly record struct MacAddress(ulong Value)
     /// The MAC address of a virtual router: 00-00-5e-00-01-ID, or 00-00-5e-00-02-ID for VRRP over IPv6 (RFC 9568 section 7.3). CARP uses
     /// the first form for both families (FreeBSD netinet/ip_carp.c).
     /// </summary>
-    public static MacAddress OfRouter(byte id, bool v6) => new((v6 ? 0x0000_5e00_0200ul : 0x0000_5e00_0100ul) | id);
+    public static MacAddress ForVirtualRouter(byte id, bool v6) => new((v6 ? 0x0000_5e00_0200ul : 0x0000_5e00_0100ul) | id);
 
     /// <summary>Reads the first six bytes.</summary>
     public static MacAddress Read(ReadOnlySpan<byte> bytes) =>

@@ -74,7 +74,7 @@ internal readonly record struct NeighbourAdvert(WireAddress Target, MacAddress M
         var group = target.SolicitedNodeGroup;
         return Write(
             frame,
-            new EthernetHeader(MacAddress.OfGroup(group), mac, EthernetHeader.Ipv6),
+            new EthernetHeader(MacAddress.ForMulticastGroup(group), mac, EthernetHeader.Ipv6),
             (address, group),
             (SolicitationType, 0, SourceLinkLayerAddress),
             target);

@@ -74,7 +74,7 @@ public readonly ref struct Vrrp2Advert
         advert = default;
         if (packet.Source.IsV6)
             return DropReason.BadVersion;
-        var reason = VrrpMessage.Check(packet, Version, AuthenticationSize);
+        var reason = VrrpMessage.Validate(packet, Version, AuthenticationSize);
         if (reason != DropReason.None)
             return reason;
         var message = packet.Message;

@@ -77,7 +77,7 @@ public readonly ref struct VrrpAdvert
     public static DropReason TryRead(scoped in AdvertPacket packet, out VrrpAdvert advert)
     {
         advert = default;
-        var reason = VrrpMessage.Check(packet, Version, 0);
+        var reason = VrrpMessage.Validate(packet, Version, 0);
         if (reason != DropReason.None)
             return reason;
         var message = packet.Message;

@@ -45,7 +45,7 @@ internal static class VrrpMessage
     }
 
     /// <summary>Validates the rules common to both versions, except the checksum.</summary>
-    public static DropReason Check(scoped in AdvertPacket packet, byte version, int trailer)
+    public static DropReason Validate(scoped in AdvertPacket packet, byte version, int trailer)
     {
         var message = packet.Message;
         if (message.Length < HeaderSize + trailer)

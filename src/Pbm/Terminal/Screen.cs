@@ -8,7 +8,7 @@ internal sealed record Screen(int Width, int Height, bool HasColours)
     private const string Escape = "\u001b[";
 
     /// <summary>Returns null if the output is not a terminal.</summary>
-    public static Screen? OfConsole() => Console.IsOutputRedirected
+    public static Screen? FromConsole() => Console.IsOutputRedirected
         ? null
         : new Screen(
             Math.Max(Console.WindowWidth, 40),
@@ -17,23 +17,24 @@ internal sealed record Screen(int Width, int Height, bool HasColours)
                 && Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"));
 
     /// <summary>Formats a node's reply. Tables are fitted to the screen; other text is unchanged.</summary>
-    public string Show(string reply) => TextTable.Read(reply) is { } table ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow) : reply;
+    public string FormatReply(string reply) =>
+        TextTable.Parse(reply) is { } table ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow) : reply;
 
     /// <summary>Colours a state as HAProxy's stats page does: red for down, green for healthy.</summary>
     /// <param name="padded">The same text with its padding.</param>
-    public string Coloured(string text, string padded) => !HasColours ? padded : text switch
+    public string ColourByState(string text, string padded) => !HasColours ? padded : text switch
     {
-        "down" or "unreachable" or "silent" or "failed" or "bad" => Paint(31, padded),
+        "down" or "unreachable" or "silent" or "failed" or "bad" => ApplyAnsiStyle(31, padded),
         "drain" or "draining" or "maint" or "going-up" or "going-down" or "joining" or "leaving" or "exiting" or "warning" =>
-            Paint(33, padded),
-        "up" or "master" or "ready" or "good" => Paint(32, padded),
+            ApplyAnsiStyle(33, padded),
+        "up" or "master" or "ready" or "good" => ApplyAnsiStyle(32, padded),
         _ => padded,
     };
 
-    public string Bold(string text) => HasColours ? Paint(1, text) : text;
+    public string Bold(string text) => HasColours ? ApplyAnsiStyle(1, text) : text;
 
     /// <summary>Highlights the selected row.</summary>
-    public string Highlight(string text) => HasColours ? Paint(7, text) : text;
+    public string Highlight(string text) => HasColours ? ApplyAnsiStyle(7, text) : text;
 
-    private static string Paint(int code, string text) => $"{Escape}{code}m{text}{Escape}0m";
+    private static string ApplyAnsiStyle(int code, string text) => $"{Escape}{code}m{text}{Escape}0m";
 }

@@ -13,7 +13,8 @@ internal static class TableLayout
     public static string Fit(TextTable table, Screen screen, DateTimeOffset now)
     {
         List<string[]> columns =
-            [.. table.Head.Select((name, i) => (string[])[name, .. table.Rows.Select(row => IsTime(name) ? Age(row[i], now) : row[i])])];
+            [.. table.Head.Select(
+                (name, i) => (string[])[name, .. table.Rows.Select(row => IsTimeColumn(name) ? FormatAge(row[i], now) : row[i])])];
         if (TotalWidth(columns, NaturalWidth) > screen.Width)
             columns.RemoveAll(column => column.Length > 1 && column.Skip(1).All(cell => cell is "-" or "" or "0" or "0.0" or "no"));
         var omitted = new Stack<string>();
@@ -23,12 +24,12 @@ internal static class TableLayout
             columns.RemoveAt(columns.Count - 1);
         }
 
-        var text = Write(columns, Widths(columns, screen.Width), screen);
+        var text = Render(columns, FitColumnWidths(columns, screen.Width), screen);
         return omitted.Count == 0 ? text : $"{text}\nOmitted columns: {string.Join(", ", omitted)}. Use -o json to see them.";
     }
 
     /// <summary>Formats a timestamp as an age in its largest unit. Other text is returned unchanged.</summary>
-    public static string Age(string text, DateTimeOffset now)
+    public static string FormatAge(string text, DateTimeOffset now)
     {
         if (!DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time))
             return text;
@@ -40,7 +41,7 @@ internal static class TableLayout
             : $"{(int)age.TotalDays} days";
     }
 
-    private static bool IsTime(string column) => column.EndsWith("since", StringComparison.OrdinalIgnoreCase);
+    private static bool IsTimeColumn(string column) => column.EndsWith("since", StringComparison.OrdinalIgnoreCase);
 
     private static int TotalWidth(List<string[]> columns, Func<string[], int> width) =>
         columns.Sum(width) + (Gap.Length * (columns.Count - 1));
@@ -51,7 +52,7 @@ internal static class TableLayout
     private static int MinWidth(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
 
     /// <summary>Shrinks the widest columns until the table fits.</summary>
-    private static int[] Widths(List<string[]> columns, int width)
+    private static int[] FitColumnWidths(List<string[]> columns, int width)
     {
         var widths = columns.Select(NaturalWidth).ToArray();
         for (var excess = TotalWidth(columns, NaturalWidth) - width; excess > 0; excess--)
@@ -68,7 +69,7 @@ internal static class TableLayout
         return widths;
     }
 
-    private static string Write(List<string[]> columns, int[] widths, Screen screen)
+    private static string Render(List<string[]> columns, int[] widths, Screen screen)
     {
         var lines = new List<string>();
         var wrapped = columns.Select((column, i) => column.Select(cell => Wrap(cell, widths[i])).ToArray()).ToArray();
@@ -83,7 +84,7 @@ internal static class TableLayout
                     cells.Select((cell, i) => (Text: cell.ElementAtOrDefault(line) ?? "", Width: i == cells.Length - 1 ? 0 : widths[i]));
                 lines.Add(string.Join(Gap, shown.Select(cell => row == 0
                     ? screen.Bold(cell.Text.PadRight(cell.Width))
-                    : screen.Coloured(cell.Text, cell.Text.PadRight(cell.Width)))).TrimEnd());
+                    : screen.ColourByState(cell.Text, cell.Text.PadRight(cell.Width)))).TrimEnd());
             }
         }
 

@@ -6,10 +6,10 @@ namespace HaActors.Pbm.Terminal;
 internal sealed partial record TextTable(string[] Head, IReadOnlyList<string[]> Rows)
 {
     /// <returns>Null if the text is not a table.</returns>
-    public static TextTable? Read(string text)
+    public static TextTable? Parse(string text)
     {
         var lines = text.Split('\n');
-        if (lines.Length < 2 || !HeaderLine().IsMatch(lines[0]))
+        if (lines.Length < 2 || !HeaderLinePattern().IsMatch(lines[0]))
             return null;
         var starts = Regex.Matches(lines[0], @"\S+").Select(name => name.Index).ToArray();
         if (lines.Skip(1).Any(line => starts.Any(start => start > 0 && start <= line.Length && line[start - 1] != ' ')))
@@ -17,11 +17,12 @@ internal sealed partial record TextTable(string[] Head, IReadOnlyList<string[]> 
         return new TextTable(Cells(lines[0]), [.. lines.Skip(1).Select(Cells)]);
 
         string[] Cells(string line) =>
-            [.. starts.Select((start, i) => Between(line, start, i + 1 < starts.Length ? starts[i + 1] : line.Length).Trim())];
+            [.. starts.Select((start, i) => SliceColumn(line, start, i + 1 < starts.Length ? starts[i + 1] : line.Length).Trim())];
     }
 
-    private static string Between(string line, int start, int end) => start >= line.Length ? "" : line[start..Math.Min(end, line.Length)];
+    private static string SliceColumn(string line, int start, int end) =>
+        start >= line.Length ? "" : line[start..Math.Min(end, line.Length)];
 
     [GeneratedRegex(@"^\S+( {2,}\S+)+$")]
-    private static partial Regex HeaderLine();
+    private static partial Regex HeaderLinePattern();
 }

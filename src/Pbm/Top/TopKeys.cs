@@ -32,7 +32,7 @@ internal static class TopKeys
             _ => default(int?),
         };
         if (rows is { } distance)
-            state.Move(distance);
+            state.MoveSelection(distance);
         return rows is not null;
     }
 

@@ -102,8 +102,8 @@ internal sealed class TopProgram(NodeAddress node, TextWriter output)
 
     private void Draw()
     {
-        var screen = Screen.OfConsole() ?? new Screen(80, 24, false);
-        output.Write($"{CursorHome}{string.Join($"{ClearLine}\n", _state.Lines(screen))}{ClearLine}{ClearBelow}");
+        var screen = Screen.FromConsole() ?? new Screen(80, 24, false);
+        output.Write($"{CursorHome}{string.Join($"{ClearLine}\n", _state.RenderLines(screen))}{ClearLine}{ClearBelow}");
         output.Flush();
     }
 }

@@ -28,7 +28,7 @@ internal sealed class TopState
 
     public void SwitchView(TopView view) => (View, SelectedIndex, _rows, _before, _rates) = (view, 0, [], [], []);
 
-    public void Move(int rows) => SelectedIndex = Math.Clamp(SelectedIndex + rows, 0, Math.Max(0, _rows.Count - 1));
+    public void MoveSelection(int rows) => SelectedIndex = Math.Clamp(SelectedIndex + rows, 0, Math.Max(0, _rows.Count - 1));
 
     /// <summary>Replaces the rows with fresh ones from the node.</summary>
     public void Update(IReadOnlyList<IReadOnlyDictionary<string, string>> rows, DateTimeOffset time)
@@ -46,13 +46,13 @@ internal sealed class TopState
     }
 
     /// <summary>The whole screen, from the top; no line is wider than it.</summary>
-    public IReadOnlyList<string> Lines(Screen screen)
+    public IReadOnlyList<string> RenderLines(Screen screen)
     {
         var tabs =
             string.Join("   ", TopView.All.Select((view, i) => view == View ? $"[{i + 1} {view.Title}]" : $" {i + 1} {view.Title} "));
         string[] head = [screen.Bold(Truncate(Summary, screen.Width)), Truncate($"{tabs}   h help  q quit", screen.Width), ""];
         var columns = View.Columns.Where(column => column == TopView.Rate || _rows.Any(row => row.ContainsKey(column))).ToArray();
-        var cells = _rows.Select(row => columns.Select(column => Cell(row, column)).ToArray()).ToArray();
+        var cells = _rows.Select(row => columns.Select(column => FormatCell(row, column)).ToArray()).ToArray();
         var widths = columns.Select((column, i) => cells.Select(row => row[i].Length).Append(column.Length).Max()).ToArray();
         // The last column may be truncated, but its header may not.
         var shown = columns.TakeWhile((column, i) => widths.Take(i).Sum() + (2 * i) + column.Length <= screen.Width).Count();
@@ -61,29 +61,29 @@ internal sealed class TopState
         return
         [
             .. head,
-            screen.Bold(Line(columns[..shown], widths, screen, isPlain: true)),
+            screen.Bold(FormatLine(columns[..shown], widths, screen, isPlain: true)),
             .. cells.Skip(first).Take(room).Select((row, i) =>
                 first + i == SelectedIndex
-                    ? screen.Highlight(Line(row[..shown], widths, screen, isPlain: true))
-                    : Line(row[..shown], widths, screen, isPlain: false)),
+                    ? screen.Highlight(FormatLine(row[..shown], widths, screen, isPlain: true))
+                    : FormatLine(row[..shown], widths, screen, isPlain: false)),
             Truncate(Message, screen.Width),
         ];
     }
 
-    private string Cell(IReadOnlyDictionary<string, string> row, string column)
+    private string FormatCell(IReadOnlyDictionary<string, string> row, string column)
     {
         var text = column == TopView.Rate ? _rates.GetValueOrDefault(View.KeyOf(row), "") : row.GetValueOrDefault(column, "");
-        return text.Length == 0 ? "-" : column == "since" ? TableLayout.Age(text, _time) : text;
+        return text.Length == 0 ? "-" : column == "since" ? TableLayout.FormatAge(text, _time) : text;
     }
 
     /// <summary>Joins the cells and truncates the last one to fit.</summary>
-    private static string Line(string[] cells, int[] widths, Screen screen, bool isPlain)
+    private static string FormatLine(string[] cells, int[] widths, Screen screen, bool isPlain)
     {
         var (line, used) = ("", 0);
         for (var i = 0; i < cells.Length; i++)
         {
             var padded = Truncate(cells[i].PadRight(widths[i]), screen.Width - used);
-            line += isPlain ? padded : screen.Coloured(cells[i], padded);
+            line += isPlain ? padded : screen.ColourByState(cells[i], padded);
             used += padded.Length + 2;
             if (i < cells.Length - 1)
                 line += "  ";

@@ -22,7 +22,7 @@ public sealed class AcmeActorTests : ActorTest
         Deliver(Join(Snapshots.Of(2), isAuthenticated), Account);
 
         Assert.Equal(isAuthenticated ? Account : null, Table.Find<AcmeAccount>("id"));
-        Assert.Equal(isAuthenticated, Table.Peers.Obstacle(Services.Time) is null);
+        Assert.Equal(isAuthenticated, Table.Peers.ReasonNotToOrder(Services.Time) is null);
     }
 
     [Theory]
@@ -46,11 +46,11 @@ public sealed class AcmeActorTests : ActorTest
     {
         var actor = Join(Snapshots.Of(2));
         Deliver(actor, new AcmeDigest("h2/1", Table.Digest.Hash, []));
-        Assert.True(Table.Peers.AgreeWith(Table.Digest));
+        Assert.True(Table.Peers.AreInSyncWith(Table.Digest));
 
         actor.Tell(Snapshots.Of(2).With("h2", node => node with { Incarnation = 2 }));
         Deliver(actor, new AcmeDigest("h2/1", Table.Digest.Hash, []));
-        Assert.False(Table.Peers.AgreeWith(Table.Digest));
+        Assert.False(Table.Peers.AreInSyncWith(Table.Digest));
     }
 
     [Theory]
@@ -68,9 +68,9 @@ public sealed class AcmeActorTests : ActorTest
         var peers = new AcmePeers([new("h1", new("", "", [])), new("h2", new("", "", ["id"]))], default, 0);
         var renewal = new AcmeRenewal("id", 0, []);
 
-        Assert.Equal("h2", peers.Orderer("h3", renewal));
-        Assert.Equal("h3", peers.Orderer("h3", renewal with { Failures = 1 }));
-        Assert.Equal("h3", peers.Orderer("h3", renewal with { IsOrdering = true, Author = "h3" }));
+        Assert.Equal("h2", peers.SelectOrderingNode("h3", renewal));
+        Assert.Equal("h3", peers.SelectOrderingNode("h3", renewal with { Failures = 1 }));
+        Assert.Equal("h3", peers.SelectOrderingNode("h3", renewal with { IsOrdering = true, Author = "h3" }));
     }
 
     [Fact]

@@ -16,9 +16,9 @@ public sealed class NodeTableTests
     {
         var snapshot = Snapshots.Of(2);
         var counters = new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, TimeSpan.FromMilliseconds(312.34), 7);
-        var report = LocalNodeState.Initial(Samples.Settings("h2", Samples.Vips(1))).Report(1, 2, Plan.None, snapshot.View, counters);
+        var report = LocalNodeState.Initial(Samples.Settings("h2", Samples.Vips(1))).BuildReport(1, 2, Plan.None, snapshot.View, counters);
 
-        var rows = ClusterTables.Nodes(Samples.Settings("h1", Samples.Vips(1)), snapshot.With(report), TimeProvider.System).Rows;
+        var rows = ClusterTables.BuildNodeTable(Samples.Settings("h1", Samples.Vips(1)), snapshot.With(report), TimeProvider.System).Rows;
 
         Assert.Equal([("h1", 0, 0), ("h2", 7, 312.3)], rows.Select(row => (row.Name, row.LateWakeUps, row.WorstLateMs)));
     }
@@ -50,6 +50,6 @@ public sealed class NodeTableTests
 
     private static AdminMessages.NodeRow Row(ClusterSnapshot snapshot, string node) => Rows(snapshot).Single(row => row.Name == node);
 
-    private static ImmutableArray<AdminMessages.NodeRow> Rows(ClusterSnapshot snapshot) => ClusterTables.Nodes(
+    private static ImmutableArray<AdminMessages.NodeRow> Rows(ClusterSnapshot snapshot) => ClusterTables.BuildNodeTable(
         Samples.Settings("h1", []) with { Seeds = ["127.77.0.11:1", "127.77.0.13:1"] }, snapshot, TimeProvider.System).Rows;
 }

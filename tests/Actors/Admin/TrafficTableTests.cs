@@ -120,7 +120,7 @@ public sealed class TrafficTableTests
         }
     }
 
-    private ImmutableArray<AdminMessages.TrafficRow> Rows(bool withServers = true) => TrafficTables.Traffic(
+    private ImmutableArray<AdminMessages.TrafficRow> Rows(bool withServers = true) => TrafficTables.BuildTable(
         Samples.Settings("h1", []),
         new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore },
         withServers).Rows;

@@ -22,7 +22,7 @@ public sealed class VipTableTests
             Interface = "eth0",
             VirtualMac = isVirtual ? new VirtualMacSettings("vrrp.51", FromOwnMac: false) : null,
         };
-        var table = ClusterTables.Vips(Samples.Settings("h1", [vip]), null, new Dictionary<string, VipMessages.VipStateChanged>());
+        var table = ClusterTables.BuildVipTable(Samples.Settings("h1", [vip]), null, new Dictionary<string, VipMessages.VipStateChanged>());
         Assert.Equal(("web", link), (table.Rows[0].Name, table.Rows[0].Link));
     }
 
@@ -30,7 +30,7 @@ public sealed class VipTableTests
     public void Node_without_a_cluster_is_shown_as_owner_of_the_vips_it_is_master_for()
     {
         var master = new VipMessages.VipStateChanged("v1", VipState.Master, 100, DateTimeOffset.UnixEpoch, "nobody else was heard");
-        var table = ClusterTables.Vips(
+        var table = ClusterTables.BuildVipTable(
             Samples.Settings("h2", Samples.Vips(2)),
             ClusterSnapshot.Empty(new Address("akka.tcp", "ha")),
             new Dictionary<string, VipMessages.VipStateChanged> { ["v1"] = master });
@@ -50,7 +50,7 @@ public sealed class VipTableTests
                 });
         SpreadMessages.SlotShare[] shares = [new("h1", 1024, null), new("h2", 0, "is drained"), new("h3", 0, "is not responding")];
 
-        var table = ClusterTables.Vips(
+        var table = ClusterTables.BuildVipTable(
             Samples.Settings("h1", Samples.Vips(2)), snapshot, new Dictionary<string, VipMessages.VipStateChanged>(),
             new Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> { ["v1"] = [.. shares] });
 
@@ -62,7 +62,7 @@ public sealed class VipTableTests
     [InlineData("127.77.0.12", "", "")]     // h2, which has not yet reported that it is the owner
     public void External_owner_is_shown_by_its_address(string advertiser, string owner, string cause)
     {
-        var row = ClusterTables.Vips(
+        var row = ClusterTables.BuildVipTable(
             Samples.Settings("h1", Samples.Vips(1)),
             Snapshots.Of(2).WithExternalMaster("h1", "v1", advertiser),
             new Dictionary<string, VipMessages.VipStateChanged>()).Rows[0];
@@ -77,7 +77,7 @@ public sealed class VipTableTests
         var kept = new VipMessages.VipStateChanged(
             "v1", VipState.Initialize, 100, default, "link down: there is no interface eth1")
         { Trigger = trigger };
-        var table = ClusterTables.Vips(
+        var table = ClusterTables.BuildVipTable(
             Samples.Settings("h1", Samples.Vips(1)),
             Snapshots.Of(2).Owning("h2", "v1"),
             new Dictionary<string, VipMessages.VipStateChanged> { ["v1"] = kept });

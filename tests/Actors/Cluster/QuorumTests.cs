@@ -9,7 +9,7 @@ namespace HaActors.Actors.Tests.Cluster;
 
 public sealed class QuorumTests
 {
-    private static readonly Plan First = PlacementPlanner.Make(PlannerInputs.Of(3, 3));
+    private static readonly Plan First = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 3));
 
     [Theory]
     [InlineData(1, 1, true)]
@@ -28,13 +28,13 @@ public sealed class QuorumTests
     {
         var snapshot = Following(Following(Snapshots.Of(3, First, leader: 2), "h2", 2), "h3", 3);
 
-        Assert.True(Quorum.Endorses(snapshot, First with { Epoch = 2, Leader = AddressOf(2) }));
-        Assert.False(Quorum.Endorses(snapshot, First with { Epoch = 2, Leader = AddressOf(3) }));
+        Assert.True(Quorum.IsEndorsedByLeader(snapshot, First with { Epoch = 2, Leader = AddressOf(2) }));
+        Assert.False(Quorum.IsEndorsedByLeader(snapshot, First with { Epoch = 2, Leader = AddressOf(3) }));
     }
 
     [Fact]
     public void Plan_of_a_former_leader_is_accepted_if_the_current_leader_uses_it() =>
-        Assert.True(Quorum.Endorses(Snapshots.Of(3, First, leader: 2), First));
+        Assert.True(Quorum.IsEndorsedByLeader(Snapshots.Of(3, First, leader: 2), First));
 
     [Fact]
     public void Leader_does_not_plan_until_it_has_the_operator_commands_that_its_peers_have()
@@ -47,13 +47,13 @@ public sealed class QuorumTests
     }
 
     [Theory]
-    [InlineData(true, SiteShare.MajorityOfRemaining)]
-    [InlineData(false, SiteShare.Half)]
-    internal void Node_that_left_gracefully_no_longer_counts_towards_the_quorum(bool hasLeft, SiteShare share)
+    [InlineData(true, ReachableShare.MajorityOfRemaining)]
+    [InlineData(false, ReachableShare.Half)]
+    internal void Node_that_left_gracefully_no_longer_counts_towards_the_quorum(bool hasLeft, ReachableShare share)
     {
         var snapshot = Snapshots.Of(1).With(AbsenceTable.Empty.WithLocalEntry("h2", "127.77.0.12:1", hasLeft, DateTimeOffset.UnixEpoch));
 
-        Assert.Equal(share, Quorum.Share(snapshot, ["127.77.0.11:1", "127.77.0.12:1"]));
+        Assert.Equal(share, Quorum.GetReachableShare(snapshot, ["127.77.0.11:1", "127.77.0.12:1"]));
     }
 
     private static string AddressOf(int node) => Snapshots.Of(3).View.Nodes[$"h{node}"].Address.ToString();

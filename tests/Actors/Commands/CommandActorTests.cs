@@ -14,7 +14,7 @@ namespace HaActors.Actors.Tests.Commands;
 
 public sealed class CommandActorTests : ActorTest
 {
-    private static readonly Plan First = PlacementPlanner.Make(PlannerInputs.Of(2, 2));
+    private static readonly Plan First = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2));
     private static readonly Plan Draining = First with { Epoch = 2, Drains = ["h2"] };
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class CommandActorTests : ActorTest
     {
         Services.Intent.Current = OperatorIntent.Empty.Merge(
             Enumerable.Range(0, OperatorIntent.MaxEntries)
-                .Select(i => IntentEntry.After(null, new IntentKey(IntentKey.Pin, $"{i}"), "", 1, "h1")));
+                .Select(i => IntentEntry.CreateNext(null, new IntentKey(IntentKey.Pin, $"{i}"), "", 1, "h1")));
 
         StartWith(CreateSnapshot(2, First)).Tell(new AdminMessages.DrainNode("h2", true));
 

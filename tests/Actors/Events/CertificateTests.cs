@@ -115,8 +115,8 @@ public sealed class CertificateTests : ActorTest
     public void Expiry_warning_period_scales_with_the_certificate_lifetime(int lifetimeDays, double warningDays)
     {
         var certificate = new CertificateExpiry("", "", "", Now, "") { NotBefore = Now.AddDays(-lifetimeDays) };
-        Assert.Null(certificate.Warning(Now.AddDays(-warningDays - 0.01)));
-        Assert.NotNull(certificate.Warning(Now.AddDays(-warningDays + 0.01)));
+        Assert.Null(certificate.GetWarning(Now.AddDays(-warningDays - 0.01)));
+        Assert.NotNull(certificate.GetWarning(Now.AddDays(-warningDays + 0.01)));
     }
 
     private static TlsCertificate ExpiringIn(string file, int days) => new(file, file, [], "") { NotAfter = Now.AddDays(days) };

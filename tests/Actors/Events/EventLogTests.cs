@@ -120,16 +120,17 @@ public sealed class EventLogTests : ActorTest
     {
         var world = PlannerInputs.Of(1, 1);
         world = world with { Vips = [world.Vips[0] with { Eligible = ["mail01"] }] };
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
-        Assert.Contains(ChangeEvents.Of(Plan.None, plan), change => change.Subject == "v1" && change.Text.Contains("no eligible node:"));
-        Assert.DoesNotContain(ChangeEvents.Of(plan, plan with { Epoch = 2 }), change => change.Subject == "v1");
+        Assert.Contains(
+            ChangeEvents.Detect(Plan.None, plan), change => change.Subject == "v1" && change.Text.Contains("no eligible node:"));
+        Assert.DoesNotContain(ChangeEvents.Detect(plan, plan with { Epoch = 2 }), change => change.Subject == "v1");
     }
 
     [Fact]
     public void Plan_is_logged_with_each_move_drain_and_pin()
     {
-        var plan = PlacementPlanner.Make(
+        var plan = PlacementPlanner.CreatePlan(
             PlannerInputs.Of(2, 2) with { Pins = Plan.None.Pins.Add("v1", "h2"), Drains = Plan.None.Drains.Add("h9") });
 
         Assert.Equal(
@@ -137,7 +138,7 @@ public sealed class EventLogTests : ActorTest
                 "plan 1 2 of 2 VIPs move to other nodes", "plan v1 plan 1: pinned to h2", "plan v2 plan 1: placed on h1: balance",
                 "drain h9 drained by an operator", "pin v1 pinned to h2 by an operator",
             ],
-            ChangeEvents.Of(Plan.None, plan).Select(change => $"{change.Kind} {change.Subject} {change.Text}"));
+            ChangeEvents.Detect(Plan.None, plan).Select(change => $"{change.Kind} {change.Subject} {change.Text}"));
     }
 
     [Fact]
@@ -146,17 +147,18 @@ public sealed class EventLogTests : ActorTest
         var view = Snapshots.Of(3).View;
         var silent = Snapshots.Of(3).With("h2", node => node with { Reachable = false }).View;
 
-        Assert.Equal(["h2 up to unreachable"], ChangeEvents.Of(view, silent).Select(change => $"{change.Subject} {change.Text}"));
+        Assert.Equal(["h2 up to unreachable"], ChangeEvents.Detect(view, silent).Select(change => $"{change.Subject} {change.Text}"));
         Assert.Equal(
             ["h3 removed from the cluster (was at 127.77.0.13:1)"],
-            ChangeEvents.Of(view, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
+            ChangeEvents.Detect(view, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
         Assert.Equal(
             ["h3 joined from 127.77.0.13:1"],
-            ChangeEvents.Of(Snapshots.Of(2).View, view).Select(change => $"{change.Subject} {change.Text}"));
+            ChangeEvents.Detect(Snapshots.Of(2).View, view).Select(change => $"{change.Subject} {change.Text}"));
         var leaving = Snapshots.Of(3).With("h3", node => node with { Status = MemberStatus.Exiting }).View;
         Assert.Equal(
-            ["h3 left 127.77.0.13:1"], ChangeEvents.Of(leaving, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
-        Assert.Empty(ChangeEvents.Of(view, view));
+            ["h3 left 127.77.0.13:1"],
+            ChangeEvents.Detect(leaving, Snapshots.Of(2).View).Select(change => $"{change.Subject} {change.Text}"));
+        Assert.Empty(ChangeEvents.Detect(view, view));
     }
 
     [Fact]
@@ -181,9 +183,9 @@ public sealed class EventLogTests : ActorTest
             buffer.Add(Event(i), nowUnixMs: 100);
         }
 
-        Assert.Equal([3, 4, 5], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
-        Assert.Equal([5], buffer.Newest(1, 0, _ => true).Select(happened => happened.Sequence));
-        Assert.Equal([5], buffer.Newest(10, 4, _ => true).Select(happened => happened.Sequence));
+        Assert.Equal([3, 4, 5], buffer.GetNewest(10, 0, _ => true).Select(happened => happened.Sequence));
+        Assert.Equal([5], buffer.GetNewest(1, 0, _ => true).Select(happened => happened.Sequence));
+        Assert.Equal([5], buffer.GetNewest(10, 4, _ => true).Select(happened => happened.Sequence));
         Assert.Equal(5, buffer.Last);
     }
 
@@ -194,8 +196,8 @@ public sealed class EventLogTests : ActorTest
         foreach (var number in new[] { 4, 5, 6, 1, 2, 3 })
             buffer.Add(Event(number), nowUnixMs: 100);
 
-        Assert.Equal([4, 5, 6], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
-        Assert.Empty(buffer.Newest(10, 3, _ => true));
+        Assert.Equal([4, 5, 6], buffer.GetNewest(10, 0, _ => true).Select(happened => happened.Sequence));
+        Assert.Empty(buffer.GetNewest(10, 3, _ => true));
     }
 
     [Fact]
@@ -205,7 +207,7 @@ public sealed class EventLogTests : ActorTest
         buffer.Add(Event(9000), nowUnixMs: 100);
         buffer.Add(Event(101), nowUnixMs: 101);
 
-        Assert.Equal(101, Assert.Single(buffer.Newest(10, 0, _ => true)).Sequence);
+        Assert.Equal(101, Assert.Single(buffer.GetNewest(10, 0, _ => true)).Sequence);
     }
 
     [Fact]
@@ -216,7 +218,7 @@ public sealed class EventLogTests : ActorTest
         for (var i = 2; i <= 20; i++)
             buffer.Add(Event(i) with { Kind = "server", Subject = $"app/s{i}" }, long.MaxValue);
 
-        Assert.Equal([1, 17, 18, 19, 20], buffer.Newest(10, 0, _ => true).Select(happened => happened.Sequence));
+        Assert.Equal([1, 17, 18, 19, 20], buffer.GetNewest(10, 0, _ => true).Select(happened => happened.Sequence));
     }
 
     private static EventMessages.NodeEvent Event(int number) => new("h1", 1, number, number, "vip", "web", "", -1);

@@ -21,7 +21,7 @@ public sealed class InitialHealthEventTests
     }
 
     private static IEnumerable<string> Between(HealthMessages.BackendChanged? before, HealthMessages.BackendChanged now) =>
-        ChangeEvents.Of(before, now).Select(change => $"{change.Subject} {change.Text}");
+        ChangeEvents.Detect(before, now).Select(change => $"{change.Subject} {change.Text}");
 
     /// <param name="last">State of its last server; the others are up.</param>
     private static HealthMessages.BackendChanged Backend(int servers, HealthState last) => new("app", false,

@@ -10,18 +10,18 @@ public sealed class DeltaSelectorTests
     public void Changed_entries_are_sent_immediately_and_the_rest_in_rotation()
     {
         var table = Enumerable.Range(0, 12).Select(i => ($"b{i:00}", 0)).ToArray();
-        Assert.Equal(table, _filter.Next(table));
+        Assert.Equal(table, _filter.SelectForNextReport(table));
         table[7] = ("b07", 1);
-        Assert.Equal([table[7]], _filter.Next(table));
+        Assert.Equal([table[7]], _filter.SelectForNextReport(table));
         for (var report = 3; report < 6; report++)
-            Assert.Empty(_filter.Next(table));
+            Assert.Empty(_filter.SelectForNextReport(table));
 
         // The most recently sent entry is repeated last.
         foreach (var entry in table.Except([table[7]]).Append(table[7]))
         {
-            Assert.Equal([entry], _filter.Next(table));
-            Assert.Empty(_filter.Next(table));
-            Assert.Empty(_filter.Next(table));
+            Assert.Equal([entry], _filter.SelectForNextReport(table));
+            Assert.Empty(_filter.SelectForNextReport(table));
+            Assert.Empty(_filter.SelectForNextReport(table));
         }
     }
 
@@ -29,9 +29,9 @@ public sealed class DeltaSelectorTests
     public void All_entries_are_sent_again_after_a_reset()
     {
         (string, int)[] table = [("b1", 0), ("b2", 0)];
-        _filter.Next(table);
-        Assert.Empty(_filter.Next(table));
-        _filter.Forget();
-        Assert.Equal(table, _filter.Next(table));
+        _filter.SelectForNextReport(table);
+        Assert.Empty(_filter.SelectForNextReport(table));
+        _filter.MarkAllUnsent();
+        Assert.Equal(table, _filter.SelectForNextReport(table));
     }
 }

@@ -129,7 +129,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Node_report_lists_moved_vips_whose_connections_the_node_still_serves()
     {
-        Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new Keeping(1, "h2", null, true, 0) });
+        Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new OutgoingMove(1, "h2", null, true, 0) });
         Services.Moves.Set(Samples.Vip("mail"), HandoverState.Initial);
 
         Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
@@ -142,7 +142,7 @@ public sealed class GossipActorTests : ActorTest
     [InlineData(false)]
     public void Remembered_plan_survives_a_reload_but_not_a_new_cluster(bool isSameSystem)
     {
-        var plan = Services.Memory.Last = PlacementPlanner.Make(PlannerInputs.Of(1, 1));
+        var plan = Services.Memory.Last = PlacementPlanner.CreatePlan(PlannerInputs.Of(1, 1));
         Services.Memory.Incarnation = Akka.Cluster.Cluster.Get(System).SelfUniqueAddress.Uid + (isSameSystem ? 0L : 1L);
 
         Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
@@ -155,7 +155,7 @@ public sealed class GossipActorTests : ActorTest
     {
         var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
         var picture = Snapshots.Of(3, leader: 2);
-        var plan = PlacementPlanner.Make(PlannerInputs.Of(3, 1)) with { Leader = picture.View.Leader!.ToString() };
+        var plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 1)) with { Leader = picture.View.Leader!.ToString() };
 
         gossip.Tell(picture.View);
         gossip.Tell(plan);

@@ -28,7 +28,7 @@ public sealed class LocalNodeStateTests
                 .Add("v3", new VipMessages.VipStateChanged("v3", VipState.Backup, 100, default, "startup")),
         };
 
-        var report = facts.Report(
+        var report = facts.BuildReport(
             1, 1, Plan.None, Snapshots.Of(1).View, new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, default, 0));
 
         Assert.Equal("v2", Assert.Single(report.Load!.Idle));
@@ -45,7 +45,7 @@ public sealed class LocalNodeStateTests
 
         var report = Assert.Single(
             LocalNodeState.Initial(Samples.Settings("h1", []))
-                .HealthReports(new HealthMessages.BackendChanged("app", false, [up, .. waiting]), 1, 1));
+                .BuildHealthReports(new HealthMessages.BackendChanged("app", false, [up, .. waiting]), 1, 1));
 
         Assert.Equal(("first", reported), (report.Servers[0].Server, report.Servers.Length));
     }

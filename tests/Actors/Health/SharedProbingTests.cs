@@ -19,10 +19,11 @@ public sealed class SharedProbingTests : ActorTest
         var servers = Enumerable.Range(0, 400).Select(i => new ServerName("app", $"s{i}")).ToList();
 
         Assert.All(servers, server => Assert.Equal(
-            SharedProbing.Probers(server, Nodes, 2).ToArray(), SharedProbing.Probers(server, Nodes.Reverse(), 2).ToArray()));
-        var shares = servers.SelectMany(server => SharedProbing.Probers(server, Nodes, 2)).CountBy(node => node).ToDictionary();
+            SharedProbing.SelectProbingNodes(server, Nodes, 2).ToArray(),
+            SharedProbing.SelectProbingNodes(server, Nodes.Reverse(), 2).ToArray()));
+        var shares = servers.SelectMany(server => SharedProbing.SelectProbingNodes(server, Nodes, 2)).CountBy(node => node).ToDictionary();
         Assert.All(Nodes, node => Assert.InRange(shares[node], 150, 250));
-        Assert.Equal(Nodes, SharedProbing.Probers(servers[0], Nodes, 0).ToArray());
+        Assert.Equal(Nodes, SharedProbing.SelectProbingNodes(servers[0], Nodes, 0).ToArray());
     }
 
     [Fact]
@@ -30,8 +31,8 @@ public sealed class SharedProbingTests : ActorTest
     {
         foreach (var server in Enumerable.Range(0, 100).Select(i => new ServerName("app", $"s{i}")))
         {
-            var before = SharedProbing.Probers(server, Nodes, 2);
-            var after = SharedProbing.Probers(server, Nodes.Where(node => node != "h2"), 2);
+            var before = SharedProbing.SelectProbingNodes(server, Nodes, 2);
+            var after = SharedProbing.SelectProbingNodes(server, Nodes.Where(node => node != "h2"), 2);
             Assert.Equal(before.Contains("h2") ? 1 : 2, before.Intersect(after).Count());
         }
     }
@@ -72,7 +73,7 @@ public sealed class SharedProbingTests : ActorTest
     [Fact]
     public void Result_of_a_stale_node_is_ignored()
     {
-        var snapshot = SnapshotWith("h2:up", "L4OK").WithStale(["h2"]);
+        var snapshot = SnapshotWith("h2:up", "L4OK").WithStaleNodes(["h2"]);
 
         Assert.Null(SharedProbing.PeerHealthOf(snapshot, "h1", new ServerName("app", "s1"), ServerAddress, ["h2"]));
     }

@@ -11,7 +11,7 @@ public sealed class IntentActorTests : ActorTest
         var store = new FailingStore();
         var timings = Timings with { IntentWriteTimeout = TimeSpan.FromMilliseconds(10) };
 
-        Start(IntentActor.Props("h1", new IntentMemory { Store = store }, Services.Time, timings));
+        Start(IntentActor.Props("h1", new IntentHolder { Store = store }, Services.Time, timings));
 
         Assert.True(await store.Attempts.WaitAsync(TestTimeout));
         Assert.True(await store.Attempts.WaitAsync(TestTimeout));

@@ -46,13 +46,13 @@ public sealed class OperatorIntentTests
     public void Only_concurrent_writes_of_different_values_conflict()
     {
         var key = new IntentKey(IntentKey.Pin, "web");
-        var first = IntentEntry.After(null, key, "h1", 1, "h1");
-        var twoLater = IntentEntry.After(IntentEntry.After(first, key, "h2", 2, "h2"), key, "h3", 3, "h3");
+        var first = IntentEntry.CreateNext(null, key, "h1", 1, "h1");
+        var twoLater = IntentEntry.CreateNext(IntentEntry.CreateNext(first, key, "h2", 2, "h2"), key, "h3", 3, "h3");
 
         Assert.False(twoLater.ConflictsWith(first));
-        Assert.False(IntentEntry.After(null, key, "h1", 2, "h2").ConflictsWith(first));
-        Assert.True(IntentEntry.After(null, key, "h2", 2, "h2").ConflictsWith(first));
-        Assert.True(twoLater.ConflictsWith(IntentEntry.After(first, key, "", 2, "h1")));
+        Assert.False(IntentEntry.CreateNext(null, key, "h1", 2, "h2").ConflictsWith(first));
+        Assert.True(IntentEntry.CreateNext(null, key, "h2", 2, "h2").ConflictsWith(first));
+        Assert.True(twoLater.ConflictsWith(IntentEntry.CreateNext(first, key, "", 2, "h1")));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class OperatorIntentTests
     {
         var shard = IntentShard.Of(Empty.With("of-a-later-release", "x", "y").Entries.Values);
 
-        Assert.Equal("y", Assert.Single(IntentBody.Read(IntentBody.Write(shard))!.Entries.Values).Value);
+        Assert.Equal("y", Assert.Single(IntentShardCodec.Read(IntentShardCodec.Write(shard))!.Entries.Values).Value);
     }
 
     [Fact]
@@ -90,8 +90,8 @@ public sealed class OperatorIntentTests
     {
         var invalid = IntentShard.Of([new IntentEntry(IntentKey.Forgotten, "h3", "x", long.MaxValue, "h1", [])]);
 
-        Assert.Null(IntentBody.Read([1, 2, 3]));
-        Assert.Null(IntentBody.Read(IntentBody.Write(invalid)));
+        Assert.Null(IntentShardCodec.Read([1, 2, 3]));
+        Assert.Null(IntentShardCodec.Read(IntentShardCodec.Write(invalid)));
     }
 
     [Fact]
@@ -101,11 +101,12 @@ public sealed class OperatorIntentTests
         var entries = Enumerable.Range(0, OperatorIntent.MaxEntries).Select(i =>
         {
             var key = new IntentKey(IntentKey.ServerState, $"{random.GetHexString(63)}/{random.GetHexString(63)}");
-            return IntentEntry.After(IntentEntry.After(null, key, "drain", random.Next(), "h1"), key, "maint", random.Next(), "h2");
+            return IntentEntry.CreateNext(
+                IntentEntry.CreateNext(null, key, "drain", random.Next(), "h1"), key, "maint", random.Next(), "h2");
         });
 
-        Assert.InRange(IntentShard.Split(entries).Max(each => IntentBody.Write(each.Shard).Length), 1, 60_000);
+        Assert.InRange(IntentShard.Split(entries).Max(each => IntentShardCodec.Write(each.Shard).Length), 1, 60_000);
     }
 
-    private static byte[] BytesOf(OperatorIntent intent) => IntentBody.Write(IntentShard.Of(intent.Entries.Values));
+    private static byte[] BytesOf(OperatorIntent intent) => IntentShardCodec.Write(IntentShard.Of(intent.Entries.Values));
 }

@@ -10,7 +10,7 @@ public sealed class ServerHistoryTests
     [Fact]
     public void Downtime_accumulates_over_all_outages()
     {
-        var history = ServerHistory.After(null, true, _clock);
+        var history = ServerHistory.CreateNext(null, true, _clock);
         Assert.Equal((0, TimeSpan.Zero), (history.Downs, history.DownTime(_clock)));
 
         history = After(history, seconds: 10, serves: false);
@@ -28,7 +28,7 @@ public sealed class ServerHistoryTests
     [Fact]
     public void Initial_down_state_is_not_counted_as_a_transition()
     {
-        var history = ServerHistory.After(null, false, _clock);
+        var history = ServerHistory.CreateNext(null, false, _clock);
         _clock.Advance(TimeSpan.FromSeconds(2));
         Assert.Equal((0, TimeSpan.FromSeconds(2)), (history.Downs, history.DownTime(_clock)));
     }
@@ -36,6 +36,6 @@ public sealed class ServerHistoryTests
     private ServerHistory After(ServerHistory history, int seconds, bool serves)
     {
         _clock.Advance(TimeSpan.FromSeconds(seconds));
-        return ServerHistory.After(history, serves, _clock);
+        return ServerHistory.CreateNext(history, serves, _clock);
     }
 }

@@ -80,11 +80,11 @@ public sealed class EligibilityTests
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
         site.Reload(2, MorePorts);
-        var trigger = PlanningPolicy.Trigger(site.Input, 1, []);
+        var trigger = PlanningPolicy.BuildReplanKey(site.Input, 1, []);
 
         site.Clock.Advance(CatalogHistory.RolloutTime);
 
-        Assert.NotEqual(trigger, PlanningPolicy.Trigger(site.Input, 1, []));
+        Assert.NotEqual(trigger, PlanningPolicy.BuildReplanKey(site.Input, 1, []));
         Assert.Equal(2, site.Replan());
         Assert.Equal(["h1", "h2"], site.Ranked("v1"));
     }

@@ -42,7 +42,7 @@ internal sealed class MixedSite
             : snapshot);
 
     public PlannerInput Input =>
-        PlanningPolicy.InputFrom(Snapshot, _settings[0]!, PlanConstraints.Of(Plan), new FlapScores(Full.Placement, Clock), false);
+        PlanningPolicy.InputFrom(Snapshot, _settings[0]!, PlanConstraints.From(Plan), new FlapScores(Full.Placement, Clock), false);
 
     public string[] Ranked(string vip) => [.. Plan.Rankings[vip].Nodes.Order(StringComparer.Ordinal)];
 
@@ -56,7 +56,7 @@ internal sealed class MixedSite
     public int Replan()
     {
         var input = Input;
-        Plan = PlacementPlanner.Make(input);
+        Plan = PlacementPlanner.CreatePlan(input);
         return input.MovesTo(Plan);
     }
 }

@@ -21,10 +21,10 @@ public sealed class ObservedProblemsTests
     private readonly ManualClock _clock = new();
     private readonly OwnerConflicts _conflicts = new();
 
-    private WireView _wire = new(
+    private SegmentSnapshot _wire = new(
         ["10.0.0.1"],
         [new(["10.0.0.2"], HeartbeatReception.Good), new(["10.0.0.3"], HeartbeatReception.Good)],
-        ImmutableDictionary<string, WireOwner>.Empty.Add("v2", new("10.0.0.2")).Add("v3", new("10.0.0.3")),
+        ImmutableDictionary<string, ObservedOwner>.Empty.Add("v2", new("10.0.0.2")).Add("v3", new("10.0.0.3")),
         []);
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class ObservedProblemsTests
     [InlineData(5, true)]
     public void Node_that_has_not_joined_the_cluster_warns_after_a_grace_period(int seconds, bool warns) => Assert.Equal(
         warns,
-        NetworkProblems.Rows(Observe(ClusterSnapshot.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds))
+        NetworkProblems.Find(Observe(ClusterSnapshot.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds))
             .Any(row => row.Kind == "not-a-member"));
 
     [Fact]
@@ -124,14 +124,14 @@ public sealed class ObservedProblemsTests
     {
         var site = new MixedSite(MixedSite.Full, MixedSite.Full, MixedSite.NoFrontend);
         var row = Assert.Single(
-            OwnerProblems.Rows(Observe(site.Snapshot.Owning("h1").Owning("h2").Owning("h3", "v1"))),
+            OwnerProblems.Find(Observe(site.Snapshot.Owning("h1").Owning("h2").Owning("h3", "v1"))),
             each => each.Kind == "incomplete-owner");
         Assert.Equal(ProblemSeverity.Bad, row.Severity);
         Assert.StartsWith("h3 owns v1 but lacks a frontend on port 80", row.Text);
 
         site = new MixedSite(MixedSite.Full, MixedSite.Full);
         site.Reload(1, MixedSite.MorePorts);
-        Assert.Equal(ProblemSeverity.Warning, Assert.Single(OwnerProblems.Rows(Observe(site.Snapshot))).Severity);
+        Assert.Equal(ProblemSeverity.Warning, Assert.Single(OwnerProblems.Find(Observe(site.Snapshot))).Severity);
     }
 
     [Fact]
@@ -164,23 +164,25 @@ public sealed class ObservedProblemsTests
 
         var (node, first) = Assert.Single(comparison.Update(seen));
         for (var request = first; request is not null;)
-            request = comparison.Add(ConfigComparison.Page(other, request)!);
+            request = comparison.AddPage(ConfigComparison.GetKeyPage(other, request)!);
 
         Assert.Equal("h3", node);
-        Assert.Null(comparison.Add(ConfigComparison.Page(other, first)!));
+        Assert.Null(comparison.AddPage(ConfigComparison.GetKeyPage(other, first)!));
         Assert.Empty(comparison.Update(seen));
         Assert.StartsWith(
-            "the configuration of h3 differs from that of h1 in ha.vips.v1.id, ha.vips.v2. ", Assert.Single(comparison.Rows(seen)).Text);
+            "the configuration of h3 differs from that of h1 in ha.vips.v1.id, ha.vips.v2. ",
+            Assert.Single(comparison.FindProblems(seen)).Text);
     }
 
     private static ClusterSnapshot Observing(
         ClusterSnapshot snapshot, string node, Func<StatusMessages.WireReport, StatusMessages.WireReport> change) =>
         snapshot.Reporting(node, report => report with { Observed = change(report.Observed ?? new([], [], [], [])) });
 
-    private Observation Observe(ClusterSnapshot snapshot) => new(Settings, snapshot, _wire, _clock);
+    private ClusterObservation Observe(ClusterSnapshot snapshot) => new(Settings, snapshot, _wire, _clock);
 
     private IEnumerable<string> Owners(ClusterSnapshot snapshot) => ObservedOwners
-        .Complete(ClusterTables.Vips(Settings, snapshot, new Dictionary<string, VipMessages.VipStateChanged>()).Rows, Observe(snapshot))
+        .CompleteRows(
+            ClusterTables.BuildVipTable(Settings, snapshot, new Dictionary<string, VipMessages.VipStateChanged>()).Rows, Observe(snapshot))
         .Select(row => row.Owner);
 
     private List<StatusMessages.ProblemRow> After(double seconds, ClusterSnapshot snapshot)
@@ -188,6 +190,6 @@ public sealed class ObservedProblemsTests
         _conflicts.Update(snapshot, _clock.GetTimestamp());
         _clock.Advance(TimeSpan.FromSeconds(seconds));
         var seen = Observe(snapshot);
-        return [.. _conflicts.Rows(seen), .. OwnerProblems.Rows(seen), .. NetworkProblems.Rows(seen, TimeSpan.Zero)];
+        return [.. _conflicts.FindProblems(seen), .. OwnerProblems.Find(seen), .. NetworkProblems.Find(seen, TimeSpan.Zero)];
     }
 }

@@ -11,7 +11,7 @@ public sealed class FallbackRankingTests
     {
         var vips = Samples.Vips(6).Select((vip, i) => vip with { Home = $"h{(i % 3) + 1}" }).ToImmutableArray();
 
-        var rankings = new[] { "h1", "h2", "h3" }.Select(node => FallbackRanking.For(Samples.Settings(node, vips))).ToList();
+        var rankings = new[] { "h1", "h2", "h3" }.Select(node => FallbackRanking.Compute(Samples.Settings(node, vips))).ToList();
 
         Assert.All(vips, vip => Assert.Single(rankings.Select(ranking => string.Join(' ', ranking[vip.Name])).Distinct()));
         Assert.All(vips, vip => Assert.Equal(vip.Home, rankings[0][vip.Name][0]));
@@ -22,7 +22,7 @@ public sealed class FallbackRankingTests
     {
         var vips = Samples.Vips(6).Select(vip => vip with { Eligible = ["h1", "h2", "h3"] }).ToImmutableArray();
 
-        var ranking = FallbackRanking.For(Samples.Settings("h2", vips));
+        var ranking = FallbackRanking.Compute(Samples.Settings("h2", vips));
 
         Assert.Equal(["h1", "h2", "h3", "h1", "h2", "h3"], vips.Select(vip => ranking[vip.Name][0]));
     }
@@ -32,6 +32,6 @@ public sealed class FallbackRankingTests
     {
         var vip = Samples.Vip("v1") with { Eligible = ["h2"], Home = null };
 
-        Assert.Equal("h2", Assert.Single(FallbackRanking.For(Samples.Settings("h1", [vip]))["v1"]));
+        Assert.Equal("h2", Assert.Single(FallbackRanking.Compute(Samples.Settings("h1", [vip]))["v1"]));
     }
 }

@@ -48,7 +48,7 @@ public sealed class FlapScoresTests
     public void Vip_handover_by_a_stopping_node_does_not_count_as_flapping(bool stopping)
     {
         var flaps = new FlapScores(new PlacementSettings(), _clock);
-        var plan = PlacementPlanner.Make(PlannerInputs.Of(3, 3));
+        var plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 3));
         var owner = plan.Owner("v1");
         var before = Snapshots.Of(3, plan).Reporting(owner, report => report with { Drained = stopping });
         var after = before.Owning(owner).Owning(plan.Rankings["v1"].Nodes[1], "v1");

@@ -27,7 +27,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     public void Drain_command_triggers_a_plan_without_waiting_for_the_hold_down()
     {
         var planner = Start(PlannerActor.Props(Settings with { Seeds = [] }, Timings, Clock, Services.Outside));
-        var snapshot = Snapshots.Of(2, PlacementPlanner.Make(PlannerInputs.Of(2, 2)));
+        var snapshot = Snapshots.Of(2, PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2)));
 
         planner.Tell(snapshot with { Intent = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained) });
 
@@ -73,7 +73,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     public void Vip_move_is_deferred_until_its_unreachable_owner_returns()
     {
         var planner = Start(PlannerActor.Props(WithThirdSeed, Timings, Clock, Services.Outside));
-        var before = PlacementPlanner.Make(PlannerInputs.Of(3, 2));
+        var before = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 2));
         var vip = before.Rankings.Single(pair => pair.Value.Nodes[0] == "h2").Key;
         var whole = Snapshots.Of(3, before) with { Intent = OperatorIntent.Empty.With(IntentKey.Pin, vip, "h3") };
         planner.Tell(whole.With("h2", node => node with { Reachable = false }));

@@ -18,7 +18,7 @@ public sealed class PlannerQueryTests
         {
             Vips = [.. world.Vips.Select(vip => vip.Name is "v1" or "v2" ? vip with { Apart = "dns", Requires = ["app"] } : vip)],
         };
-        _world = world.After(PlacementPlanner.Make(world));
+        _world = world.After(PlacementPlanner.CreatePlan(world));
     }
 
     private string Owner => _world.Owners["v1"];
@@ -74,7 +74,7 @@ public sealed class PlannerQueryTests
 
     [Fact]
     public void Unknown_address_cannot_be_explained() =>
-        Assert.Equal("there is no VIP v9", PlacementExplanation.Of("v9", _world).Failure);
+        Assert.Equal("there is no VIP v9", PlacementExplanation.Build("v9", _world).Failure);
 
     [Fact]
     public void Simulated_node_loss_lists_only_failovers_to_the_second_ranked_nodes()
@@ -106,13 +106,13 @@ public sealed class PlannerQueryTests
     [InlineData("drain", "h9", "h9 is not currently a cluster member")]
     [InlineData("join", "h1", "h1 is in the cluster already")]
     public void Simulation_of_an_impossible_change_is_rejected(string change, string node, string rule) =>
-        Assert.Equal(rule, WhatIf.Simulate(change, node, _world).Failure);
+        Assert.Equal(rule, WhatIfSimulator.Simulate(change, node, _world).Failure);
 
-    private static ImmutableArray<AdminMessages.ExplainRow> Explain(PlannerInput world) => PlacementExplanation.Of("v1", world).Rows;
+    private static ImmutableArray<AdminMessages.ExplainRow> Explain(PlannerInput world) => PlacementExplanation.Build("v1", world).Rows;
 
     private ImmutableArray<AdminMessages.WhatIfRow> Simulate(string change, string node)
     {
-        var simulated = WhatIf.Simulate(change, node, _world);
+        var simulated = WhatIfSimulator.Simulate(change, node, _world);
         Assert.Null(simulated.Failure);
         return simulated.Rows;
     }

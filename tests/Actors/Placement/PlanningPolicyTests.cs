@@ -13,7 +13,7 @@ namespace HaActors.Actors.Tests.Placement;
 
 public sealed class PlanningPolicyTests
 {
-    private static readonly Plan Plan = PlacementPlanner.Make(PlannerInputs.Of(3, 3) with
+    private static readonly Plan Plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 3) with
     {
         Owners = ImmutableDictionary<string, string>.Empty.Add("v1", "h1").Add("v2", "h2").Add("v3", "h3"),
     });
@@ -33,11 +33,11 @@ public sealed class PlanningPolicyTests
         var settings = Samples.Settings("h1", Samples.Vips(2)) with { Seeds = ["127.77.0.11:1", "127.77.0.12:1"] };
         var absent = AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch);
 
-        Assert.False(PlanningPolicy.IsComplete(Snapshots.Of(1), settings));
-        Assert.True(PlanningPolicy.IsComplete(Snapshots.Of(2), settings));
-        Assert.False(PlanningPolicy.IsComplete(Snapshots.Of(2).With(absent), settings));
-        Assert.True(PlanningPolicy.IsComplete(Snapshots.Of(3).With(absent), settings));
-        Assert.False(PlanningPolicy.IsComplete(Snapshots.Of(2), settings with { Seeds = [] }));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(Snapshots.Of(1), settings));
+        Assert.True(PlanningPolicy.HaveAllNodesReported(Snapshots.Of(2), settings));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(Snapshots.Of(2).With(absent), settings));
+        Assert.True(PlanningPolicy.HaveAllNodesReported(Snapshots.Of(3).With(absent), settings));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(Snapshots.Of(2), settings with { Seeds = [] }));
     }
 
     [Fact]
@@ -47,12 +47,13 @@ public sealed class PlanningPolicyTests
         var settings = Samples.Settings("h1", [.. vips]) with { Seeds = ["127.77.0.11:1"] };
         var snapshot = Snapshots.Of(1);
 
-        Assert.False(PlanningPolicy.IsComplete(snapshot, settings));
-        Assert.False(PlanningPolicy.IsComplete(snapshot.With(HealthReportWith("starting")), settings));
-        Assert.False(PlanningPolicy.IsComplete(snapshot.With(HealthReportWith("down")), settings));
-        Assert.True(PlanningPolicy.IsComplete(snapshot.With(HealthReportWith("up")), settings));
-        Assert.True(PlanningPolicy.IsComplete(snapshot.Reporting("h1", report => report with { FailedBackends = ["app"] }), settings));
-        Assert.True(PlanningPolicy.IsComplete(snapshot, settings with { Backends = [Samples.Backend with { Servers = [] }] }));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(snapshot, settings));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(snapshot.With(HealthReportWith("starting")), settings));
+        Assert.False(PlanningPolicy.HaveAllNodesReported(snapshot.With(HealthReportWith("down")), settings));
+        Assert.True(PlanningPolicy.HaveAllNodesReported(snapshot.With(HealthReportWith("up")), settings));
+        Assert.True(
+            PlanningPolicy.HaveAllNodesReported(snapshot.Reporting("h1", report => report with { FailedBackends = ["app"] }), settings));
+        Assert.True(PlanningPolicy.HaveAllNodesReported(snapshot, settings with { Backends = [Samples.Backend with { Servers = [] }] }));
     }
 
     private static ClusterMessages.HealthReport HealthReportWith(string state) =>
@@ -75,7 +76,7 @@ public sealed class PlanningPolicyTests
         var snapshot = Snapshots.Of(3, Plan).Owning("h1", "v1", "v2").Owning("h2").Idle("h2", "v2");
         var input = InputFrom(snapshot).With("h1", node => node with { Drained = true });
 
-        var plan = PlacementPlanner.Make(input);
+        var plan = PlacementPlanner.CreatePlan(input);
 
         Assert.Equal(("h2", "h3"), (plan.Owner("v1"), plan.Owner("v2")));
         Assert.Contains("h2 has no link for the VIP", PlanningPolicy.ValidateMove(snapshot, Settings, "v2", "h2"));
@@ -87,7 +88,8 @@ public sealed class PlanningPolicyTests
     {
         var snapshot = Snapshots.Of(3, Plan);
         Assert.NotEqual(
-            PlanningPolicy.Trigger(InputFrom(snapshot), 1, []), PlanningPolicy.Trigger(InputFrom(snapshot.Idle("h2", "v2")), 1, []));
+            PlanningPolicy.BuildReplanKey(InputFrom(snapshot), 1, []),
+            PlanningPolicy.BuildReplanKey(InputFrom(snapshot.Idle("h2", "v2")), 1, []));
     }
 
     [Theory]
@@ -98,12 +100,12 @@ public sealed class PlanningPolicyTests
         var before = InputFrom(Snapshots.Of(3, Plan)) with { Vips = [.. Settings.Vips.Select(vip => vip with { Preempt = preempt })] };
         var after = before with { Owners = before.Owners.SetItem("v1", "h2") };
 
-        Assert.Equal(preempt, PlanningPolicy.Trigger(before, 1, []) == PlanningPolicy.Trigger(after, 1, []));
+        Assert.Equal(preempt, PlanningPolicy.BuildReplanKey(before, 1, []) == PlanningPolicy.BuildReplanKey(after, 1, []));
     }
 
     private static ServiceSettings Settings => Samples.Settings("h1", Samples.Vips(3));
 
     private static PlannerInput InputFrom(ClusterSnapshot snapshot, bool moving = false) =>
         PlanningPolicy.InputFrom(
-            snapshot, Settings, PlanConstraints.Of(Plan), new FlapScores(new PlacementSettings(), new ManualClock()), moving);
+            snapshot, Settings, PlanConstraints.From(Plan), new FlapScores(new PlacementSettings(), new ManualClock()), moving);
 }

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Tests.Placement;
 /// <summary>Planning by the only member of a cluster. The other node may be dead, or still serving outside the cluster.</summary>
 public sealed class SingleMemberPlanningTests
 {
-    private static readonly Plan Plan = PlacementPlanner.Make(PlannerInputs.Of(2, 2));
+    private static readonly Plan Plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2));
     private static readonly string[] First = [.. Plan.Rankings.Where(pair => pair.Value.Nodes[0] == "h1").Select(pair => pair.Key)];
     private static readonly string[] All = [.. Plan.Rankings.Keys];
 
@@ -31,7 +31,8 @@ public sealed class SingleMemberPlanningTests
     {
         var beside = Alone(Plan.None, []).WithExternalMaster("h1", "v1", "10.77.0.9");
         Assert.Equal(["v1"], PlanOf(beside).Rankings.Keys);
-        Assert.NotEqual(PlanningPolicy.Trigger(Input(Alone(Plan.None, [])), 1, []), PlanningPolicy.Trigger(Input(beside), 1, []));
+        Assert.NotEqual(
+            PlanningPolicy.BuildReplanKey(Input(Alone(Plan.None, [])), 1, []), PlanningPolicy.BuildReplanKey(Input(beside), 1, []));
     }
 
     [Theory]
@@ -39,32 +40,33 @@ public sealed class SingleMemberPlanningTests
     [InlineData(false)]
     public void Drained_last_node_yields_its_vips_to_external_routers(bool isAlone)
     {
-        var plan = PlacementPlanner.Make(
+        var plan = PlacementPlanner.CreatePlan(
             Input(isAlone ? Alone(Plan, All) : Snapshots.Of(2, Plan).Owning("h1", All)).With("h1", node => node with { Drained = true }));
 
         Assert.All(
             plan.Rankings,
-            pair => Assert.Equal(isAlone, RankPreference.Planned(plan, pair.Value, "h1").WhileMaster == RankPriority.Spared));
+            pair => Assert.Equal(isAlone, RankPreference.FromPlan(plan, pair.Value, "h1").WhileMaster == RankPriority.Spared));
     }
 
     [Fact]
     public void Vip_takeover_triggers_planning() =>
-        Assert.NotEqual(PlanningPolicy.Trigger(Input(Alone(Plan, First)), 1, []), PlanningPolicy.Trigger(Input(Alone(Plan, All)), 1, []));
+        Assert.NotEqual(
+            PlanningPolicy.BuildReplanKey(Input(Alone(Plan, First)), 1, []), PlanningPolicy.BuildReplanKey(Input(Alone(Plan, All)), 1, []));
 
     [Fact]
     public void Lost_node_can_be_simulated_as_joining_but_not_as_failing()
     {
-        Assert.Equal("h2", Assert.Single(WhatIf.Simulate("join", "h2", Input(Alone(Plan, All))).Rows).To);
-        Assert.Equal("h2 is not currently a cluster member", WhatIf.Simulate("lose", "h2", Input(Alone(Plan, All))).Failure);
+        Assert.Equal("h2", Assert.Single(WhatIfSimulator.Simulate("join", "h2", Input(Alone(Plan, All))).Rows).To);
+        Assert.Equal("h2 is not currently a cluster member", WhatIfSimulator.Simulate("lose", "h2", Input(Alone(Plan, All))).Failure);
     }
 
     [Fact]
     public void Plan_of_an_earlier_cluster_does_not_supersede_a_newer_one()
     {
         var now = DateTimeOffset.UnixEpoch.AddYears(50);
-        var old = PlacementPlanner.Make(PlannerInputs.Of(2, 2) with { Now = now }) with { Epoch = 40 };
-        var young = PlacementPlanner.Make(PlannerInputs.Of(2, 2) with { Now = now.AddMinutes(1) });
-        var next = PlacementPlanner.Make(PlannerInputs.Of(3, 3) with { Last = young, Now = now.AddMinutes(2) });
+        var old = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2) with { Now = now }) with { Epoch = 40 };
+        var young = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2) with { Now = now.AddMinutes(1) });
+        var next = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 3) with { Last = young, Now = now.AddMinutes(2) });
 
         Assert.True(young.Supersedes(old));
         Assert.False(old.Supersedes(young));
@@ -77,12 +79,12 @@ public sealed class SingleMemberPlanningTests
         return snapshot.With(snapshot.View with { Nodes = snapshot.View.Nodes.Remove("h2") }).Owning("h1", vips);
     }
 
-    private static Plan PlanOf(ClusterSnapshot snapshot) => PlacementPlanner.Make(Input(snapshot));
+    private static Plan PlanOf(ClusterSnapshot snapshot) => PlacementPlanner.CreatePlan(Input(snapshot));
 
     private static PlannerInput Input(ClusterSnapshot snapshot) => PlanningPolicy.InputFrom(
         snapshot,
         Samples.Settings("h1", Samples.Vips(2)),
-        PlanConstraints.Of(snapshot.Plan),
+        PlanConstraints.From(snapshot.Plan),
         new FlapScores(new PlacementSettings(), new ManualClock()),
         moving: false);
 }

@@ -119,7 +119,7 @@ public sealed class ReplicatedTableTests : ActorTest
     [Fact]
     public void Full_stick_table_is_reported()
     {
-        DataPlane.MergeStick([.. Enumerable.Range(0, 1000).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
+        DataPlane.MergeStickEntries([.. Enumerable.Range(0, 1000).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
 
         Start(StickTableActor.Props(Replication, DataPlane, Timings.StickInterval)).Tell(StickTableActor.CheckSizes.Instance);
 

@@ -104,7 +104,7 @@ public sealed class ReplicatorTests
         var cluster = Settled(2, "a");
         cluster.Nodes["h2"].Table.Clear();
 
-        cluster.Nodes["h2"].Replicator.RequestCopies();
+        cluster.Nodes["h2"].Replicator.RequestFullCopies();
         cluster.Settle();
 
         cluster.AssertAllHave(["a"]);
@@ -187,7 +187,7 @@ public sealed class ReplicatorTests
                     2 => () => cluster.Partition(node),
                     3 => () => cluster.Partition(),
                     4 => () => cluster.Stalled = cluster.Stalled is null ? node : null,
-                    5 => cluster.Nodes[node].Replicator.RequestCopies,
+                    5 => cluster.Nodes[node].Replicator.RequestFullCopies,
                     _ => () => cluster.Add(node, $"{step}".PadRight(100)),
                 };
                 action();

@@ -47,7 +47,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
                 Observed = new(["10.0.0.1"], ["10.0.0.2"], ["10.0.0.3"], [new("web", "10.0.0.4")]),
                 ConfigHash = "a",
                 CatalogHash = "b",
-                Catalog = ServiceCatalog.Of(Samples.Settings("h1", Samples.Vips(2)), _ => true) with { Recent = ["c"] },
+                Catalog = ServiceCatalog.From(Samples.Settings("h1", Samples.Vips(2)), _ => true) with { Recent = ["c"] },
             }
         },
         { "GK1", new StatusMessages.GetConfigKeys("a", 64) },
@@ -92,7 +92,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         TrafficOverride[] entries =
             [.. Enumerable.Range(0, 1001).Select(i => new TrafficOverride(name, $"{name[4..]}{i:D4}", "ready", 256, long.MaxValue, name))];
 
-        var batches = OverrideTable.Batches(entries).ToArray();
+        var batches = OverrideTable.ToBatches(entries).ToArray();
 
         Assert.Equal(entries, batches.SelectMany(batch => batch.Entries));
         // Akka's maximum-frame-size minus its overhead.
@@ -118,7 +118,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         foreach (var count in new[] { 1000, 170 })
         {
             var changed = new HealthMessages.BackendChanged(name, true, [.. servers.Take(count)]);
-            foreach (var report in LocalNodeState.Initial(Samples.Settings("h2", [])).HealthReports(changed, 1, 2000 - count))
+            foreach (var report in LocalNodeState.Initial(Samples.Settings("h2", [])).BuildHealthReports(changed, 1, 2000 - count))
             {
                 var bytes = _serializer.ToBinary(report);
                 // Akka's maximum-frame-size minus its overhead.
@@ -126,7 +126,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
                 snapshot = snapshot.With(Assert.IsType<ClusterMessages.HealthReport>(_serializer.FromBinary(bytes, "HR1")));
             }
 
-            Assert.Equal(count, servers.Count(server => snapshot.Health.Of("h2", name, server.Server)?.Check == "PROCTOUT"));
+            Assert.Equal(count, servers.Count(server => snapshot.Health.Find("h2", name, server.Server)?.Check == "PROCTOUT"));
         }
     }
 
@@ -151,12 +151,12 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
             Drains = Plan.None.Drains.Add("h3"),
             Now = DateTimeOffset.UnixEpoch.AddDays(1),
         };
-        var made = PlacementPlanner.Make(world);
+        var made = PlacementPlanner.CreatePlan(world);
         var plan = made with { Rankings = made.Rankings.SetItem("v2", made.Rankings["v2"] with { IsRelief = true }) };
 
         var copy = Assert.IsType<Plan>(_serializer.FromBinary(_serializer.ToBinary(plan), "PL1"));
 
-        Assert.True(copy.SamePlacement(plan));
+        Assert.True(copy.HasSamePlacement(plan));
         Assert.Equal(plan.Stamp, copy.Stamp);
         Assert.Equal(plan.Rankings["v1"].Reason, copy.Rankings["v1"].Reason);
         Assert.Equal("h3", Assert.Single(copy.Drains));
@@ -171,7 +171,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
             Nodes = [.. Enumerable.Range(0, 64).Select(i => PlannerInputs.Node($"{nodes}{i:D2}"))],
             Vips = [.. Enumerable.Range(0, 1000).Select(i => Samples.Vip($"{vips}{i:D4}"))],
         };
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
         var report = new ClusterMessages.NodeReport(
             nodes,
             1,
@@ -184,7 +184,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
             [],
             [.. plan.Rankings.Select(pair => new ClusterMessages.OwnedVip(pair.Key, long.MaxValue, pair.Value.Reason))]);
 
-        Assert.True(((Plan)RoundTrip(plan)).SamePlacement(plan));
+        Assert.True(((Plan)RoundTrip(plan)).HasSamePlacement(plan));
         Assert.Equal(report.Owned.AsEnumerable(), ((ClusterMessages.NodeReport)RoundTrip(report)).Owned);
 
         object RoundTrip(object message)
@@ -197,7 +197,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Compressed_body_that_expands_beyond_the_limit_is_rejected() => Assert.IsType<ClusterMessages.Unreadable>(
+    public void Compressed_body_that_expands_beyond_the_limit_is_rejected() => Assert.IsType<ClusterMessages.UnreadableMessage>(
         _serializer.FromBinary(BrotliCodec.Compress(new byte[ClusterMessageSerializer.MaxBodyBytes + 1]), "PL2"));
 
     [Fact]
@@ -253,14 +253,14 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":-1,"drained":false,"failedBackends":[],"owned":[]}""")]
     [InlineData("PV1", "{\"vip\":\"\ud800\",\"node\":\"h1\"")]
     public void Invalid_body_is_unreadable_and_does_not_throw(string manifest, string body) =>
-        Assert.IsType<ClusterMessages.Unreadable>(_serializer.FromBinary(Encoding.UTF8.GetBytes(body), manifest));
+        Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(Encoding.UTF8.GetBytes(body), manifest));
 
     [Fact]
     public void Oversize_body_is_not_read()
     {
         var padded = """{"vip":"v","node":"h1"}""".PadRight(ClusterMessageSerializer.MaxBodyBytes + 1);
 
-        Assert.IsType<ClusterMessages.Unreadable>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded), "PV1"));
+        Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded), "PV1"));
         Assert.IsType<ClusterMessages.PinVip>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded[..^1]), "PV1"));
     }
 
@@ -287,6 +287,6 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
         Assert.All(
             Enumerable.Range(0, bytes.Length),
-            length => Assert.IsType<ClusterMessages.Unreadable>(_serializer.FromBinary(bytes[..length], manifest)));
+            length => Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(bytes[..length], manifest)));
     }
 }

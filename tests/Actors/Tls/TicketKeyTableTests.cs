@@ -18,7 +18,7 @@ public sealed class TicketKeyTableTests
     public TicketKeyTableTests()
     {
         (_table, _peer) = (new TicketKeyTable(_ring, _clock), new TicketKeyTable(_peerRing, _clock));
-        _peer.Merge(_table.Advance(Period));
+        _peer.Merge(_table.RotateIfDue(Period));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class TicketKeyTableTests
     public void Peer_has_a_key_before_it_is_used()
     {
         _clock.Advance(Period);
-        _table.Advance(Period);
+        _table.RotateIfDue(Period);
         Assert.True(Has(_peerRing, _ring.Current));
         Assert.NotEqual(_ring.Current.Id, _peerRing.Current.Id);
     }
@@ -59,10 +59,10 @@ public sealed class TicketKeyTableTests
     public void Increasing_the_rotation_period_keeps_old_keys_and_the_current_key_lasts_the_new_period()
     {
         var old = _ring.Current;
-        _peer.Merge(_table.Advance(10 * Period));
+        _peer.Merge(_table.RotateIfDue(10 * Period));
         Assert.True(Has(_ring, old));
         _clock.Advance(9 * Period);
-        _peer.Advance(Period);
+        _peer.RotateIfDue(Period);
         Assert.True(Has(_peerRing, _ring.Current));
     }
 
@@ -81,7 +81,7 @@ public sealed class TicketKeyTableTests
     private void Pass(TimeSpan time)
     {
         _clock.Advance(time);
-        _peer.Merge(_table.Advance(Period));
-        _peer.Advance(Period);
+        _peer.Merge(_table.RotateIfDue(Period));
+        _peer.RotateIfDue(Period);
     }
 }

@@ -20,9 +20,10 @@ public sealed class Http2WarningsTests
         Assert.Equal(
             "Frontend www: closed the HTTP/2 connection of client 192.0.2.7:4711: too many pings "
                 + "(last frame Ping, stream 0, length 8; GOAWAY EnhanceYourCalm; 1 so far).",
-            Assert.Single(warnings.Select([Pings], 0)));
-        Assert.Contains("other", Assert.Single(warnings.Select([Pings with { Count = 2 }, Pings with { Description = "other" }], second)));
-        Assert.Single(warnings.Select([Pings with { Count = 2 }], 61 * second));
-        Assert.Empty(warnings.Select([Pings with { Count = 2 }], 200 * second));
+            Assert.Single(warnings.GetDueWarnings([Pings], 0)));
+        Assert.Contains(
+            "other", Assert.Single(warnings.GetDueWarnings([Pings with { Count = 2 }, Pings with { Description = "other" }], second)));
+        Assert.Single(warnings.GetDueWarnings([Pings with { Count = 2 }], 61 * second));
+        Assert.Empty(warnings.GetDueWarnings([Pings with { Count = 2 }], 200 * second));
     }
 }

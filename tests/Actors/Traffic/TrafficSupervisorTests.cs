@@ -135,9 +135,9 @@ public sealed class TrafficSupervisorTests : ActorTest
         traffic.Tell(OverrideTable.Empty);
         await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
 
-        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.After("drain")));
+        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.ApplyReply("drain")));
         Assert.Equal("s2", Assert.Single((await PoolAsync(pool => pool.Servers is [{ Name: "s1" }], "app-tls")).BoundOnly).Name);
-        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.After("ready 50% down")));
+        traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.ApplyReply("ready 50% down")));
         Assert.Empty((await PoolAsync(pool => pool.BoundOnly.IsEmpty, "app-tls")).BoundOnly);
 
         static ServerSettings Tracking(ServerSettings server) =>
@@ -219,7 +219,7 @@ public sealed class TrafficSupervisorTests : ActorTest
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
 
-        DataPlane.Kernel = new KernelCounts(cookies, drops);
+        DataPlane.Kernel = new ListenQueueCounters(cookies, drops);
 
         Assert.Equal(new EventMessages.WarningRaised("h1", text), Expect<EventMessages.WarningRaised>());
     }

@@ -8,9 +8,9 @@ namespace HaActors.Actors.Tests.Vip;
 /// <summary>Which priority a node requests, and when it prepares a move.</summary>
 public sealed class DesiredStateTests
 {
-    private static readonly byte First = RankPriority.Planned(0, 3);
-    private static readonly byte Second = RankPriority.Planned(1, 3);
-    private static readonly byte Third = RankPriority.Planned(2, 3);
+    private static readonly byte First = RankPriority.ForPlannedRank(0, 3);
+    private static readonly byte Second = RankPriority.ForPlannedRank(1, 3);
+    private static readonly byte Third = RankPriority.ForPlannedRank(2, 3);
     private static readonly byte Holding = OwnerPriority.Holding;
     private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
     private static readonly VipMessages.SetPreference ThirdOfThree = new(Third, Holding, "plan");
@@ -27,8 +27,8 @@ public sealed class DesiredStateTests
     public void Top_ranked_backup_raises_its_priority_only_after_the_owner_agrees_to_the_handover()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false);
-        Assert.Equal((Second, Preparation.Requested), Of(desired));
-        Assert.Equal((First, Preparation.Agreed), Of(desired.OnPrepared(isAgreed: true)));
+        Assert.Equal((Second, PreparationState.Requested), Of(desired));
+        Assert.Equal((First, PreparationState.Agreed), Of(desired.OnPrepared(isAgreed: true)));
     }
 
     [Fact]
@@ -39,35 +39,35 @@ public sealed class DesiredStateTests
             .WithPreference(FirstOfThree with { MustWait = true });
 
         // A late reply to the earlier request.
-        Assert.Equal((Second, Preparation.NotRequested), Of(waiting.OnPrepared(isAgreed: true)));
-        Assert.Equal((Second, Preparation.Requested), Of(waiting.WithPreference(FirstOfThree)));
+        Assert.Equal((Second, PreparationState.NotRequested), Of(waiting.OnPrepared(isAgreed: true)));
+        Assert.Equal((Second, PreparationState.Requested), Of(waiting.WithPreference(FirstOfThree)));
     }
 
     [Fact]
     public void Node_requests_no_handover_before_it_enters_the_backup_state()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree);
-        Assert.Equal((Second, Preparation.NotRequested), Of(desired));
-        Assert.Equal((Second, Preparation.NotRequested), Of(desired.OnStateEntered(VipState.Initialize, false)));
+        Assert.Equal((Second, PreparationState.NotRequested), Of(desired));
+        Assert.Equal((Second, PreparationState.NotRequested), Of(desired.OnStateEntered(VipState.Initialize, false)));
     }
 
     [Fact]
     public void Returning_node_requests_the_handover_after_the_preempt_delay()
     {
         var desired = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, isDelayed: true);
-        Assert.Equal((Second, Preparation.NotRequested), Of(desired));
-        Assert.Equal((Second, Preparation.Requested), Of(desired.OnPreemptDelayElapsed()));
+        Assert.Equal((Second, PreparationState.NotRequested), Of(desired));
+        Assert.Equal((Second, PreparationState.Requested), Of(desired.OnPreemptDelayElapsed()));
     }
 
     [Fact]
     public void Former_master_that_returns_as_backup_is_marked_as_cut_off_and_requests_a_handover()
     {
         var desired = Owner.OnStateEntered(VipState.Initialize, false);
-        Assert.Equal((Second, Preparation.NotRequested), Of(desired));
+        Assert.Equal((Second, PreparationState.NotRequested), Of(desired));
 
         desired = desired.OnStateEntered(VipState.Backup, false);
 
-        Assert.Equal((Second, Preparation.Requested), Of(desired));
+        Assert.Equal((Second, PreparationState.Requested), Of(desired));
         Assert.True(desired.WasCutOff);
     }
 
@@ -76,7 +76,7 @@ public sealed class DesiredStateTests
     {
         var relieved = Owner.WithPreference(NotRanked).OnStateEntered(VipState.Backup, false).OnStateEntered(VipState.Initialize, false);
         var desired = relieved.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false);
-        Assert.Equal((Second, Preparation.Requested), Of(desired));
+        Assert.Equal((Second, PreparationState.Requested), Of(desired));
         Assert.False(desired.WasCutOff);
     }
 
@@ -84,9 +84,9 @@ public sealed class DesiredStateTests
     public void Demoted_master_keeps_a_high_priority_until_it_becomes_backup()
     {
         var desired = Owner.WithPreference(ThirdOfThree);
-        Assert.Equal((Holding, Preparation.NotRequested), Of(desired));
-        Assert.Equal((Third, Preparation.NotRequested), Of(desired.OnStateEntered(VipState.Backup, false)));
-        Assert.Equal((Holding, Preparation.NotRequested), Of(desired.OnHandoverTimeout()));
+        Assert.Equal((Holding, PreparationState.NotRequested), Of(desired));
+        Assert.Equal((Third, PreparationState.NotRequested), Of(desired.OnStateEntered(VipState.Backup, false)));
+        Assert.Equal((Holding, PreparationState.NotRequested), Of(desired.OnHandoverTimeout()));
     }
 
     [Fact]
@@ -94,9 +94,9 @@ public sealed class DesiredStateTests
     {
         var desired = Owner.WithPreference(ThirdOfThree with { YieldsOnTimeout = true });
 
-        Assert.Equal((Holding, Preparation.NotRequested), Of(desired));
-        Assert.Equal((Third, Preparation.NotRequested), Of(desired.OnHandoverTimeout()));
-        Assert.Equal((Holding, Preparation.NotRequested), Of(desired.OnHandoverTimeout().WithPreference(ThirdOfThree)));
+        Assert.Equal((Holding, PreparationState.NotRequested), Of(desired));
+        Assert.Equal((Third, PreparationState.NotRequested), Of(desired.OnHandoverTimeout()));
+        Assert.Equal((Holding, PreparationState.NotRequested), Of(desired.OnHandoverTimeout().WithPreference(ThirdOfThree)));
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class DesiredStateTests
             .OnStateEntered(VipState.Backup, false)
             .OnPrepared(isAgreed);
 
-        Assert.Equal((OwnerPriority.Claiming, Preparation.NotAgreed), Of(desired));
+        Assert.Equal((OwnerPriority.Claiming, PreparationState.NotAgreed), Of(desired));
         Assert.Equal(owner is not null, desired.IsRetryPending);
     }
 
@@ -120,8 +120,8 @@ public sealed class DesiredStateTests
             .OnPrepared(isAgreed: true)
             .OnPreparationTimeout();
 
-        Assert.Equal((OwnerPriority.Claiming, Preparation.NotAgreed), Of(expired));
-        Assert.Equal((Second, Preparation.Requested), Of(expired.OnRetryDue()));
+        Assert.Equal((OwnerPriority.Claiming, PreparationState.NotAgreed), Of(expired));
+        Assert.Equal((Second, PreparationState.Requested), Of(expired.OnRetryDue()));
     }
 
     [Fact]
@@ -129,12 +129,12 @@ public sealed class DesiredStateTests
     {
         var agreed = DesiredState.Initial.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false).OnPrepared(isAgreed: true);
 
-        Assert.Equal((Second, Preparation.Requested), Of(agreed.WithPreference(FirstOfThree with { Owner = "h3" })));
+        Assert.Equal((Second, PreparationState.Requested), Of(agreed.WithPreference(FirstOfThree with { Owner = "h3" })));
     }
 
     [Fact]
     public void Backup_that_becomes_master_raises_its_priority_to_hold_the_vip() => Assert.Equal(
-        (Holding, Preparation.NotRequested),
+        (Holding, PreparationState.NotRequested),
         Of(
             DesiredState.Initial.WithPreference(ThirdOfThree)
                 .OnStateEntered(VipState.Backup, false)
@@ -146,8 +146,8 @@ public sealed class DesiredStateTests
         var successor = DesiredState.Initial.WithPreference(ThirdOfThree).OnStateEntered(VipState.Backup, false)
             .OnStateEntered(VipState.Master, false, isFailover: true);
 
-        Assert.Equal((Third, Preparation.NotRequested), Of(successor));
-        Assert.Equal((Holding, Preparation.NotRequested), Of(successor.ElectionClosed()));
+        Assert.Equal((Third, PreparationState.NotRequested), Of(successor));
+        Assert.Equal((Holding, PreparationState.NotRequested), Of(successor.OnElectionClosed()));
     }
 
     [Fact]
@@ -157,8 +157,8 @@ public sealed class DesiredStateTests
 
         var master = waiting.OnStateEntered(VipState.Master, false, isFailover: true);
 
-        Assert.Equal((OwnerPriority.Claiming, Preparation.NotRequested), Of(master));
-        Assert.Equal((First, Preparation.NotRequested), Of(master.ElectionClosed()));
+        Assert.Equal((OwnerPriority.Claiming, PreparationState.NotRequested), Of(master));
+        Assert.Equal((First, PreparationState.NotRequested), Of(master.OnElectionClosed()));
     }
 
     [Fact]
@@ -186,5 +186,6 @@ public sealed class DesiredStateTests
         Assert.Equal(desired.Command, desired.OnStateEntered(VipState.Initialize, false).WithPreference(ThirdOfThree).Command);
     }
 
-    private static (byte? Priority, Preparation Preparation) Of(DesiredState desired) => (desired.Command?.Priority, desired.Preparation);
+    private static (byte? Priority, PreparationState Preparation) Of(DesiredState desired) =>
+        (desired.Command?.Priority, desired.Preparation);
 }

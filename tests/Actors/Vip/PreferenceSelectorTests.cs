@@ -94,7 +94,7 @@ public sealed class PreferenceSelectorTests
     {
         var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3", "h1"))).Select(Vip, true, true);
 
-        Assert.Equal(new VipMessages.SetPreference(RankPriority.Planned(2, 3), OwnerPriority.Holding, preference.Cause), preference);
+        Assert.Equal(new VipMessages.SetPreference(RankPriority.ForPlannedRank(2, 3), OwnerPriority.Holding, preference.Cause), preference);
     }
 
     [Theory]

@@ -10,18 +10,18 @@ public sealed class RankPreferenceTests
     [Fact]
     public void First_ranked_node_has_the_priority_of_the_second_until_the_move_is_prepared()
     {
-        var first = RankPreference.Planned(Plan.None, Ranking, "h1");
+        var first = RankPreference.FromPlan(Plan.None, Ranking, "h1");
 
         // With a higher priority it would take the VIP unprepared; with a lower one it would lose a VIP that it has just acquired.
-        Assert.Equal(RankPreference.Planned(Plan.None, Ranking, "h2").Priority, first.UntilPrepared);
+        Assert.Equal(RankPreference.FromPlan(Plan.None, Ranking, "h2").Priority, first.UntilPrepared);
     }
 
     [Fact]
     public void Demoted_master_has_a_priority_between_the_first_and_second_ranked_nodes()
     {
-        var owner = RankPreference.Planned(Plan.None, Ranking, "h3");
+        var owner = RankPreference.FromPlan(Plan.None, Ranking, "h3");
 
-        Assert.True(owner.WhileMaster < RankPreference.Planned(Plan.None, Ranking, "h1").Priority);
-        Assert.True(owner.WhileMaster > RankPreference.Planned(Plan.None, Ranking, "h2").Priority);
+        Assert.True(owner.WhileMaster < RankPreference.FromPlan(Plan.None, Ranking, "h1").Priority);
+        Assert.True(owner.WhileMaster > RankPreference.FromPlan(Plan.None, Ranking, "h2").Priority);
     }
 }

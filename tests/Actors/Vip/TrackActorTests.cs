@@ -26,12 +26,12 @@ public sealed class TrackActorTests : ActorTest
     [Fact]
     public void Event_is_logged_only_when_a_track_fails_or_recovers()
     {
-        Assert.Null(ChangeEvents.Of(null, Pending));
-        Assert.Null(ChangeEvents.Of(Pending, Good));
-        Assert.Equal("track t fault: 1", Text(ChangeEvents.Of(Good, Failed)));
-        Assert.Equal("track t fault: 1", Text(ChangeEvents.Of(Pending, Failed)));
-        Assert.Null(ChangeEvents.Of(Failed, Failed with { Detail = "2" }));
-        Assert.Equal("track t passed: no such file", Text(ChangeEvents.Of(Failed, Good)));
+        Assert.Null(ChangeEvents.Detect(null, Pending));
+        Assert.Null(ChangeEvents.Detect(Pending, Good));
+        Assert.Equal("track t fault: 1", Text(ChangeEvents.Detect(Good, Failed)));
+        Assert.Equal("track t fault: 1", Text(ChangeEvents.Detect(Pending, Failed)));
+        Assert.Null(ChangeEvents.Detect(Failed, Failed with { Detail = "2" }));
+        Assert.Equal("track t passed: no such file", Text(ChangeEvents.Detect(Failed, Good)));
     }
 
     private static string? Text(ChangeEvents.Change? change) =>

@@ -13,8 +13,8 @@ namespace HaActors.Actors.Tests.Vip;
 /// <summary>The calls that a VIP actor makes to the engine and the handover actor, in order.</summary>
 public sealed class VipActorTests : VirtualTimeTest
 {
-    private static readonly byte First = RankPriority.Planned(0, 3);
-    private static readonly byte Second = RankPriority.Planned(1, 3);
+    private static readonly byte First = RankPriority.ForPlannedRank(0, 3);
+    private static readonly byte Second = RankPriority.ForPlannedRank(1, 3);
     private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
 
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(250);
@@ -30,8 +30,8 @@ public sealed class VipActorTests : VirtualTimeTest
         vip.Tell(FirstOfThree);
         Assert.Equal(new Opened(Second), Next());
         vip.Tell(Stepped(VipState.Backup));
-        Assert.Equal(new HandoverMessages.PrepareToTake("v1", AwaitOwner: false), Next());
-        vip.Tell(new HandoverMessages.MayTake("v1"));
+        Assert.Equal(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: false), Next());
+        vip.Tell(new HandoverMessages.TakeoverPrepared("v1"));
         Assert.Equal(new Opened(First), Next());
         vip.Tell(new VipMessages.ReleaseVips("shutdown"));
         Assert.Equal(new Closed("shutdown"), Next());
@@ -47,7 +47,7 @@ public sealed class VipActorTests : VirtualTimeTest
 
         for (var attempt = 0; attempt < 3; attempt++)
         {
-            Assert.IsType<HandoverMessages.PrepareToTake>(Next());
+            Assert.IsType<HandoverMessages.PrepareTakeover>(Next());
             Assert.Equal(new Opened(Second), Next());
             Assert.Empty(Calls());
             Advance(Timings.HandoverTimeout);
@@ -82,7 +82,7 @@ public sealed class VipActorTests : VirtualTimeTest
         Advance(Delay - Tick);
         Assert.Empty(Calls());
         Advance(Tick);
-        Assert.IsType<HandoverMessages.PrepareToTake>(Next());
+        Assert.IsType<HandoverMessages.PrepareTakeover>(Next());
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class VipActorTests : VirtualTimeTest
         vip.Tell(Stepped(VipState.Backup, isReturn, ago: isReturn ? Delay : default));
         vip.Tell(FirstOfThree);
 
-        Assert.IsType<HandoverMessages.PrepareToTake>(Next());
+        Assert.IsType<HandoverMessages.PrepareTakeover>(Next());
     }
 
     private IActorRef StartVip(TimeSpan preemptDelay = default, bool preempt = true)
@@ -150,7 +150,7 @@ public sealed class VipActorTests : VirtualTimeTest
 
         public void ExpectNodes(int others) => throw new NotSupportedException();
 
-        public void Suspect(string vip) => throw new NotSupportedException();
+        public void SuspectOwner(string vip) => throw new NotSupportedException();
 
         public void SetTrack(string track, TrackEffect effect, string detail) => throw new NotSupportedException();
 

@@ -31,7 +31,7 @@ public sealed class VipSupervisorTests : ActorTest
 
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
-        Assert.Equal(RankPriority.Fallback(1, 3), Expect<VipMessages.VipStateChanged>().Priority);
+        Assert.Equal(RankPriority.ForFallbackRank(1, 3), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Theory]
@@ -91,8 +91,8 @@ public sealed class VipSupervisorTests : ActorTest
     {
         var (requiresBackend, other) = (Samples.Vip("v1") with { Requires = ["app"] }, Samples.Vip("v2", 2));
         var owner = Lan.Join("h2");
-        owner.Open(requiresBackend, RankPriority.Planned(1, 2));
-        owner.Open(other, RankPriority.Planned(1, 2));
+        owner.Open(requiresBackend, RankPriority.ForPlannedRank(1, 2));
+        owner.Open(other, RankPriority.ForPlannedRank(1, 2));
         var plan = PlanFor("v1", "h1", "h2");
         var snapshot = CreateSnapshot(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) })
             .Owning("h1")
@@ -105,7 +105,7 @@ public sealed class VipSupervisorTests : ActorTest
 
         supervisor.Tell(snapshot.With(HealthReportOf("h1", "going-down")));
         await UntilAsync(() => Lan.Owners["v2"] == "h1");
-        Assert.Equal(RankPriority.Planned(1, 2), Engine.Priorities["v1"]);
+        Assert.Equal(RankPriority.ForPlannedRank(1, 2), Engine.Priorities["v1"]);
 
         supervisor.Tell(snapshot.With(HealthReportOf("h1", "up")));
         await UntilAsync(() => Lan.Owners["v1"] == "h1");
@@ -157,7 +157,7 @@ public sealed class VipSupervisorTests : ActorTest
         supervisor.Tell(snapshot.With(newer));
         supervisor.Tell(snapshot.With(newer).With(PlanFor("v1", "h2", "h1") with { Epoch = plan.Epoch + 1 }));
 
-        Assert.Equal(RankPriority.Planned(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
+        Assert.Equal(RankPriority.ForPlannedRank(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class VipSupervisorTests : ActorTest
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         // h2 took over as second in rank and is now cut off on the cluster port only.
-        Lan.Join("h2").Open(Samples.Vip("v1"), RankPriority.Planned(1, 2));
+        Lan.Join("h2").Open(Samples.Vip("v1"), RankPriority.ForPlannedRank(1, 2));
 
         supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1", "h2")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Backup, Priority: RankPriority.HighestFallback });
@@ -188,7 +188,7 @@ public sealed class VipSupervisorTests : ActorTest
         supervisor.Tell(CreateSnapshot(1, Plan.None));
         supervisor.Tell(CreateSnapshot(2, PlanFor("v1", "h2", "h1")));
 
-        Assert.Equal(RankPriority.Planned(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
+        Assert.Equal(RankPriority.ForPlannedRank(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Fact]
@@ -211,13 +211,13 @@ public sealed class VipSupervisorTests : ActorTest
         supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
         var second = Lan.Join("h3");
-        second.Open(Samples.Vip("v1"), RankPriority.Planned(1, 3));
+        second.Open(Samples.Vip("v1"), RankPriority.ForPlannedRank(1, 3));
 
         supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master } && state.Priority == OwnerPriority.Holding);
         Lan.Join("h2").Open(Samples.Vip("v1"), 254);
 
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Planned(2, 3));
+        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
         Assert.Equal(["h1", "h2"], Lan.Takeovers.Select(takeover => takeover.Node));
     }
 
@@ -234,7 +234,7 @@ public sealed class VipSupervisorTests : ActorTest
         supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
             .Reporting("h1", report => report with { FailedBackends = ["app"] }));
 
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Planned(2, 3));
+        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
     }
 
     [Fact]

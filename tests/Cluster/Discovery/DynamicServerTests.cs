@@ -24,8 +24,8 @@ public sealed class DynamicServerTests
         await ReloadAsync(first, Samples.Backend, onlyBackend: true);
         await ReloadAsync(second, Samples.Backend, onlyBackend: false);
 
-        Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s3", ServerEntry.At("127.0.0.1", 9003))));
-        Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s1", ServerEntry.At("127.0.0.1", 9001))));
+        Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s3", ServerEntry.FromAddress("127.0.0.1", 9003))));
+        Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s1", ServerEntry.FromAddress("127.0.0.1", 9001))));
         await PoolAsync("s1:9001 s2:8082 s3:9003", first, second);
         first.Probes.Set("s3", ProbeCode.L4CON);
         await PoolAsync("s1:9001 s2:8082", first);
@@ -53,7 +53,7 @@ public sealed class DynamicServerTests
         await ProblemAsync(first, "the last list stays in use");
         one.Containers = [];
         await PoolAsync("h2_b:82", first, second);
-        var sources = await first.AskAsync<ServerMessages.SourceTable>(new ServerMessages.GetSources());
+        var sources = await first.AskAsync<ServerMessages.SourceTable>(new ServerMessages.GetDiscoverySources());
         Assert.Equal([("h1", 0), ("h2", 1)], sources.Rows.Select(row => (row.Node, row.Servers)));
 
         two.Containers = [];

@@ -26,7 +26,7 @@ public abstract class AcmeTest : CommandTest
 
     protected ServiceSettings Settings { get; set; } = Configure("");
 
-    protected string Id => AcmeSettings.AllOf(Settings).Single().Id;
+    protected string Id => AcmeSettings.ListAll(Settings).Single().Id;
 
     protected AcmeCertificate? Issued => Node.Table.Find<AcmeCertificate>(Id);
 

@@ -36,7 +36,7 @@ public sealed class CertificateWatcherTests : IDisposable
     [InlineData("certificates = \"LIVE/b.test/fullchain.pem\"", "b.test")]
     [InlineData("certificates = \"LIVE/../1.chain\", key = \"LIVE/../1.private\"", "a.test")]
     public void Certificate_chain_and_key_are_found_from_a_folder_or_file_path(string keys, string names) =>
-        Assert.Equal(names, string.Join(' ', TlsCertificate.FilesOf(Read(keys).Settings!.Services).SelectMany(each => each.Names)));
+        Assert.Equal(names, string.Join(' ', TlsCertificate.ListFileBased(Read(keys).Settings!.Services).SelectMany(each => each.Names)));
 
     [Fact]
     public void Key_for_several_certificates_is_rejected() =>
@@ -101,7 +101,7 @@ public sealed class CertificateWatcherTests : IDisposable
         TestConfig.Text(
             $$"""{{TestConfig.Node}}ha.frontends.www { bind = "*:443", mode = http, tls { {{keys.Replace("LIVE", Folder)}} } }""");
 
-    private string Served(ServiceSettings settings) => _live.Resolve(TlsCertificate.FilesOf(settings).First()).Pem!.Chain;
+    private string Served(ServiceSettings settings) => _live.Resolve(TlsCertificate.ListFileBased(settings).First()).Pem!.Chain;
 
     private void Poll(ServiceSettings settings)
     {

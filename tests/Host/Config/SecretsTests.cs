@@ -70,7 +70,7 @@ public sealed class SecretsTests
     {
         var result = TestConfig.Text(TestConfig.Node + TestConfig.App + line);
         Assert.Empty(result.Errors);
-        var table = new Reloader(ConfigSource.File("node.conf"), result, () => TestConfig.Machine).Show(RowFormat.Json).Text;
+        var table = new Reloader(ConfigSource.FromFile("node.conf"), result, () => TestConfig.Machine).Show(RowFormat.Json).Text;
         Assert.DoesNotContain(Secret, table);
         Assert.Contains($"\"{shown}\"", table);
         Assert.Equal(1, table.Split(Secrets.Hidden).Length - 1);

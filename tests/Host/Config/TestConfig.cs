@@ -34,7 +34,7 @@ internal static class TestConfig
     }
 
     /// <summary>A reloader for a small configuration whose file no longer exists.</summary>
-    public static Reloader Reloader() => new(ConfigSource.File("node.conf"), Text(Node + App), () => Machine);
+    public static Reloader Reloader() => new(ConfigSource.FromFile("node.conf"), Text(Node + App), () => Machine);
 
     /// <summary>Asserts that the configuration is valid and returns its settings.</summary>
     public static HostSettings ReadValid(string text)

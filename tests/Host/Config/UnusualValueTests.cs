@@ -35,7 +35,7 @@ public sealed class UnusualValueTests
         using var files = new TempFiles();
         var path = files.Write("pbm.sock", "data");
 
-        Assert.Throws<IOException>(() => PbmListener.OpenFile(path));
+        Assert.Throws<IOException>(() => PbmListener.OpenUnixSocket(path));
 
         Assert.Equal("data", File.ReadAllText(path));
     }

@@ -10,17 +10,17 @@ public sealed class BackoffTests
     public void Pauses_double_up_to_half_a_minute()
     {
         var backoff = new Backoff(_time);
-        Assert.Equal([1, 2, 4, 8, 16, 30, 30], Enumerable.Range(0, 7).Select(_ => (int)backoff.Next().TotalSeconds));
+        Assert.Equal([1, 2, 4, 8, 16, 30, 30], Enumerable.Range(0, 7).Select(_ => (int)backoff.NextDelay().TotalSeconds));
     }
 
     [Fact]
     public void Backoff_resets_after_a_quiet_period()
     {
         var backoff = new Backoff(_time);
-        backoff.Next();
-        backoff.Next();
+        backoff.NextDelay();
+        backoff.NextDelay();
         _time.Now += TimeSpan.FromMinutes(3);
-        Assert.Equal(TimeSpan.FromSeconds(1), backoff.Next());
+        Assert.Equal(TimeSpan.FromSeconds(1), backoff.NextDelay());
     }
 
     private sealed class SteppedTime : TimeProvider

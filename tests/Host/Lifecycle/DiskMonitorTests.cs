@@ -35,8 +35,8 @@ public sealed class DiskMonitorTests
     [Fact]
     public void Free_space_is_unknown_for_a_virtual_file_system_or_a_missing_folder()
     {
-        Assert.True(DiskMonitor.FreeBytesAt(Path.GetTempPath()) > 0);
-        Assert.Null(DiskMonitor.FreeBytesAt("/proc"));
-        Assert.Null(DiskMonitor.FreeBytesAt("/no/such/folder"));
+        Assert.True(DiskMonitor.GetFreeBytes(Path.GetTempPath()) > 0);
+        Assert.Null(DiskMonitor.GetFreeBytes("/proc"));
+        Assert.Null(DiskMonitor.GetFreeBytes("/no/such/folder"));
     }
 }

@@ -44,7 +44,7 @@ public sealed partial class HowToSyntaxTests
         var words = CommandLineParser.SplitCommandLine(command.Replace('\'', '"')).ToArray();
         if (words[0] == "pbm")
             return FindPbmMistake([.. words[1..].SkipWhile(NodeAddress.LooksLikeAddress)], isComplete);
-        var parsed = HostCommands.Build(TextWriter.Null, TextWriter.Null).Parse(words[1..]);
+        var parsed = HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Parse(words[1..]);
         return (isComplete ? parsed.Errors.Select(error => error.Message) : parsed.UnmatchedTokens).FirstOrDefault();
     }
 
@@ -58,7 +58,7 @@ public sealed partial class HowToSyntaxTests
         if (palette.Find(known => known.Name == words.ElementAtOrDefault(1)) is not { } command)
             return "unknown command";
 
-        var request = new RunCommand(words[0], words[1], CommandLine.ToPairs(command, words[2..]));
+        var request = new RunCommand(words[0], words[1], CommandLine.ToNameValuePairs(command, words[2..]));
         if (!isComplete)
             command = command with { Arguments = [.. command.Arguments.Select(argument => argument with { Mandatory = false })] };
         return CommandSyntax.Validate([new PaletteHelp(words[0], [command])], request);

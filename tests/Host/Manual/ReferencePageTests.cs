@@ -34,7 +34,7 @@ public sealed class ReferencePageTests
     public void Haactors_page_is_current() => AssertCurrent(
         "haactors.md",
         "haactors command reference",
-        from command in HostCommands.Build(TextWriter.Null, TextWriter.Null).Subcommands
+        from command in HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands
         where !command.Hidden
         let symbols = command.Children.Select(symbol => $"- `{symbol.Name}`: {Escape(symbol.Description!)}")
         select $"## {command.Name}\n\n{Escape(command.Description!)}\n\n{string.Join('\n', symbols)}".TrimEnd());

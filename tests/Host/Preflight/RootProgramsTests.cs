@@ -22,7 +22,7 @@ public sealed class RootProgramsTests : IDisposable
         Skip.IfNot(
             Environment.IsPrivilegedProcess && !File.ReadAllText("/etc/passwd").Contains("haactors_script"),
             "needs root, and no account haactors_script");
-        var notes = RootPrograms.Warnings(TestConfig.ReadValid($$"""
+        var notes = RootPrograms.FindWarnings(TestConfig.ReadValid($$"""
             {{TestConfig.Node}}
             ha.vips.web { id = 51, addresses = ["10.77.0.101/24"], notify-master = /bin/true, {{line}} }
             """).Services);

@@ -63,23 +63,23 @@ public sealed class StartCheckTests
             ha.vips.web { id = 1, addresses = ["10.77.0.101/24"] }
             ha.frontends.www { bind = "*:80", backend = app }
             """);
-        var messages = None.Missing(settings).ToArray();
+        var messages = None.FindMissing(settings).ToArray();
         Assert.Equal(["CAP_NET_ADMIN", "CAP_NET_RAW", "CAP_NET_BIND_SERVICE"], messages.Select(s => s.Split(' ', ':')[2]));
-        Assert.Empty(All.Missing(settings));
+        Assert.Empty(All.FindMissing(settings));
     }
 
     [Fact]
     public void High_ports_without_vips_need_no_capability()
     {
-        Assert.Empty(None.Missing(Settings("ha.frontends.www { bind = \"*:8080\", backend = app }")));
+        Assert.Empty(None.FindMissing(Settings("ha.frontends.www { bind = \"*:8080\", backend = app }")));
     }
 
     [Fact]
     public void Missing_CAP_KILL_is_reported_if_a_track_script_is_configured()
     {
         var settings = TestConfig.ReadValid(TestConfig.Node + "ha.track.ready { type = script, command = /bin/true }");
-        Assert.Empty(All.Restrictions(settings));
-        Assert.Contains("CAP_KILL", Assert.Single((All with { Effective = ~(1UL << 5) }).Restrictions(settings)));
+        Assert.Empty(All.FindRestrictions(settings));
+        Assert.Contains("CAP_KILL", Assert.Single((All with { Effective = ~(1UL << 5) }).FindRestrictions(settings)));
     }
 
     [Theory]

@@ -89,7 +89,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     {
         Log.Configure(null, sample: 1);
         Configure("log-format = \"%HU\"");
-        var reload = SessionLogs.FollowReloads(Log, LoggingTo(""), NullLogger.Instance);
+        var reload = SessionLogs.CreateReloadHandler(Log, LoggingTo(""), NullLogger.Instance);
         await GetAsync("/unlogged");
         foreach (var file in new[] { Files.Write("first", ""), Files.Write("second", "") })
         {

@@ -61,14 +61,14 @@ public sealed class GeneratedClientTests
         site.Lab.Configure($"ha.admin.http.bind = \"*:{LabNode.PagesPort}\"");
         nodes.ForEach(node => node.UseStateFolder());
         nodes.ForEach(node => node.Start());
-        site.Await("one cluster", () => LabSite.IsOneCluster(nodes) && site.Lab.Holders().Count == 1);
+        site.Await("one cluster", () => LabSite.IsOneCluster(nodes) && site.Lab.ReadHolders().Count == 1);
 
         Operate(configuration);
 
         site.Await("h2 is drained and has both servers", () =>
-            nodes[1].Show("node").Any(row => row["name"] == "h2" && bool.Parse(row["drained"]))
+            nodes[1].ShowTable("node").Any(row => row["name"] == "h2" && bool.Parse(row["drained"]))
             && site.Lab.VipsOn(nodes[1]).Count == 0
-            && nodes[1].Show("lb").Count(row => row["server"] is "extra" or "applied" && row["state"] == "up") == 2);
+            && nodes[1].ShowTable("lb").Count(row => row["server"] is "extra" or "applied" && row["state"] == "up") == 2);
     }
 
     private static void Operate(string configuration) => Task.Run(async () =>

@@ -23,8 +23,8 @@ public sealed class DiscoveryTests
         // More records than fit in a UDP response.
         using var dns = Dnsmasq(["8081,1,1000", .. Enumerable.Range(9000, 59).Select(port => $"{port},2,500")]);
         using var node = StartNode($$"""discovery { srv = "{{Service}}", name-servers = "127.0.0.1:5353", interval = 200ms }""");
-        Until(() => node.Show("lb").Count == 60 && Fetch() is not null, "all records are servers");
-        Assert.Equal(["256", "128"], node.Show("lb").Take(2).Select(row => row["weight"]));
+        Until(() => node.ShowTable("lb").Count == 60 && Fetch() is not null, "all records are servers");
+        Assert.Equal(["256", "128"], node.ShowTable("lb").Take(2).Select(row => row["weight"]));
         Until(() => StatusHas(node, $"60 servers from {Service}"), "status shows the source");
 
         dns.Kill(entireProcessTree: true);
@@ -52,7 +52,7 @@ public sealed class DiscoveryTests
 
         WriteFrom(0);
         using var node = StartNode($$"""check { inter = 30s, timeout = 30s }, discovery { file = "{{file}}", interval = 100ms }""");
-        Until(() => node.Show("lb").Count(row => row["state"] == "up") == 1000, "all servers are up");
+        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 1000, "all servers are up");
         var load = ConnectionLoad.Start(Host, [Address], 80, 4, lifetime: null);
         Until(() => load.Responses > 0, "clients are served");
 
@@ -62,7 +62,7 @@ public sealed class DiscoveryTests
             Thread.Sleep(100);
         }
 
-        Until(() => node.Show("lb") is [var first, ..] && first["server"] == "s1000", "all servers are replaced");
+        Until(() => node.ShowTable("lb") is [var first, ..] && first["server"] == "s1000", "all servers are replaced");
         var responses = load.Responses;
         Until(() => load.Responses > responses, "the new servers respond");
         Assert.Empty(load.Stop().Errors);
@@ -73,7 +73,7 @@ public sealed class DiscoveryTests
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode("""servers.spare { address = "127.0.0.1:8081", weight = 0 }""", mode: "tcp");
-        Until(() => node.Show("lb").Count == 1, "the node runs");
+        Until(() => node.ShowTable("lb").Count == 1, "the node runs");
         Assert.StartsWith("{\"ok\":true", node.Pbm("lb", "add-server", "app", "s2", "127.0.0.1:8081", "-o", "json").Output);
         node.Kill();
         // No node is running now.
@@ -84,7 +84,7 @@ public sealed class DiscoveryTests
         Until(() => Fetch() is not null, "the added server serves");
 
         var session = new LongConnection(Host, Address, 80);
-        Until(() => node.Show("lb").Any(row => row["sessions"] != "0"), "the session is counted");
+        Until(() => node.ShowTable("lb").Any(row => row["sessions"] != "0"), "the session is counted");
         Assert.Contains("stays drained", node.Pbm("lb", "remove-server", "app", "s2", "--timeout=1s").Error);
         Assert.Equal("web", session.CompleteRequest());
         Assert.Contains("Removed app/s2", node.Pbm("lb", "remove-server", "app", "s2").Output);
@@ -97,7 +97,7 @@ public sealed class DiscoveryTests
         Assert.StartsWith("Only servers in maintenance", Send("del server app/s2"));
         Assert.Equal("", Send("disable server app/s2"));
         Until(() => Send("del server app/s2") == "Server deleted.", "the server is idle and deleted");
-        Until(() => node.Show("lb").Count == 1, "only the configured server is left");
+        Until(() => node.ShowTable("lb").Count == 1, "only the configured server is left");
     }
 
     private static LabNode StartNode(string backend, string mode = "http")
@@ -121,7 +121,7 @@ public sealed class DiscoveryTests
         Path.Combine(LabNetwork.StateFolder, "dnsmasq.log"),
         "ip",
         [
-            "netns", "exec", LabNetwork.Namespace(Host), "/usr/sbin/dnsmasq", "-k", "-C", "/dev/null", "--pid-file=", "--log-facility=-",
+            "netns", "exec", LabNetwork.NamespaceOf(Host), "/usr/sbin/dnsmasq", "-k", "-C", "/dev/null", "--pid-file=", "--log-facility=-",
             "--no-resolv", "--no-hosts", "-p", "5353", "-a", "127.0.0.1", "-z", "--local=/example.test/",
             $"--host-record=web.example.test,{Address}", .. records.Select(record => $"--srv-host={Service},web.example.test,{record}"),
         ]);
@@ -140,7 +140,7 @@ public sealed class DiscoveryTests
         : null;
 
     private static bool StatusHas(LabNode node, string text) =>
-        node.Show("status").SelectMany(row => row.Values).Any(value => value.Contains(text, StringComparison.Ordinal));
+        node.ShowTable("status").SelectMany(row => row.Values).Any(value => value.Contains(text, StringComparison.Ordinal));
 
     private static void Until(Func<bool> condition, string description) =>
         LabFixture.Until(condition, TimeSpan.FromSeconds(90), description);

@@ -18,9 +18,9 @@ public sealed class DrillTests
         var (owner, other) = site.StartAndPickPair();
         site.Move(owner);
         site.Await("both nodes know the owners, listeners and servers", () => site.Lab.Nodes.All(node =>
-            node.Show("vip").Select(row => row["owner"]).SequenceEqual([owner.Name, other.Name])
-            && node.Show("traffic").Count(row => row["state"] == "open") == 2
-            && node.Show("health").Count(row => row["state"] == "up") == 8));
+            node.ShowTable("vip").Select(row => row["owner"]).SequenceEqual([owner.Name, other.Name])
+            && node.ShowTable("traffic").Count(row => row["state"] == "open") == 2
+            && node.ShowTable("health").Count(row => row["state"] == "up") == 8));
         var session = new LongConnection(LabSite.Client, site.Lab.Addresses[0], 80);
 
         var passed = owner.Pbm("vip", "drill", "-o", "json");
@@ -42,6 +42,6 @@ public sealed class DrillTests
         AwaitRestored();
 
         void AwaitRestored() => site.Await("owners and pins are as before", () =>
-            owner.Show("vip").Select(row => (row["owner"], row["pin"])).SequenceEqual([(owner.Name, owner.Name), (other.Name, "")]));
+            owner.ShowTable("vip").Select(row => (row["owner"], row["pin"])).SequenceEqual([(owner.Name, owner.Name), (other.Name, "")]));
     }
 }

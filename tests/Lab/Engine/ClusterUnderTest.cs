@@ -75,7 +75,7 @@ internal sealed class ClusterUnderTest : IDisposable
             node.Dispose();
     }
 
-    private static List<string> Statuses(LabNode node) => [.. LabSite.Members(node).Select(row => row["status"])];
+    private static List<string> Statuses(LabNode node) => [.. LabSite.ReadLiveMembers(node).Select(row => row["status"])];
 
     private TimeSpan Await(Func<bool> condition, string description)
     {

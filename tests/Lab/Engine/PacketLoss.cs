@@ -28,7 +28,7 @@ internal static class PacketLoss
 
     /// <summary>Stops dropping packets.</summary>
     public static void Clear(string host) =>
-        Shell.Try("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", "delete", "table", "inet", Table);
+        Shell.Try("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "delete", "table", "inet", Table);
 
     private static void AddDropRule(string host, string hook, string rule)
     {
@@ -38,5 +38,5 @@ internal static class PacketLoss
             Nft(host, $"add rule inet {Table} {hook} {rule}");
     }
 
-    private static void Nft(string host, string command) => Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", command);
+    private static void Nft(string host, string command) => Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", command);
 }

@@ -110,7 +110,7 @@ public sealed class TlsTests : IDisposable
     {
         var file = Path.Combine(LabNetwork.StateFolder, "cluster.pcap");
         using var tcpdump = Shell.Start(
-            Path.Combine(LabNetwork.StateFolder, "tcpdump.log"), "ip", "netns", "exec", LabNetwork.Namespace(cluster.Nodes[0].Name),
+            Path.Combine(LabNetwork.StateFolder, "tcpdump.log"), "ip", "netns", "exec", LabNetwork.NamespaceOf(cluster.Nodes[0].Name),
             "tcpdump", "-Z", "root", "-i", "eth0", "-U", "-s0", "-w", file, "tcp port 4053");
         Await(() => File.Exists(file) && new FileInfo(file).Length > MinCaptureBytes, "the nodes talk");
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);

@@ -20,7 +20,7 @@ public sealed class ClientProbeTests
             using var silent = new TcpListener(IPAddress.Parse(Vip), SiteLayout.ServicePort);
             silent.Start();
             using var connection = new ClientConnection(Vip, At(0));
-            connection.Request(At(5));
+            connection.BeginRequest(At(5));
             silent.Server.Poll(LabFixture.ResponseTimeout, SelectMode.SelectRead);
             connection.Advance(At(6), TimeSpan.FromSeconds(40));
             connection.Advance(At(46), TimeSpan.FromSeconds(40));

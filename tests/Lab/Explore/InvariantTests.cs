@@ -58,7 +58,8 @@ public sealed class InvariantTests
     {
         var ledger = new CommandLedger();
         ledger.Record(new ServerState("app", "s2"), "maint", acknowledged, "the command");
-        Expect(isViolated, new CommandsHold(), Empty with { Settings = ledger.Read(Empty.Nodes, (_, node) => node == "h1" ? onH1 : onH2) });
+        Expect(
+            isViolated, new CommandsPersist(), Empty with { Settings = ledger.Read(Empty.Nodes, (_, node) => node == "h1" ? onH1 : onH2) });
     }
 
     [Fact]
@@ -68,7 +69,7 @@ public sealed class InvariantTests
         ledger.Record(new Pin("v1"), "h1", acknowledged: true, "the first command");
         ledger.Record(new Pin("v1"), "h2", acknowledged: false, "the second command");
 
-        var violation = Assert.Single(new CommandsHold().Check(Empty with { Settings = ledger.Read(Empty.Nodes, (_, _) => "none") }));
+        var violation = Assert.Single(new CommandsPersist().Check(Empty with { Settings = ledger.Read(Empty.Nodes, (_, _) => "none") }));
         Assert.Equal("pin of v1: expected h1 or h2 [the first command], found none on h1, none on h2", violation.Evidence);
     }
 
@@ -77,9 +78,9 @@ public sealed class InvariantTests
     {
         var ledger = new CommandLedger();
         ledger.Record(new Drain("h1"), "yes", acknowledged: false, "the command");
-        ledger.Settle(ledger.Read(Empty.Nodes, (_, _) => "no"));
+        ledger.AdoptReadings(ledger.Read(Empty.Nodes, (_, _) => "no"));
 
-        Expect(isViolated: true, new CommandsHold(), Empty with { Settings = ledger.Read(Empty.Nodes, (_, _) => "yes") });
+        Expect(isViolated: true, new CommandsPersist(), Empty with { Settings = ledger.Read(Empty.Nodes, (_, _) => "yes") });
     }
 
     [Theory]
@@ -126,7 +127,7 @@ public sealed class InvariantTests
     [InlineData("h1", 9.0, 9.0, false)]     // the disturbed node is not checked
     public void Status_must_not_report_good_once_requests_have_failed_for_a_second(
         string node, double goodUntil, double failingUntil, bool isViolated) =>
-        Expect(isViolated, new HonestStatus(), H1Disturbed with
+        Expect(isViolated, new StatusShowsOutage(), H1Disturbed with
         {
             Requests = [.. Requests(0, 5, null), .. Requests(5, failingUntil, "refused"), .. Requests(failingUntil, 20, null)],
             Status = [.. Status(node, 0, goodUntil, isGood: true), .. Status(node, goodUntil, 20, isGood: false)],

@@ -56,13 +56,13 @@ public sealed class RoundResultTests
     public void Lost_connection_is_inconclusive_if_the_machine_stalled_for_three_advert_intervals(double seconds, bool isFailed)
     {
         var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5)] };
-        Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Of(round, [new ConnectionsSurvive()]).Outcome);
+        Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Evaluate(round, [new ConnectionsSurvive()]).Outcome);
     }
 
     [Fact]
     public void Repeated_violations_of_one_invariant_are_summarized_as_a_count()
     {
-        var result = RoundResult.Of(Empty with { Losses = [.. Enumerable.Repeat(Loss, 10)] }, [new ConnectionsSurvive()]);
+        var result = RoundResult.Evaluate(Empty with { Losses = [.. Enumerable.Repeat(Loss, 10)] }, [new ConnectionsSurvive()]);
         Assert.Equal(["and 6 more of this kind"], result.Details.Skip(4));
     }
 
@@ -70,8 +70,9 @@ public sealed class RoundResultTests
     [InlineData(20, true)]
     [InlineData(40, false)]
     public void Aborted_step_fails_unless_the_machine_stalled_for_half_of_its_time(double stalled, bool isFailed) =>
-        Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.OfAbort("timeout", [Stall(0, stalled)], At(60)).Outcome);
+        Assert.Equal(
+            isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.FromAbort("timeout", [Stall(0, stalled)], At(60)).Outcome);
 
     private static RoundResult Evaluate(RoundRecord round, params MachineStall[] stalls) =>
-        RoundResult.Of(round with { Stalls = stalls }, [new OneOwner()]);
+        RoundResult.Evaluate(round with { Stalls = stalls }, [new OneOwner()]);
 }

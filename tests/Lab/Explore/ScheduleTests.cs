@@ -60,7 +60,8 @@ public sealed class ScheduleTests
 
         Assert.Empty(kinds.Except(faults.Select(fault => fault.GetType())));
         Assert.Empty(
-            SiteLayout.Settings(SiteLayout.NodeNames(nodes)).Except(faults.OfType<OperatorCommand>().Select(command => command.Setting)));
+            SiteLayout.CreateSettings(SiteLayout.NodeNames(nodes))
+                .Except(faults.OfType<OperatorCommand>().Select(command => command.Setting)));
     }
 
     [Fact]

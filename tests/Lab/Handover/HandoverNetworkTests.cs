@@ -36,7 +36,7 @@ public sealed class HandoverNetworkTests
         site.On("h2").StopRedirectAsync(site.Vip).Wait();
         using var fourth = site.Connect();
         Assert.Equal(["h1", "h2", "h3", "h1"], new[] { first, second, third, fourth }.Select(site.QueryServerName));
-        Assert.Equal(1, site.On("h2").CountAsync(site.Vip).Result);
+        Assert.Equal(1, site.On("h2").CountConnectionsAsync(site.Vip).Result);
 
         site.ResetKernelState();
         Assert.Equal(site.InitialKernelState, site.KernelState());
@@ -57,7 +57,7 @@ public sealed class HandoverNetworkTests
 
         (bool, bool) Rules()
         {
-            var rules = Shell.Run("ip", "netns", "exec", LabNetwork.Namespace("h2"), "nft", "list", "ruleset");
+            var rules = Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("h2"), "nft", "list", "ruleset");
             return (rules.Contains("fwd ip to 10.77.0.11", StringComparison.Ordinal),
                 rules.Contains("fwd ip6 to fe80::11", StringComparison.Ordinal));
         }
@@ -108,7 +108,7 @@ public sealed class HandoverNetworkTests
         Assert.Equal("h2", site.QueryServerName(client));
 
         site.On("h1").FailOverSlots([h2.Address!]);
-        site.On("h1").CountAsync(site.Vip).Wait();
+        site.On("h1").CountConnectionsAsync(site.Vip).Wait();
         using var next = site.Connect();
 
         Assert.Equal(["h2", "h1"], new[] { client, next }.Select(site.QueryServerName));
@@ -134,9 +134,9 @@ public sealed class HandoverNetworkTests
     public void Previous_owner_does_not_answer_ARP_for_a_vip_that_it_is_draining()
     {
         using var site = new HandoverSite("10.77.0.101/24");
-        Assert.NotNull(site.On("h1").KeepAsync(site.Vip, Lifetime).Result);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("h1"), "addr", "del", "10.77.0.101/24", "dev", "eth0");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("h2"), "addr", "add", "10.77.0.101/24", "dev", "eth0");
+        Assert.NotNull(site.On("h1").KeepAddressesAsync(site.Vip, Lifetime).Result);
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h1"), "addr", "del", "10.77.0.101/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h2"), "addr", "add", "10.77.0.101/24", "dev", "eth0");
         using var arp = new ArpSampler("10.77.0.101");
         Assert.Equal(TimeSpan.Zero, arp.Stop().Longest);
     }
@@ -161,22 +161,23 @@ public sealed class HandoverNetworkTests
         using var site = new HandoverSite("10.77.0.101/24", ownsTables);
         using var client = site.Connect();
         site.Move("h1", "h2");
-        string[] traces = [LabNetwork.HandoverState("h1"), LabNetwork.HandoverState("h2")];
+        string[] traces = [LabNetwork.DumpHandoverState("h1"), LabNetwork.DumpHandoverState("h2")];
         foreach (var host in (string[])["h1", "h2"])
-            Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", "flush", "ruleset");
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "flush", "ruleset");
         if (ownsTables)
             Assert.Equal("h1", site.QueryServerName(client));    // no interruption at all
-        Shell.Run("ip", "-n", LabNetwork.Namespace("h1"), "addr", "del", "10.77.0.101/32", "dev", "lo");
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace("h1"), "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h1"), "addr", "del", "10.77.0.101/32", "dev", "lo");
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("h1"), "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=0");
         EngineUnderTest.Await(
-            () => Tables("h2") == 1 && Tables("h1") == 1 && LabNetwork.HandoverState("h1").Contains("10.77.0.101", StringComparison.Ordinal)
-                && LabNetwork.HandoverState("h1").EndsWith("1\n2\n", StringComparison.Ordinal),
-            () => $"{string.Join('\n', traces)}\nnow\n{LabNetwork.HandoverState("h1")}\n{LabNetwork.HandoverState("h2")}");
+            () => Tables("h2") == 1 && Tables("h1") == 1
+                && LabNetwork.DumpHandoverState("h1").Contains("10.77.0.101", StringComparison.Ordinal)
+                && LabNetwork.DumpHandoverState("h1").EndsWith("1\n2\n", StringComparison.Ordinal),
+            () => $"{string.Join('\n', traces)}\nnow\n{LabNetwork.DumpHandoverState("h1")}\n{LabNetwork.DumpHandoverState("h2")}");
         Assert.Equal("h1", site.QueryServerName(client));
         Assert.Equal(ownsTables ? 3 : 4, site.Losses.Count(loss => loss.Error is null));
 
         int Tables(string host) =>
-            Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", "list", "tables").Split("haactors_").Length - 1;
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "list", "tables").Split("haactors_").Length - 1;
     }
 
     [SkippableFact]
@@ -189,7 +190,7 @@ public sealed class HandoverNetworkTests
 
         // A child process outlives the crash and must not keep the parent's rules alive.
         using var program = Process.Start("sleep", "60");
-        var crash = Task.Run(site.On("h2").Crash);
+        var crash = Task.Run(site.On("h2").SimulateCrash);
         while (!crash.IsCompleted)
         {
             client.Send("?"u8);
@@ -199,7 +200,7 @@ public sealed class HandoverNetworkTests
         site.AssignVip("h1");
         Assert.StartsWith("h1", site.QueryServerName(client), StringComparison.Ordinal);
         Assert.False(program.HasExited);
-        Assert.DoesNotContain("10.77.0.101", LabNetwork.HandoverState("h2"), StringComparison.Ordinal);
+        Assert.DoesNotContain("10.77.0.101", LabNetwork.DumpHandoverState("h2"), StringComparison.Ordinal);
         program.Kill();
     }
 
@@ -207,12 +208,12 @@ public sealed class HandoverNetworkTests
     public void Next_start_removes_leftovers_of_a_crashed_process()
     {
         using var site = new HandoverSite("10.77.0.101/24", ownsTables: false);
-        Assert.NotNull(site.On("h1").KeepAsync(site.Vip, Lifetime).Result);
+        Assert.NotNull(site.On("h1").KeepAddressesAsync(site.Vip, Lifetime).Result);
         Assert.True(
             site.On("h1").RedirectAsync(site.Vip, new Neighbour(IPAddress.Parse("10.77.0.12"), null), Lifetime, isOwner: false).Result);
         Assert.NotEqual(site.InitialKernelState, site.KernelState());
 
-        site.On("h1").Abandon();
+        site.On("h1").StopWithoutCleanup();
         NamespaceThread.Start("h1", () =>
         {
             using var next = new HandoverNetwork("eth0", IPAddress.Parse("10.77.0.11"), NullLogger.Instance);

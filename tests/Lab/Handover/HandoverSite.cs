@@ -65,7 +65,7 @@ internal sealed class HandoverSite : IDisposable
 
     public List<string> Notices { get; } = [];
 
-    public ConcurrentQueue<KernelDriftEvents.Loss> Losses { get; } = [];
+    public ConcurrentQueue<KernelDriftEvents.Drift> Losses { get; } = [];
 
     /// <summary>The rules, routes, loopback addresses and settings of all three machines before any move.</summary>
     public string InitialKernelState { get; }
@@ -75,14 +75,14 @@ internal sealed class HandoverSite : IDisposable
 
     public HandoverNetwork On(string host) => _handovers[host];
 
-    public string KernelState() => string.Join('\n', Hosts.Select(LabNetwork.HandoverState));
+    public string KernelState() => string.Join('\n', Hosts.Select(LabNetwork.DumpHandoverState));
 
     /// <summary>
     /// Moves the VIP in the same order as the actors: keep, redirect, assign, and only then remove it from the previous owner's interface.
     /// </summary>
     public void Move(string from, string to, TimeSpan? lifetime = null)
     {
-        var route = _handovers[from].KeepAsync(Vip, lifetime ?? Lifetime).Result;
+        var route = _handovers[from].KeepAddressesAsync(Vip, lifetime ?? Lifetime).Result;
         Assert.True(route is not null, string.Join('\n', Notices));
         Assert.True(_handovers[to].RedirectAsync(Vip, route, lifetime ?? Lifetime, isOwner: false).Result, string.Join('\n', Notices));
         AssignVip(to);
@@ -101,7 +101,7 @@ internal sealed class HandoverSite : IDisposable
     }
 
     /// <summary>Returns the endpoint at which a machine receives packets forwarded by another machine.</summary>
-    public Neighbour ForwardingEndpoint(string host) => _handovers[host].KeepAsync(Vip, Lifetime).Result!;
+    public Neighbour ForwardingEndpoint(string host) => _handovers[host].KeepAddressesAsync(Vip, Lifetime).Result!;
 
     /// <summary>
     /// Makes a machine assign all slots to itself or to another machine. It forwards packets of unknown connections to the other machine
@@ -185,7 +185,7 @@ internal sealed class HandoverSite : IDisposable
     }
 
     private static string Output(string host, params string[] arguments) =>
-        Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
+        Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. arguments]);
 
     public static void Ip(string host, params string[] arguments) => Output(host, arguments);
 }

@@ -27,7 +27,7 @@ public sealed class RelatedTrafficTests
         using var client = site.Connect(serverPort: PublishedPort);
 
         site.Move("h1", "h2");
-        Assert.Equal(1, site.On("h1").CountAsync(site.Vip).Result);
+        Assert.Equal(1, site.On("h1").CountConnectionsAsync(site.Vip).Result);
         Assert.Equal(server, site.QueryServerName(client));
         site.Move("h2", "h1");
         site.On("h2").StopRedirectAsync(site.Vip).Wait();
@@ -167,5 +167,5 @@ public sealed class RelatedTrafficTests
     }
 
     private static void Run(string host, params string[] command) =>
-        Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command]);
+        Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);
 }

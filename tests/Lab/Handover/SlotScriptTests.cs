@@ -30,10 +30,10 @@ public sealed class SlotScriptTests
         NamespaceThread.Start("a", () =>
         {
             using var nft = new Nft();
-            Run(Script(before).Install(nft.Flags, Addresses));
-            Run(Script(after).Change(before));
+            Run(Script(before).BuildFull(nft.Flags, Addresses));
+            Run(Script(after).BuildUpdate(before));
             listings.Add(Run($"list table netdev {Table}"));
-            Run(Script(after).Install(nft.Flags, Addresses));
+            Run(Script(after).BuildFull(nft.Flags, Addresses));
             listings.Add(Run($"list table netdev {Table}"));
 
             string Run(string script) => nft.TryRun(script, out var output) ? output : throw new InvalidOperationException(output);

@@ -50,7 +50,7 @@ public sealed class DatabaseRoleTests
             AwaitStates(node, "up standby standby up");
             AwaitWrites("5441");
             Assert.DoesNotContain(
-                node.Show("status"), row => row.Values.Any(text => text.Contains("primary/db2", StringComparison.Ordinal)));
+                node.ShowTable("status"), row => row.Values.Any(text => text.Contains("primary/db2", StringComparison.Ordinal)));
 
             Sql(5442, "SELECT pg_wal_replay_pause()");
             AwaitStates(node, "up standby standby down");
@@ -87,7 +87,7 @@ public sealed class DatabaseRoleTests
     }
 
     private static void AwaitStates(LabNode node, string states) => LabFixture.Until(
-        () => string.Join(' ', node.Show("lb").Select(row => row["state"])) == states, WaitTimeout, $"the servers are {states}");
+        () => string.Join(' ', node.ShowTable("lb").Select(row => row["state"])) == states, WaitTimeout, $"the servers are {states}");
 
     private static string Tool(string name) => $"{Directory.GetDirectories(Versions).Order().Last()}/bin/{name}";
 

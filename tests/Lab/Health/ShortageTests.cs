@@ -65,7 +65,7 @@ public sealed class ShortageTests
             }
 
             """, node);
-        Until(() => node.Show("lb").Any(row => row["state"] == "up"), "the server is up");
+        Until(() => node.ShowTable("lb").Any(row => row["state"] == "up"), "the server is up");
         return node;
     }
 
@@ -91,10 +91,10 @@ public sealed class ShortageTests
         return held!;
     }
 
-    private static IReadOnlyDictionary<string, string> Row(LabNode node) => node.Show("lb").Single();
+    private static IReadOnlyDictionary<string, string> Row(LabNode node) => node.ShowTable("lb").Single();
 
     private static void SetPorts(string range) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(Host), "sysctl", "-qw", $"net.ipv4.ip_local_port_range={range}");
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(Host), "sysctl", "-qw", $"net.ipv4.ip_local_port_range={range}");
 
     private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

@@ -53,7 +53,7 @@ public sealed class AcmeTests
         var ca = new Pebble("ca", CaAddress, Address, TimeSpan.FromDays(6));
         var (folder, log) = (LabNetwork.StateFolder, $"{LabNetwork.StateFolder}/proxy.log");
         Shell.Start(
-            log, "ip", "netns", "exec", LabNetwork.Namespace("a"),
+            log, "ip", "netns", "exec", LabNetwork.NamespaceOf("a"),
             "env", $"XDG_DATA_HOME={folder}", "STATE_DIRECTORY=", $"no_proxy={CaAddress}",
             Programs.Find("haactors"), "proxy", "--domain", "www.test", "--to", $"{Address}:8081",
             "--acme-directory", ca.DirectoryUrl, "--acme-ca-file", ca.CaFile).Dispose();
@@ -101,7 +101,8 @@ public sealed class AcmeTests
     private static void AwaitCertificate(Pebble ca, string name, string log, int port = 443)
     {
         var client = new HttpsClient("ca", name, ca.RootFile);
-        var timeout = Record.Exception(() => LabFixture.Until(() => client.SerialAt(Address, port) is not null, WaitTimeout, name));
+        var timeout =
+            Record.Exception(() => LabFixture.Until(() => client.FetchSerialNumber(Address, port) is not null, WaitTimeout, name));
         Assert.True(timeout is null, $"{timeout?.Message}\n{File.ReadAllText(log)}");
     }
 

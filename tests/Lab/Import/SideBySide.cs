@@ -108,7 +108,7 @@ internal sealed partial class SideBySide : IDisposable
         var services = read.Settings!.Services;
         foreach (var backend in services.Backends)
         {
-            _plane.ReplacePool(PoolBuilder.PoolOf(backend, backend.Servers.Select(server => new ServerCandidate(
+            _plane.ReplacePool(PoolBuilder.Build(backend, backend.Servers.Select(server => new ServerCandidate(
                 server with { Port = EndpointOf(server.Address).Port },
                 HealthState.Up,
                 IPAddress.Loopback,

@@ -28,7 +28,7 @@ internal sealed class DebianMachine : IDisposable
     /// <param name="host">The name of the lab host.</param>
     public static DebianMachine Boot(string tree, string host)
     {
-        var name = LabNetwork.Namespace(host);
+        var name = LabNetwork.NamespaceOf(host);
         var folder = Path.Combine(LabNetwork.StateFolder, host);
         var log = Path.Combine(LabNetwork.StateFolder, $"{host}.boot.log");
         Directory.CreateDirectory(folder);

@@ -42,7 +42,7 @@ public sealed class InstallPageTests
             Assert.True(proxy.WaitForExit(WaitTimeout));
         }
 
-        Assert.DoesNotContain(Vip, LabNetwork.Addresses("h1"));
+        Assert.DoesNotContain(Vip, LabNetwork.ReadAddresses("h1"));
         Assert.Contains(Vip, h1.Run(page.TakeCommands("First node")));
         WaitUntilVipIsServed("the first node");
 
@@ -69,7 +69,7 @@ public sealed class InstallPageTests
         PackageBuild.Run("env", "-C", folder, "sh", "-ec", new InstallPage(PackageBuild.Page).TakeCommands(Tool));
         using var proxy = Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "tool.log"),
-            "ip", "netns", "exec", LabNetwork.Namespace("h1"),
+            "ip", "netns", "exec", LabNetwork.NamespaceOf("h1"),
             Path.Combine(folder, "haactors"), "proxy", "--from", ":80", "--to", "10.0.0.21:8080", "--vip", $"{Vip}/24");
         WaitUntilVipIsServed("the tool");
     }

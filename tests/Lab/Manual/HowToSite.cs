@@ -29,8 +29,8 @@ internal sealed partial class HowToSite : IDisposable
         systemctl() { [ "$*" = "reload haactors" ] && kill -HUP {{_node.ProcessId}}; }
         journalctl() { tail -n 5 {{_node.Log}}; }
         curl() {
-          local host={{LabNetwork.Namespace("client")}}
-          [[ $* != *127.0.0.1* ]] || host={{LabNetwork.Namespace("lb1")}}
+          local host={{LabNetwork.NamespaceOf("client")}}
+          [[ $* != *127.0.0.1* ]] || host={{LabNetwork.NamespaceOf("lb1")}}
           ip netns exec $host curl -q -sS --noproxy '*' --max-time 10 --cacert {{_ca.CaFile}} \
             $(printf -- '--connect-to %s::10.0.0.11: ' {,www.,shop.}example.com) "$@"
         }
@@ -52,7 +52,7 @@ internal sealed partial class HowToSite : IDisposable
             ha.admin.pbm.socket = "{LabNetwork.StateFolder}/pbm.sock"
             """);
 
-        var servers = LabNetwork.Namespace("servers");
+        var servers = LabNetwork.NamespaceOf("servers");
         foreach (var host in new[] { 12, 13, 22, 23, 31 })
             Shell.Run("ip", "-n", servers, "addr", "add", $"10.0.0.{host}/24", "dev", "eth0");
         var (script, socket) = (Path.Combine(HowToPage.Repository, "tests/Lab/Manual/servers.py"), Relocate("/run/app/http.sock"));

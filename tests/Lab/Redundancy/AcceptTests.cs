@@ -46,7 +46,7 @@ public sealed class AcceptTests
         using var a = On("a").Open(200, WithoutAccept(DualStackSettings()));
         a.AwaitState(VipState.Master);
         using var server = Server("a");
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace("a"), "nft", "flush", "ruleset");
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("a"), "nft", "flush", "ruleset");
         Assert.False(CanConnect("client", Vip));
     }
 
@@ -73,9 +73,9 @@ public sealed class AcceptTests
     private static VipSettings WithoutAccept(VipSettings vip) => vip with { Accept = false };
 
     private static string Rules(string host) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", "list", "tables", "inet").Trim();
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "list", "tables", "inet").Trim();
 
-    private static string Neighbours() => Shell.Run("ip", "-n", LabNetwork.Namespace("client"), "neigh", "show", "to", Vip);
+    private static string Neighbours() => Shell.Run("ip", "-n", LabNetwork.NamespaceOf("client"), "neigh", "show", "to", Vip);
 
     private static TcpListener Server(string host)
     {

@@ -30,11 +30,11 @@ public sealed class ChaosTests(ITestOutputHelper output)
         network.TakeConflicts();
 
         var run = new ChaosRun(network, _ => Interval);
-        foreach (var step in ChaosStep.ForHost("b", "a").Skip(2).Concat([ChaosStep.Alone("a"), .. ChaosStep.Everywhere.Skip(2)]))
+        foreach (var step in ChaosStep.ForHost("b", "a").Skip(2).Concat([ChaosStep.Isolate("a"), .. ChaosStep.Everywhere.Skip(2)]))
         {
             run.Inject(step, StepDuration);
             Assert.True(run.Heal(step, TimeSpan.FromSeconds(60)), $"one answer each after {step.Name}");
-            output.WriteLine($"{step.Name}: {run.Summary(step.Name)}; afterwards {run.Summary($"after {step.Name}")}");
+            output.WriteLine($"{step.Name}: {run.Summarize(step.Name)}; afterwards {run.Summarize($"after {step.Name}")}");
         }
 
         Assert.Empty(run.Violations);

@@ -40,7 +40,7 @@ public sealed class ClaimTests(ITestOutputHelper output)
         AwaitSettled(a);
         TriggerNeighbourLookup("client", Vip);
         Await(() => NeighbourEntry().Contains(MacOf("a"), StringComparison.Ordinal), () => $"the client knows a: {NeighbourEntry()}");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("rival"), "addr", "add", $"{Vip}/32", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("rival"), "addr", "add", $"{Vip}/32", "dev", "eth0");
         TriggerNeighbourLookup("rival", "10.77.0.1", from: Vip);
         var conflict = AwaitConflict(a);
         Assert.Equal($"{Vip} is also claimed by {MacOf("rival")}, this node has {MacOf("a")}", conflict.Remark);
@@ -92,5 +92,5 @@ public sealed class ClaimTests(ITestOutputHelper output)
         socket.Send(frame.AsSpan(0, length));
     }).Join();
 
-    private static string NeighbourEntry() => Shell.Run("ip", "-n", LabNetwork.Namespace("client"), "neigh", "show", Vip, "dev", "eth0");
+    private static string NeighbourEntry() => Shell.Run("ip", "-n", LabNetwork.NamespaceOf("client"), "neigh", "show", Vip, "dev", "eth0");
 }

@@ -15,9 +15,9 @@ public sealed class CrashGuardTests
     public void Guard_ignores_termination_signals_and_exits_without_cleanup_when_disposed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{EngineUnderTest.Vip}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{EngineUnderTest.Vip}/24", "dev", "eth0");
         var guard = StartGuard();
-        guard.Watch([$"{EngineUnderTest.Vip}/24@eth0"]);
+        guard.SetCleanupItems([$"{EngineUnderTest.Vip}/24@eth0"]);
         using var child = Process.GetProcessById(guard.ChildId);
         EngineUnderTest.Await(() => Ignored.All(signal => (IgnoredSignalMask(child) >> (signal - 1) & 1) == 1), () => "traps");
         foreach (var signal in Ignored)
@@ -25,7 +25,7 @@ public sealed class CrashGuardTests
         Assert.False(child.WaitForExit(200));
         guard.Dispose();
         Assert.True(child.WaitForExit(5000));
-        Assert.Contains(EngineUnderTest.Vip, LabNetwork.Addresses("a"));
+        Assert.Contains(EngineUnderTest.Vip, LabNetwork.ReadAddresses("a"));
     }
 
     [SkippableFact]
@@ -34,14 +34,14 @@ public sealed class CrashGuardTests
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         string[] vips = ["10.77.0.101/32", "10.77.0.102/32", "10.77.0.103/32"];
         foreach (var vip in vips)
-            Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", vip, "dev", "eth0");
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", vip, "dev", "eth0");
         var guard = StartGuard();
-        guard.Watch([$"{vips[0]}@eth0", $"{vips[1]}@eth0"]);
-        guard.Watch([$"{vips[1]}@eth0"]);
-        guard.Watch([$"{vips[1]}@eth0", $"{vips[2]}@eth0"]);
-        guard.Abandon();
+        guard.SetCleanupItems([$"{vips[0]}@eth0", $"{vips[1]}@eth0"]);
+        guard.SetCleanupItems([$"{vips[1]}@eth0"]);
+        guard.SetCleanupItems([$"{vips[1]}@eth0", $"{vips[2]}@eth0"]);
+        guard.SimulateCrash();
         Assert.Equal(
-            ["10.77.0.101"], LabNetwork.Addresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
+            ["10.77.0.101"], LabNetwork.ReadAddresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
     }
 
     /// <summary>Full lists would total 700 kB, more than can be buffered for the guard.</summary>
@@ -52,7 +52,7 @@ public sealed class CrashGuardTests
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var guard = StartGuard();
         for (var vips = 1; vips <= 250; vips++)
-            guard.Watch(Enumerable.Range(1, vips).Select(i => $"10.77.1.{i}/32@eth0"));
+            guard.SetCleanupItems(Enumerable.Range(1, vips).Select(i => $"10.77.1.{i}/32@eth0"));
 
         Assert.InRange(long.Parse(File.ReadLines($"/proc/{guard.ChildId}/io").First()["rchar:".Length..]), 0, 100_000);
     }

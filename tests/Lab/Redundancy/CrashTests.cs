@@ -116,5 +116,5 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     private static int Processes() =>
-        Shell.Run("ip", "netns", "pids", LabNetwork.Namespace("a")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
+        Shell.Run("ip", "netns", "pids", LabNetwork.NamespaceOf("a")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
 }

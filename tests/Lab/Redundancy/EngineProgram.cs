@@ -14,7 +14,7 @@ internal static class EngineProgram
     /// <summary>Starts the program on a lab host. It opens the VIP with the given priority.</summary>
     public static Process Start(string host, byte priority, bool guard, bool accept = true, bool virtualMac = false)
     {
-        string[] arguments = ["netns", "exec", LabNetwork.Namespace(host), .. Command(priority, guard, accept, virtualMac)];
+        string[] arguments = ["netns", "exec", LabNetwork.NamespaceOf(host), .. Command(priority, guard, accept, virtualMac)];
         return Process.Start(new ProcessStartInfo("ip", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
     }
 
@@ -25,7 +25,7 @@ internal static class EngineProgram
         var (status, _, warnings) = Shell.Try(
             "ip",
             [
-                "netns", "exec", LabNetwork.Namespace(host), "prlimit", "--rtprio=0", "--memlock=65536",
+                "netns", "exec", LabNetwork.NamespaceOf(host), "prlimit", "--rtprio=0", "--memlock=65536",
                 "setpriv", "--bounding-set", "-sys_nice,-ipc_lock", .. Command(100, guard: false, accept: true, virtualMac: false),
             ]);
         Assert.Equal(0, status);

@@ -119,10 +119,10 @@ public sealed class EngineTests(ITestOutputHelper output)
         using var hosts = Hosts();
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "down");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "link", "set", "eth0", "down");
         a.AwaitState(VipState.Initialize);
         Assert.Equal("link down", a.Transitions.Last().Cause);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "up");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "link", "set", "eth0", "up");
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(100);
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts of the mended interface");
@@ -137,7 +137,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         using var hosts = Hosts();
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "delete", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "link", "delete", "eth0");
         a.AwaitState(VipState.Initialize);
         LabNetwork.Connect("a", "eth0", "10.77.0.11/24");
         a.AwaitState(VipState.Master);
@@ -151,14 +151,14 @@ public sealed class EngineTests(ITestOutputHelper output)
     public void Vip_left_by_a_previous_run_is_removed_and_other_addresses_stay()
     {
         using var hosts = Hosts();
-        Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", $"{Vip}/24", "dev", "eth0");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", "10.77.0.77/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", $"{Vip}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", "10.77.0.77/24", "dev", "eth0");
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(100);
         b.AwaitState(VipState.Backup);
         Assert.Equal("a", Holders("a", "b"));
-        Assert.Contains("10.77.0.77", LabNetwork.Addresses("b"));
+        Assert.Contains("10.77.0.77", LabNetwork.ReadAddresses("b"));
     }
 
     [SkippableFact]
@@ -183,7 +183,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         using var hosts = Hosts();
         using var a = On("a").Open(200);
         a.AwaitState(VipState.Master);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "del", $"{Vip}/32", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "del", $"{Vip}/32", "dev", "eth0");
         Await(() => Holders("a") == "a", () => "address back");
     }
 

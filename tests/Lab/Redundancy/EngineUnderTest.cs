@@ -95,14 +95,14 @@ internal sealed class EngineUnderTest : IDisposable
     }
 
     /// <summary>The hosts that have the address now.</summary>
-    public static string Holders(params string[] hosts) => string.Concat(hosts.Where(host => LabNetwork.Addresses(host).Contains(Vip)));
+    public static string Holders(params string[] hosts) => string.Concat(hosts.Where(host => LabNetwork.ReadAddresses(host).Contains(Vip)));
 
     public static string HoldersV6(params string[] hosts) =>
-        string.Concat(hosts.Where(host => LabNetwork.Addresses(host, v6: true).Contains(VipV6)));
+        string.Concat(hosts.Where(host => LabNetwork.ReadAddresses(host, v6: true).Contains(VipV6)));
 
     /// <summary>The hardware address of a host.</summary>
     public static string MacOf(string host) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "cat", "/sys/class/net/eth0/address").Trim();
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "cat", "/sys/class/net/eth0/address").Trim();
 
     /// <summary>Sends one packet to make the host resolve the target's hardware address.</summary>
     /// <param name="from">The source address, or null to let the host choose.</param>

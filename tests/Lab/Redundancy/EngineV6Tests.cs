@@ -36,15 +36,15 @@ public sealed class EngineV6Tests
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
         Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "down");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "link", "set", "eth0", "down");
         b.AwaitState(VipState.Master);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "link", "set", "eth0", "up");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "link", "set", "eth0", "up");
         a.AwaitState(VipState.Master);
         Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "a", () => "a holds it alone");
         Assert.Empty(b.DropReasons);
         Assert.DoesNotContain(
             "tentative",
-            Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "show", "dev", "eth0", "to", VipV6),
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "show", "dev", "eth0", "to", VipV6),
             StringComparison.Ordinal);
     }
 
@@ -54,7 +54,7 @@ public sealed class EngineV6Tests
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
         b.AwaitState(VipState.Master);
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{VipV6}/64", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{VipV6}/64", "dev", "eth0");
         Await(() => Own().Contains("dadfailed", StringComparison.Ordinal), () => $"b's answer to duplicate address detection: {Own()}");
         Await(IsSettled, () => "no detection is awaited although the address stays tentative");
         using var a = On("a").Open(100, VrrpVariant.Vrrp3V6.Settings() with { AddressOwner = true, IsAddressOwner = true });
@@ -63,7 +63,7 @@ public sealed class EngineV6Tests
         Assert.DoesNotContain("tentative", Own(), StringComparison.Ordinal);
         Assert.Contains("valid_lft forever", Own(), StringComparison.Ordinal);
 
-        static string Own() => Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "show", "dev", "eth0", "to", VipV6);
+        static string Own() => Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "show", "dev", "eth0", "to", VipV6);
 
         static bool IsSettled()
         {
@@ -88,5 +88,5 @@ public sealed class EngineV6Tests
         Assert.Empty(b.DropReasons);
     }
 
-    private static string NeighbourEntry() => Shell.Run("ip", "-n", LabNetwork.Namespace("client"), "-6", "neigh", "show", "to", VipV6);
+    private static string NeighbourEntry() => Shell.Run("ip", "-n", LabNetwork.NamespaceOf("client"), "-6", "neigh", "show", "to", VipV6);
 }

@@ -25,7 +25,7 @@ public sealed class NoPreemptTests
 
         Await(
             () => nodes.All(node =>
-                node.Show("vip") is [var vip]
+                node.ShowTable("vip") is [var vip]
                 && vip["ranking"].Split(' ') is [var best, _]
                 && best == vip["owner"]
                 && Holders(Hosts) == best), () => "a plan");

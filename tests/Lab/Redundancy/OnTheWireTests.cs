@@ -20,7 +20,7 @@ public sealed class OnTheWireTests
         using var hosts = Hosts();
         var log = Path.Combine(LabNetwork.StateFolder, "tcpdump.log");
         using var tcpdump = Shell.Start(
-            log, "ip", "netns", "exec", LabNetwork.Namespace("b"), "tcpdump", "-l", "-n", "-vvv", "-i", "eth0", "ip proto 112 or arp");
+            log, "ip", "netns", "exec", LabNetwork.NamespaceOf("b"), "tcpdump", "-l", "-n", "-vvv", "-i", "eth0", "ip proto 112 or arp");
         Await(() => ReadLog(log).Contains("listening on", StringComparison.Ordinal), () => "tcpdump listens");
         using (var a = On("a").Open(200))
         {

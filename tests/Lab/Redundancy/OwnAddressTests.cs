@@ -27,7 +27,7 @@ public sealed class OwnAddressTests
         a.Engine.Close("web", "test");
         a.AwaitState(VipState.Initialize);
         Assert.Equal("", Holders("a"));
-        Assert.Contains(Own, LabNetwork.Addresses("a"));
+        Assert.Contains(Own, LabNetwork.ReadAddresses("a"));
     }
 
     /// <summary>Without its own address the node has no route to the clients on its network.</summary>
@@ -59,7 +59,7 @@ public sealed class OwnAddressTests
     public void Externally_removed_vip_is_restored_and_reported()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
-        var losses = new ConcurrentQueue<KernelDriftEvents.Loss>();
+        var losses = new ConcurrentQueue<KernelDriftEvents.Drift>();
         var driftEvents = new KernelDriftEvents();
         driftEvents.Lost += losses.Enqueue;
         using var a = On("a", driftEvents: driftEvents).Open(100);
@@ -70,5 +70,5 @@ public sealed class OwnAddressTests
         Assert.Equal($"address {Vip} of VIP web on eth0", Assert.Single(losses).Description);
     }
 
-    private static string Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace("a"), .. arguments]);
+    private static string Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf("a"), .. arguments]);
 }

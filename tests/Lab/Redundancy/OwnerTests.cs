@@ -15,7 +15,7 @@ public sealed class OwnerTests
         using var hosts = Hosts();
         using var keepalived = Keepalived.On("b", 254, VrrpVariant.Vrrp3);
         Await(() => Holders("b") == "b", () => "keepalived is Master");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "add", $"{Vip}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Vip}/24", "dev", "eth0");
         using (var a = On("a").Open(100, Settings(preempt: false) with { AddressOwner = true, IsAddressOwner = true }))
         {
             a.AwaitState(VipState.Master);
@@ -26,7 +26,7 @@ public sealed class OwnerTests
         Await(() => Holders("b") == "b", () => "keepalived has it again");
         Assert.Contains(
             "valid_lft forever",
-            Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "addr", "show", "dev", "eth0", "to", Vip),
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "show", "dev", "eth0", "to", Vip),
             StringComparison.Ordinal);
     }
 

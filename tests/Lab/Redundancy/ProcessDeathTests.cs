@@ -28,9 +28,9 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
         Await(
             () =>
                 Holders(Hosts) == "h1"
-                && nodes.All(node => node.Show("vip") is [var vip] && vip["owner"] == "h1" && vip["ranking"].Split(' ').Length == 3),
+                && nodes.All(node => node.ShowTable("vip") is [var vip] && vip["owner"] == "h1" && vip["ranking"].Split(' ').Length == 3),
             () => "a plan");
-        var successor = nodes[1].Show("vip")[0]["ranking"].Split(' ')[1];
+        var successor = nodes[1].ShowTable("vip")[0]["ranking"].Split(' ')[1];
         var probe = PingProbe.Start("client", [Vip]);
         Thread.Sleep(200);
         var since = Stopwatch.StartNew();
@@ -41,7 +41,7 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
         output.WriteLine($"address moved {seen} ms after SIGKILL at adverts of 2 s; {probe.Stop()[0]}");
         Assert.InRange(seen, 0, 5000);      // the dead interval is above 6 s
         Await(
-            () => nodes.First(node => node.Name == successor).Show("vip")[0]["cause"] == "masterNoResponse: its process ended",
+            () => nodes.First(node => node.Name == successor).ShowTable("vip")[0]["cause"] == "masterNoResponse: its process ended",
             () => "cause");
         nodes.ForEach(node => node.Dispose());
     }

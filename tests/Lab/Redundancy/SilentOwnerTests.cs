@@ -15,7 +15,7 @@ public sealed class SilentOwnerTests
     public void Starting_backup_probes_for_an_owner_and_waits_longer_if_one_replies(bool v6)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("b"), "addr", "add", v6 ? $"{VipV6}/64" : $"{Vip}/24", "dev", "eth0", "nodad");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", v6 ? $"{VipV6}/64" : $"{Vip}/24", "dev", "eth0", "nodad");
         using var a = On("a").Open(200, v6 ? VrrpVariant.Vrrp3V6.Settings() : Settings());
         a.AwaitState(VipState.Master);
 

@@ -36,7 +36,7 @@ public sealed class StaleMasterTests(ITestOutputHelper output)
         Assert.All(stopped, seen => Assert.True(seen.Duration < Lifetime, $"{seen}"));
 
         var log = Path.Combine(LabNetwork.StateFolder, "monitor");
-        using var monitor = Shell.Start(log, "ip", "-o", "-n", LabNetwork.Namespace("a"), "monitor", "address");
+        using var monitor = Shell.Start(log, "ip", "-o", "-n", LabNetwork.NamespaceOf("a"), "monitor", "address");
         AwaitMonitor(log);
         var received = b.Engine.Counters.AdvertsReceived;
         LabNative.Signal(a.Id, SigContinue);
@@ -63,7 +63,8 @@ public sealed class StaleMasterTests(ITestOutputHelper output)
         () =>
         {
             Shell.Try(
-                "ip", "-n", LabNetwork.Namespace("a"), "addr", "replace", "10.99.0.1/32", "dev", "lo", "valid_lft", "600", "preferred_lft",
+                "ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "replace", "10.99.0.1/32", "dev", "lo", "valid_lft", "600",
+                "preferred_lft",
                 "600");
             return File.Exists(log) && new FileInfo(log).Length > 0;
         },

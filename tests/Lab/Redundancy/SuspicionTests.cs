@@ -28,7 +28,7 @@ public sealed class SuspicionTests(ITestOutputHelper output)
             var probe = PingProbe.Start("client", [Vip]);
             for (var i = 0; i < 20; i++)
             {
-                b.Engine.Suspect("web");
+                b.Engine.SuspectOwner("web");
                 Thread.Sleep(20);
             }
 

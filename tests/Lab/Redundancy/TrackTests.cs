@@ -57,5 +57,5 @@ public sealed class TrackTests(ITestOutputHelper output)
         return board!;
     }
 
-    private static void Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
+    private static void Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. arguments]);
 }

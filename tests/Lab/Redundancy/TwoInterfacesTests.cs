@@ -22,7 +22,7 @@ public sealed class TwoInterfacesTests
             Ip("a", "addr", "add", "10.77.0.11/24", "dev", "eth0");
         }
 
-        var before = LabNetwork.HandoverState("a");
+        var before = LabNetwork.DumpHandoverState("a");
         using (var a = On("a").Open(100))
         {
             a.AwaitState(VipState.Master);
@@ -38,10 +38,10 @@ public sealed class TwoInterfacesTests
             }
         }
 
-        Assert.Equal(before, LabNetwork.HandoverState("a"));
+        Assert.Equal(before, LabNetwork.DumpHandoverState("a"));
     }
 
     private static string ClientNeighbourEntry() => Ip("client", "neigh", "show", "to", Vip);
 
-    private static string Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
+    private static string Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. arguments]);
 }

@@ -66,7 +66,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     public void Each_address_resolves_only_to_its_own_mac_and_shutdown_leaves_no_state()
     {
         using var hosts = Hosts();
-        var before = LabNetwork.State("a");
+        var before = LabNetwork.DumpNetworkState("a");
         using (var a = On("a").Open(200, WithVirtualMac(DualStackSettings())))
         {
             a.AwaitState(VipState.Master);
@@ -82,7 +82,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
                     () => $"{vip}: {NeighbourEntry("client", vip)}");
 
                 // Make the owner resolve the client, with the VIP as the source address.
-                Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "neigh", "flush", "dev", "eth0");
+                Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "neigh", "flush", "dev", "eth0");
                 TriggerNeighbourLookup("a", client, from: vip);
                 Await(
                     () => NeighbourEntry("a", client).Contains(MacOf("client"), StringComparison.Ordinal),
@@ -94,7 +94,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         }
 
         Assert.Equal("", LinkOf("a"));
-        Assert.Equal(before, LabNetwork.State("a"));
+        Assert.Equal(before, LabNetwork.DumpNetworkState("a"));
     }
 
     [SkippableTheory]
@@ -103,13 +103,14 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     public void Virtual_mac_interface_of_a_killed_process_is_removed_by_the_crash_guard_or_at_the_next_start(bool guard)
     {
         using var hosts = Hosts();
-        var before = LabNetwork.HandoverState("a");
+        var before = LabNetwork.DumpHandoverState("a");
         using var a = EngineProgram.Start("a", 200, guard, virtualMac: true);
-        Await(() => LabNetwork.Addresses("a", networkInterface: Link).Contains(Vip), () => "address of the process");
+        Await(() => LabNetwork.ReadAddresses("a", networkInterface: Link).Contains(Vip), () => "address of the process");
         LabNative.Signal(a.Id, LabNative.SigKill);
         a.WaitForExit();
         Await(
-            () => LabNetwork.Addresses("a", networkInterface: Link).Count == 0 && LabNetwork.Addresses("a", v6: true, Link).Count == 0,
+            () => LabNetwork.ReadAddresses("a", networkInterface: Link).Count == 0
+                && LabNetwork.ReadAddresses("a", v6: true, Link).Count == 0,
             () => "no address");
         if (!guard)
         {
@@ -118,7 +119,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
             Await(() => LinkOf("a") == "", () => "no link");
         }
 
-        Await(() => LinkOf("a") == "" && LabNetwork.HandoverState("a") == before, () => LabNetwork.HandoverState("a"));
+        Await(() => LinkOf("a") == "" && LabNetwork.DumpHandoverState("a") == before, () => LabNetwork.DumpHandoverState("a"));
     }
 
     [SkippableFact]
@@ -147,9 +148,9 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         Await(() => a.State == VipState.Initialize, () => "the loss is seen");
         LabNetwork.Connect("a", "eth0", "10.77.0.11/24");
         a.AwaitState(VipState.Master);
-        Assert.Contains(Vip, LabNetwork.Addresses("a", networkInterface: Link));
+        Assert.Contains(Vip, LabNetwork.ReadAddresses("a", networkInterface: Link));
 
-        static string InA(params string[] command) => Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace("a"), .. command]);
+        static string InA(params string[] command) => Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf("a"), .. command]);
     }
 
     [SkippableFact]
@@ -161,10 +162,10 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
         a.AwaitState(VipState.Master);
         var log = Path.Combine(LabNetwork.StateFolder, "tcpdump.log");
         using var tcpdump = Shell.Start(
-            log, "ip", "netns", "exec", LabNetwork.Namespace("client"), "tcpdump", "-l", "-n", "-v", "-i", "eth0", $"ether src {Mac}");
+            log, "ip", "netns", "exec", LabNetwork.NamespaceOf("client"), "tcpdump", "-l", "-n", "-v", "-i", "eth0", $"ether src {Mac}");
         Await(() => Adverts() > 0, () => "adverts");
         Ip("a", "addr", "del", $"{VipV6}/64", "dev", Link);
-        Await(() => LabNetwork.Addresses("a", v6: true, Link).Contains(VipV6), () => "the engine adds it again");
+        Await(() => LabNetwork.ReadAddresses("a", v6: true, Link).Contains(VipV6), () => "the engine adds it again");
         var before = Adverts();
         Await(() => Adverts() > before + 2, () => "adverts");
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);
@@ -196,7 +197,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
             "add rule netdev deaf in icmpv6 type nd-neighbor-advert drop",
         })
         {
-            Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "nft", command);
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", command);
         }
     }
 
@@ -208,12 +209,12 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     ];
 
     private static string NeighbourEntry(string host, string address) =>
-        Shell.Run("ip", "-n", LabNetwork.Namespace(host), "neigh", "show", "to", address);
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(host), "neigh", "show", "to", address);
 
     private static bool IsUp(string host) => LinkOf(host).Contains("LOWER_UP", StringComparison.Ordinal);
 
     private static string LinkOf(string host) =>
-        Shell.Try("ip", "-n", LabNetwork.Namespace(host), "-o", "link", "show", "dev", Link).Output;
+        Shell.Try("ip", "-n", LabNetwork.NamespaceOf(host), "-o", "link", "show", "dev", Link).Output;
 
-    private static void Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(host), .. arguments]);
+    private static void Ip(string host, params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. arguments]);
 }

@@ -15,7 +15,7 @@ public sealed class Ipv6OnlyTests
         using var lab = LabFixture.Hosts(("h1", "fd77::11/64"), ("h2", "fd77::12/64"), (LabSite.Client, "fd77::1/64"));
         using LabNode first = new("h1", "fd77::11", Programs.Folder), second = new("h2", "fd77::12", Programs.Folder);
         LabNode[] nodes = [first, second];
-        Until("the addresses are usable", () => !new[] { "h1", "h2", LabSite.Client }.Any(LabNetwork.HasTentative));
+        Until("the addresses are usable", () => !new[] { "h1", "h2", LabSite.Client }.Any(LabNetwork.HasTentativeAddress));
         Programs.Serve(LabSite.Client, "web", "[fd77::1]:8080");
         Shell.Run(Programs.Find("haactors"), "cluster-key", LabSite.ClusterKey);
         Programs.Start($$"""
@@ -65,7 +65,7 @@ public sealed class Ipv6OnlyTests
 
     private static bool Holds(LabNode node) => LabSite.InterfaceAddresses(node).Contains(Vip);
 
-    private static bool IsGood(LabNode node) => node.Show("status").Any(row => row["level"] == "good");
+    private static bool IsGood(LabNode node) => node.ShowTable("status").Any(row => row["level"] == "good");
 
     private static bool IsServed() =>
         Programs.RunIn(LabSite.Client, "curl", "-sf", "-m", "5", "--noproxy", "*", $"http://[{Vip}]/").Status == 0;

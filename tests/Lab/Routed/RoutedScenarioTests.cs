@@ -20,7 +20,7 @@ public sealed class RoutedScenarioTests
     {
         using var lab = LabFixture.CreateLab();
         using var site = new RoutedSite(Programs.Folder, nodes: 2);
-        var failures = command.Play(new ScenarioReporter(), site, isShort: true);
+        var failures = command.RunScenario(new ScenarioReporter(), site, isShort: true);
         Assert.True(failures.Length == 0, failures);
     }
 }

@@ -13,7 +13,7 @@ public sealed class BesideKeepalivedTests
     {
         Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);
-        var (router, node, address) = (site.Lab.Node("h1"), site.Lab.Node("h2"), site.Lab.Addresses[0]);
+        var (router, node, address) = (site.Lab.GetNode("h1"), site.Lab.GetNode("h2"), site.Lab.Addresses[0]);
         LabSite.AppendSharedConfig(
             $"ha.vip-defaults {{ protocol = vrrp{version}, advert-interval = 1s, requires = [app] }}, ha.placement.flap-threshold = 0");
         using var keepalived = LabKeepalived.Start(
@@ -25,7 +25,7 @@ public sealed class BesideKeepalivedTests
 
         RunCommand("node drain -node h2");
         AwaitOwner(router);
-        site.Await("vip show names keepalived's machine", () => node.Show("vip") is [var row] && row["owner"] == router.Address);
+        site.Await("vip show names keepalived's machine", () => node.ShowTable("vip") is [var row] && row["owner"] == router.Address);
         RunCommand("node undrain -node h2");
         AwaitOwner(node);
 
@@ -33,7 +33,7 @@ public sealed class BesideKeepalivedTests
         AwaitOwner(router);
 
         void AwaitOwner(LabNode owner) =>
-            site.Await($"{owner.Name} alone has the address", () => site.Lab.Holders().GetValueOrDefault(address) == owner.Name);
+            site.Await($"{owner.Name} alone has the address", () => site.Lab.ReadHolders().GetValueOrDefault(address) == owner.Name);
 
         void RunCommand(string command)
         {

@@ -35,7 +35,7 @@ internal sealed class BrowserSession : IAsyncDisposable
     public static async Task<BrowserSession> StartAsync(string host, BrowserNewContextOptions options)
     {
         var program = Path.Combine(LabNetwork.StateFolder, "browser.sh");
-        await File.WriteAllTextAsync(program, $"#!/bin/sh\nexec ip netns exec {LabNetwork.Namespace(host)} {Chromium} \"$@\"\n");
+        await File.WriteAllTextAsync(program, $"#!/bin/sh\nexec ip netns exec {LabNetwork.NamespaceOf(host)} {Chromium} \"$@\"\n");
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         var playwright = await Playwright.CreateAsync();
         // Chromium's sandbox does not work as root.

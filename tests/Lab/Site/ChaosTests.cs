@@ -26,19 +26,19 @@ public sealed class ChaosTests(ITestOutputHelper output)
             ["h1", "h2", "h3", "client", "watcher"], [.. site.Lab.Addresses.Select((address, i) => (address, (byte)(51 + i)))], seed: 51);
         foreach (var node in site.Lab.Nodes)
             node.Start();
-        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));
         network.TakeConflicts();
 
-        var run = new ChaosRun(network, ChaosVip.IntervalsOf(site.Lab.Addresses), new NodeStallMonitor(site.Lab.Nodes));
+        var run = new ChaosRun(network, ChaosVip.CreateIntervalLookup(site.Lab.Addresses), new NodeStallMonitor(site.Lab.Nodes));
         foreach (var step in ChaosStep.ForHost("h1", "h2").Skip(2).Concat(ChaosStep.Everywhere.Take(2)))
         {
             run.Inject(step, StepDuration);
             Assert.True(run.Heal(step, HealTimeout), $"one answer each after {step.Name}");
-            output.WriteLine($"{step.Name}: {run.Summary(step.Name)}; afterwards {run.Summary($"after {step.Name}")}");
+            output.WriteLine($"{step.Name}: {run.Summarize(step.Name)}; afterwards {run.Summarize($"after {step.Name}")}");
         }
 
         foreach (var (vip, i) in ChaosVip.All.Select((vip, i) => (vip, i)))
-            output.WriteLine($"{vip.Description}: {run.Summary(address: site.Lab.Addresses[i])}");
+            output.WriteLine($"{vip.Description}: {run.Summarize(address: site.Lab.Addresses[i])}");
         output.WriteLine($"nodes that were held up themselves explain {run.LongestStall.TotalMilliseconds:0} ms at most");
         Assert.Empty(run.Violations);
     }

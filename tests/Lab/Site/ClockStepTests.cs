@@ -22,14 +22,14 @@ public sealed class ClockStepTests(ITestOutputHelper output)
     {
         Skip.If(SteppedClock.Library is null, "needs libfaketime: Debian package libfaketime");
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
-        var clocks = site.Lab.Nodes.Select(SteppedClock.Of).ToList();
+        var clocks = site.Lab.Nodes.Select(SteppedClock.AttachTo).ToList();
         foreach (var node in site.Lab.Nodes)
             node.Start();
-        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));
         var heldUp = new NodeStallMonitor(site.Lab.Nodes);
         for (var round = 1; !StepsMoveNothing(round); round++)
             Assert.True(round < MaxRounds, "a node was held up in every round: the steps do that");
-        var owners = site.Lab.Holders();
+        var owners = site.Lab.ReadHolders();
 
         // Verify that the nodes saw the step: new log lines have a different date.
         Assert.Equal(0, site.Lab.Nodes[0].Pbm("vip", "move", "-vip", "v1", "-node", owners["10.77.0.101"] == "h1" ? "h2" : "h1").Status);
@@ -38,7 +38,7 @@ public sealed class ClockStepTests(ITestOutputHelper output)
             "a line of h1 from another day", () => File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith("20", StringComparison.Ordinal)
                 && !File.ReadLines(site.Lab.Nodes[0].Log).Last().StartsWith(today, StringComparison.Ordinal));
         site.Await(
-            "the address moved", () => site.Lab.Holders().GetValueOrDefault("10.77.0.101") is { } now && now != owners["10.77.0.101"]);
+            "the address moved", () => site.Lab.ReadHolders().GetValueOrDefault("10.77.0.101") is { } now && now != owners["10.77.0.101"]);
 
         // Returns false if a node stalled and the other node correctly took over. Such a round is inconclusive.
         bool StepsMoveNothing(int round)

@@ -21,14 +21,14 @@ public sealed class ColdStartTests(ITestOutputHelper output)
             if (node == nodes[0])
             {
                 output.WriteLine(
-                    $"owned {site.Await("every address is owned", () => site.Lab.Holders().Count == 3).TotalSeconds:0.0} s after the "
+                    $"owned {site.Await("every address is owned", () => site.Lab.ReadHolders().Count == 3).TotalSeconds:0.0} s after the "
                     + "first start");
             }
         }
 
         output.WriteLine(
             $"one cluster {site.Await("one cluster", () => LabSite.IsOneCluster(nodes)).TotalSeconds:0.0} s after the last start");
-        site.Await("even", () => site.Lab.IsEven(nodes));
+        site.Await("even", () => site.Lab.IsBalanced(nodes));
     }
 
     [SkippableFact]
@@ -39,13 +39,13 @@ public sealed class ColdStartTests(ITestOutputHelper output)
         LabSite.BlockClusterPort(first, others);
         all.ForEach(node => node.Start());
         site.Await("two clusters", () => LabSite.IsOneCluster(first) && LabSite.IsOneCluster(others));
-        site.Await("one owner each", () => site.Lab.Holders().Count == 3);
+        site.Await("one owner each", () => site.Lab.ReadHolders().Count == 3);
 
         LabSite.UnblockClusterPort(first);
 
         output.WriteLine(
             $"one cluster {site.Await("one cluster", () => LabSite.IsOneCluster(all)).TotalSeconds:0.0} s after they could reach "
             + "each other");
-        site.Await("even", () => site.Lab.IsEven(all));
+        site.Await("even", () => site.Lab.IsBalanced(all));
     }
 }

@@ -22,15 +22,16 @@ public sealed class KeySwitchTests
         foreach (var node in site.Lab.Nodes)
         {
             // The last node is alone in its cluster, so it has no peer to drain to.
-            if (LabSite.Members(node).Count > 1)
+            if (LabSite.ReadLiveMembers(node).Count > 1)
                 RunNodeCommand(node, "drain", "-node", node.Name, "-wait", "yes", "-timeout", "50s");
             Assert.Equal(0, node.Stop());
             node.Start();
-            site.Await($"{node.Name} is up", () => LabSite.Members(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
+            site.Await(
+                $"{node.Name} is up", () => LabSite.ReadLiveMembers(node).Any(row => row["name"] == node.Name && row["status"] == "up"));
             RunNodeCommand(node, "undrain", "-node", node.Name);
         }
 
-        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));
         Assert.All(
             pings.Stop(),
             gap => Assert.True(gap.Longest <= ThreeNodes.MaxGap, $"{gap.Address} was away for {gap.Longest.TotalMilliseconds:0} ms"));

@@ -14,8 +14,8 @@ public sealed class LivePageTests
     {
         BrowserSession.Require();
         using var site = new SiteUnderTest(nodes: 3, addresses: 6);
-        LabSite.Configure($"ha.admin.http.auth = [\"{Login}\"]", site.Lab.Node("h1"));
-        site.Lab.Node("h1").Login = Login;
+        LabSite.Configure($"ha.admin.http.auth = [\"{Login}\"]", site.Lab.GetNode("h1"));
+        site.Lab.GetNode("h1").Login = Login;
         LabSite.AppendSharedConfig("""
             ha.frontends.shop { bind = "*:8088", mode = http, rules = ["use-backend cart if { host shop.example.com }"] }
             ha.backends.cart { retries = 0, servers.c1.address = "127.0.0.1:1" }
@@ -25,7 +25,7 @@ public sealed class LivePageTests
         LabSite.AppendSharedConfig($"ha.backends.app.discovery.file = \"{servers}\"");
         site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 12, lifetime: null);
-        await using var alice = await BrowserSession.StartAsync(site.Lab.Node("h1"), Login);
+        await using var alice = await BrowserSession.StartAsync(site.Lab.GetNode("h1"), Login);
         await alice.WaitForTextAsync("#verdict", "6 of 6 addresses served");
         await alice.WaitForTextAsync("#sources td", $"file {servers}");
 
@@ -34,11 +34,11 @@ public sealed class LivePageTests
         await MoveAsync(site, alice);
 
         LabNetwork.SetCable("h2", plugged: false);
-        site.Lab.Node("h2").Kill();
+        site.Lab.GetNode("h2").Kill();
         await alice.WaitForTextAsync("#verdict", "h2 missing");
         await alice.WaitForTextAsync("#verdict", "6 of 6 addresses served");
         await alice.WaitForTextAsync("#verdict", "2 servers down");
-        site.Await("the others have its addresses", () => site.Lab.HoldAll(site.Nodes("h1", "h3")));
+        site.Await("the others have its addresses", () => site.Lab.HoldAllVips(site.Nodes("h1", "h3")));
         await alice.SaveScreenshotsAsync();
         crowd.Stop();
         await alice.Page.SetViewportSizeAsync(400, 860);
@@ -58,7 +58,7 @@ public sealed class LivePageTests
         }
 
         site.Await(
-            "h1 lists the error", () => site.Lab.Node("h1").Pbm("lb", "errors", "-backend", "cart").Output.Contains("connect-failed"));
+            "h1 lists the error", () => site.Lab.GetNode("h1").Pbm("lb", "errors", "-backend", "cart").Output.Contains("connect-failed"));
         await errors.ClickAsync();
         await alice.WaitForTextAsync(".causes li", "503 The server refused the connection");
         await alice.WaitForTextAsync(".requests li", "GET /cart The server");
@@ -78,7 +78,7 @@ public sealed class LivePageTests
 
     private static async Task DrainAsync(SiteUnderTest site, BrowserSession alice)
     {
-        var node = site.Lab.Node("h3");
+        var node = site.Lab.GetNode("h3");
         await alice.OpenAsync("node", "h3");
         foreach (var address in site.Lab.VipsOn(node))
             await alice.WaitForTextAsync("#details li", $"{VipOf(address)} h3 →");
@@ -90,18 +90,18 @@ public sealed class LivePageTests
 
         await alice.OpenAsync("node", "h3");
         await alice.ClickButtonAsync("Undrain h3");
-        site.Await("h3 has its share again", () => site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("h3 has its share again", () => site.Lab.IsBalanced([.. site.Lab.Nodes]));
     }
 
     private static async Task MoveAsync(SiteUnderTest site, BrowserSession alice)
     {
         var address = site.Lab.Addresses[0];
-        var target = site.Lab.VipsOn(site.Lab.Node("h1")).Contains(address) ? "h3" : "h1";
+        var target = site.Lab.VipsOn(site.Lab.GetNode("h1")).Contains(address) ? "h3" : "h1";
         await alice.OpenAsync("vip", VipOf(address));
         await alice.ClickButtonAsync($"Move to {target}");
         await alice.WaitForTextAsync("#addresses td.owner", "pinned");
         // The previous owner releases the address last.
-        site.Await($"{target} alone has it", () => site.Lab.Holders().GetValueOrDefault(address) == target);
+        site.Await($"{target} alone has it", () => site.Lab.ReadHolders().GetValueOrDefault(address) == target);
     }
 
     /// <summary>Returns the name of the address's VIP in the lab's configuration.</summary>

@@ -33,15 +33,15 @@ public sealed class MissingInterfaceTests
         Assert.NotEqual("master", Row("lan")["state"]);
         Ip("addr", "add", "10.78.0.11/24", "dev", "eth1");
         Until(() => Row("lan")["state"] == "master", "it is served when its interface has an address");
-        Assert.Contains("10.78.0.101", LabNetwork.Addresses(Host, networkInterface: "eth1"));
+        Assert.Contains("10.78.0.101", LabNetwork.ReadAddresses(Host, networkInterface: "eth1"));
         Assert.Equal(0, node.Stop());
 
         IReadOnlyDictionary<string, string> Row(string vip) =>
-            node.Show("vip").SingleOrDefault(row => row["name"] == vip)
+            node.ShowTable("vip").SingleOrDefault(row => row["name"] == vip)
             ?? new Dictionary<string, string> { ["state"] = "", ["cause"] = "" };
     }
 
-    private static void Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(Host), .. arguments]);
+    private static void Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(Host), .. arguments]);
 
     private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

@@ -18,10 +18,10 @@ public sealed class MoveCrashTests
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
         site.Move(to);
-        site.Await("the old owner keeps them", () => LabNetwork.HandoverState(from.Name) is var kept
+        site.Await("the old owner keeps them", () => LabNetwork.DumpHandoverState(from.Name) is var kept
             && kept.Contains(site.Lab.Addresses[0], StringComparison.Ordinal)
             && kept.Contains(LabSite.Ipv6Of(site.Lab.Addresses[0]), StringComparison.Ordinal));
-        Assert.Contains("haactors_", LabNetwork.HandoverState(to.Name));
+        Assert.Contains("haactors_", LabNetwork.DumpHandoverState(to.Name));
 
         List<LabNode> dead = [.. victims.Split(' ').Select(victim => victim == "old" ? from : to)];
         dead.ForEach(victim => victim.Kill());
@@ -29,7 +29,7 @@ public sealed class MoveCrashTests
         if (dead.Count == 1)
         {
             var left = dead[0] == from ? to : from;
-            site.Await($"{left.Name} has every address", () => site.Lab.IsEvenAmong([left]));
+            site.Await($"{left.Name} has every address", () => site.Lab.IsBalancedAmong([left]));
             site.Await("it is served", () => LabSite.Fetch(site.Lab.Addresses[0]) is not null);
         }
 

@@ -13,14 +13,14 @@ public sealed class PartitionTests
         Start(site);
         List<LabNode> minority = site.Nodes("h4", "h5"), majority = site.Nodes("h1", "h2", "h3");
 
-        LabNetwork.Split(["h4", "h5", "watcher"], apart: true);
-        site.Await("each side holds every address", () => site.Lab.HoldAll(minority) && site.Lab.HoldAll(majority));
+        LabNetwork.SetPartitioned(["h4", "h5", "watcher"], apart: true);
+        site.Await("each side holds every address", () => site.Lab.HoldAllVips(minority) && site.Lab.HoldAllVips(majority));
         site.Await("the majority's client is served", () => site.Lab.Addresses.All(address => LabSite.Fetch(address) is not null));
         site.Await(
             "the minority's client is served",
             () => site.Lab.Addresses.All(address => LabSite.Fetch(address, LabSite.Watcher) is not null));
 
-        LabNetwork.Split(["h4", "h5", "watcher"], apart: false);
+        LabNetwork.SetPartitioned(["h4", "h5", "watcher"], apart: false);
         AwaitHealed(site);
     }
 
@@ -33,12 +33,12 @@ public sealed class PartitionTests
 
         LabSite.BlockClusterPort(minority, majority);
         site.Await("the majority is a cluster of its own", () => LabSite.IsOneCluster(majority));
-        site.Await("one owner each", () => site.Lab.Holders().Count == site.Lab.Addresses.Count);
+        site.Await("one owner each", () => site.Lab.ReadHolders().Count == site.Lab.Addresses.Count);
 
         LabSite.UnblockClusterPort(minority);
         AwaitHealed(site);
         // Nodes are polled one by one, so a poll misses an address that moves to a node that was already polled.
-        site.Await("each address has its owner", () => site.Lab.Holders().Count == site.Lab.Addresses.Count);
+        site.Await("each address has its owner", () => site.Lab.ReadHolders().Count == site.Lab.Addresses.Count);
     }
 
     [SkippableFact]
@@ -48,14 +48,14 @@ public sealed class PartitionTests
         Start(site);
         List<LabNode> minority = site.Nodes("h3"), majority = site.Nodes("h1", "h2");
 
-        LabNetwork.Split(["h3", "watcher"], apart: true);
-        site.Await("each side holds every address", () => site.Lab.HoldAll(minority) && site.Lab.HoldAll(majority));
+        LabNetwork.SetPartitioned(["h3", "watcher"], apart: true);
+        site.Await("each side holds every address", () => site.Lab.HoldAllVips(minority) && site.Lab.HoldAllVips(majority));
         site.Await(
             "the minority's client is served",
             () => site.Lab.Addresses.All(address => LabSite.Fetch(address, LabSite.Watcher) is not null));
         Assert.True(LabSite.IsOneCluster([.. site.Lab.Nodes]));
 
-        LabNetwork.Split(["h3", "watcher"], apart: false);
+        LabNetwork.SetPartitioned(["h3", "watcher"], apart: false);
         AwaitHealed(site);
     }
 
@@ -63,13 +63,13 @@ public sealed class PartitionTests
     {
         foreach (var node in site.Lab.Nodes)
             node.Start();
-        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));
     }
 
     private static void AwaitHealed(SiteUnderTest site)
     {
         site.Await("one cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]));
-        site.Await("one owner each, even", () => site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one owner each, even", () => site.Lab.IsBalanced([.. site.Lab.Nodes]));
         site.AwaitKernelStateRestored();
     }
 }

@@ -17,7 +17,8 @@ public sealed class PlannedMoveTests
 
         site.Move(to);
         site.Await(
-            $"{from.Name} keeps them", () => LabNetwork.HandoverState(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
+            $"{from.Name} keeps them", () =>
+                LabNetwork.DumpHandoverState(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
         site.Await("both served", () => LogContains(from, "connections stay here"));
         var result = crowd.Stop();
 
@@ -37,7 +38,7 @@ public sealed class PlannedMoveTests
         var before = site.Lab.Nodes.Select(ChildPageFaults).ToList();
 
         Assert.Equal(0, from.Pbm("node", "drain", "-node", from.Name).Status);
-        site.Await($"{to.Name} has all", () => site.Lab.IsEvenAmong([to]));
+        site.Await($"{to.Name} has all", () => site.Lab.IsBalancedAmong([to]));
         site.Await("both serve", () => LogContains(from, "connections stay here"));
 
         Assert.Empty(crowd.Stop().Errors);
@@ -118,12 +119,12 @@ public sealed class PlannedMoveTests
         // timings).
         site.Lab.Configure("ha.vip-defaults.startup-delay = 12s");
         owner.Stop();
-        site.Await($"{other.Name} has both", () => site.Lab.IsEvenAmong([other]));
+        site.Await($"{other.Name} has both", () => site.Lab.IsBalancedAmong([other]));
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
 
         owner.Start();
-        site.Await("one even cluster", () => site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => site.Lab.IsBalanced([.. site.Lab.Nodes]));
         site.Await("both serve", () => LogContains(other, "connections stay here"));
         var result = crowd.Stop();
 
@@ -150,7 +151,7 @@ public sealed class PlannedMoveTests
         Assert.Equal(4, result.Opened);
 
         void Await(LabNode holder) =>
-            site.Await($"{holder.Name} holds it", () => site.Lab.Holders().GetValueOrDefault(address) == holder.Name);
+            site.Await($"{holder.Name} holds it", () => site.Lab.ReadHolders().GetValueOrDefault(address) == holder.Name);
     }
 
     [SkippableFact]
@@ -161,7 +162,7 @@ public sealed class PlannedMoveTests
         var (from, to) =
             site.StartAndPickPair("unshare", "-m", "sh", "-c", "mount --bind /dev/null /usr/lib/*/libnftables.so.1 && exec \"$@\"", "sh");
 
-        var pings = LabSite.Ping([site.Lab.Addresses[0]]);
+        var pings = LabSite.StartPing([site.Lab.Addresses[0]]);
         site.Move(to);
 
         Assert.Equal(0, pings.Stop().Single().Lost);

@@ -23,7 +23,7 @@ public sealed class QuietLogTests
         restarted.Start();
         site.Await("one cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]));
         RunCommand(target, "node", "undrain", "-node", restarted.Name);
-        site.Await("one even cluster", () => site.Lab.IsEven([.. site.Lab.Nodes]));
+        site.Await("one even cluster", () => site.Lab.IsBalanced([.. site.Lab.Nodes]));
         foreach (var node in site.Lab.Nodes)
             Assert.Equal(0, node.Stop());
 

@@ -16,7 +16,7 @@ public sealed class RoutedAddressTests
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure($"ha.vips.v1.addresses = [\"{Address}/32\"]");
-        Shell.Run("ip", "-n", LabNetwork.Namespace(LabSite.Client), "route", "add", $"{Address}/32", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(LabSite.Client), "route", "add", $"{Address}/32", "dev", "eth0");
         foreach (var node in site.Lab.Nodes)
             node.Start();
         site.Await("one cluster", () => LabSite.IsOneCluster(site.Lab.Nodes));
@@ -36,5 +36,5 @@ public sealed class RoutedAddressTests
         Assert.Empty(crowd.Stop().Errors);
     }
 
-    private static bool Holds(LabNode node) => LabNetwork.Addresses(node.Name).Contains(Address);
+    private static bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains(Address);
 }

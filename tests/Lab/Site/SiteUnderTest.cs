@@ -41,9 +41,9 @@ internal sealed class SiteUnderTest : IDisposable
     /// <summary>The rules, routes, loopback addresses and settings of every node before it starts.</summary>
     public string InitialKernelState { get; }
 
-    public string KernelState() => _site.HandoverState();
+    public string KernelState() => _site.DumpHandoverState();
 
-    public List<LabNode> Nodes(params string[] names) => [.. names.Select(_site.Node)];
+    public List<LabNode> Nodes(params string[] names) => [.. names.Select(_site.GetNode)];
 
     /// <summary>Waits until planned moves have left no kernel state. A failure lists the differences.</summary>
     public void AwaitKernelStateRestored() =>
@@ -77,12 +77,12 @@ internal sealed class SiteUnderTest : IDisposable
     {
         foreach (var node in Lab.Nodes)
             node.Start(wrapper);
-        Await("one even cluster", () => LabSite.IsOneCluster([.. Lab.Nodes]) && Lab.IsEven([.. Lab.Nodes]));
+        Await("one even cluster", () => LabSite.IsOneCluster([.. Lab.Nodes]) && Lab.IsBalanced([.. Lab.Nodes]));
         Await("servers are up", () => Lab.Addresses.All(address => LabSite.Fetch(address) is not null));
         // Two nodes may briefly hold the address.
         string? owner = null;
-        Await("one node has the first address", () => (owner = Lab.Holders().GetValueOrDefault(Lab.Addresses[0])) is not null);
-        return (Lab.Node(owner!), Lab.Nodes.First(node => node.Name != owner));
+        Await("one node has the first address", () => (owner = Lab.ReadHolders().GetValueOrDefault(Lab.Addresses[0])) is not null);
+        return (Lab.GetNode(owner!), Lab.Nodes.First(node => node.Name != owner));
     }
 
     /// <summary>Moves the first address with the admin command and waits until the move is complete.</summary>
@@ -90,7 +90,7 @@ internal sealed class SiteUnderTest : IDisposable
     {
         var (status, _, error) = to.Pbm("vip", "move", "-vip", "v1", "-node", to.Name);
         Assert.True(status == 0, error);
-        Await($"{to.Name} holds it", () => Lab.Holders().GetValueOrDefault(Lab.Addresses[0]) == to.Name);
+        Await($"{to.Name} holds it", () => Lab.ReadHolders().GetValueOrDefault(Lab.Addresses[0]) == to.Name);
     }
 
     public void Dispose()
@@ -110,6 +110,6 @@ internal sealed class SiteUnderTest : IDisposable
             .TakeLast(25)
             .Prepend(
                 $"holds {string.Join(' ', _site.VipsOn(node))}, "
-                + $"sees {string.Join(' ', node.Show("node").Select(row => $"{row["name"]}:{row["status"]}"))}")
+                + $"sees {string.Join(' ', node.ShowTable("node").Select(row => $"{row["name"]}:{row["status"]}"))}")
             .Select(line => $"{node.Name}: {line}")));
 }

@@ -31,7 +31,7 @@ public sealed class SpreadTests
 
         void KillAndCheckLosses(LabNode node)
         {
-            var (own, before) = (LabSite.ConnectionsOf(node), CountLostConnections(crowd));
+            var (own, before) = (LabSite.CountConnections(node), CountLostConnections(crowd));
             Assert.InRange(own, 1, Connections - 1);
             node.Kill();
             var answers = crowd.Responses;
@@ -106,7 +106,8 @@ public sealed class SpreadTests
         site.Await("all go on", () => crowd.Responses > answers + (20 * Connections));
         site.Await(
             "vip show has its connections",
-            () => site.Lab.Nodes[0].Show("vip")[0]["connections"].Split(' ').Sum(share => int.Parse(share.Split(':')[1])) >= Connections);
+            () => site.Lab.Nodes[0].ShowTable("vip")[0]["connections"].Split(' ')
+                .Sum(share => int.Parse(share.Split(':')[1])) >= Connections);
         Assert.Empty(crowd.Stop().Errors);
     }
 
@@ -119,7 +120,7 @@ public sealed class SpreadTests
         var answers = new List<string[]>();
         foreach (var client in Enumerable.Range(201, 20).Select(i => $"10.77.0.{i}"))
         {
-            Shell.Run("ip", "-n", LabNetwork.Namespace(LabSite.Client), "addr", "add", $"{client}/32", "dev", "eth0");
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf(LabSite.Client), "addr", "add", $"{client}/32", "dev", "eth0");
             NamespaceThread.Start(
                 LabSite.Client, () => answers.Add([QueryNodeName(client, 10), QueryNodeName(client, 10), QueryNodeName(client, 4000)]))
                 .Join();
@@ -149,13 +150,14 @@ public sealed class SpreadTests
         Assert.Contains("haactors_slots", during, StringComparison.Ordinal);
 
         foreach (var node in site.Lab.Nodes)
-            Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(node.Name), "nft", "flush", "ruleset");
-        Shell.Run("ip", "-n", LabNetwork.Namespace(other.Name), "addr", "del", $"{address}/32", "dev", "lo");
-        site.Await("its address is back", () => LabNetwork.HandoverState(other.Name).Contains($"{address}/32", StringComparison.Ordinal));
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "nft", "flush", "ruleset");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(other.Name), "addr", "del", $"{address}/32", "dev", "lo");
+        site.Await(
+            "its address is back", () => LabNetwork.DumpHandoverState(other.Name).Contains($"{address}/32", StringComparison.Ordinal));
         var crowd = OpenConnections(site);
         Assert.Empty(crowd.Stop().Errors);
         Assert.Equal(
-            3, site.Lab.Nodes.Count(node => LabNetwork.HandoverState(node.Name).Contains("haactors_slots", StringComparison.Ordinal)));
+            3, site.Lab.Nodes.Count(node => LabNetwork.DumpHandoverState(node.Name).Contains("haactors_slots", StringComparison.Ordinal)));
 
         owner.Kill();
         foreach (var node in site.Lab.Nodes.Where(node => node != owner))
@@ -172,7 +174,7 @@ public sealed class SpreadTests
         var (connection, node) = (from each in all
                                   from other in site.Lab.Nodes
                                   where other != owner
-                                      && Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(other.Name), "ss", "-Htn")
+                                      && Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(other.Name), "ss", "-Htn")
                                           .Contains(each.Client, StringComparison.Ordinal)
                                   select (each, other)).First();
         var before = Errors();
@@ -198,7 +200,7 @@ public sealed class SpreadTests
 
         // Reads InDestUnreachs (RFC 2011) from the second line that begins with "Icmp:". It follows InMsgs, InErrors and InCsumErrors.
         string[] Errors() => [.. site.Lab.Nodes.Select(each =>
-            Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(each.Name), "cat", "/proc/net/snmp")
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(each.Name), "cat", "/proc/net/snmp")
                 .Split('\n')
                 .Last(line => line.StartsWith("Icmp:", StringComparison.Ordinal))
                 .Split(' ')[4])];

@@ -45,7 +45,7 @@ internal sealed class LoopbackDataPlane : IDisposable
     public IPEndPoint Endpoint => Frontend.Binds[0];
 
     /// <summary>Counters of the frontend.</summary>
-    public FrontendCounters Read() => _plane.Read().Frontends.Single();
+    public FrontendCounters Read() => _plane.ReadCounters().Frontends.Single();
 
     public void Dispose() => _plane.Dispose();
 }

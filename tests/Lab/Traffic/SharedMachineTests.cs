@@ -96,7 +96,7 @@ public sealed class SharedMachineTests
     public void Ip_forwarding_stays_enabled_after_shutdown_only_if_other_traffic_has_used_it(string target, string expected)
     {
         using var site = new Site(target);
-        Run("a", $"ip link add box up type veth peer name box netns {LabNetwork.Namespace("s")}; ip addr add 10.78.0.1/24 dev box");
+        Run("a", $"ip link add box up type veth peer name box netns {LabNetwork.NamespaceOf("s")}; ip addr add 10.78.0.1/24 dev box");
         Run("s", "ip addr add 10.78.0.2/24 dev box; ip link set box up");
         Run("s", "sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.box.rp_filter=0");
         Run("c", $"ip route add 10.78.0.0/24 via {Own}");
@@ -136,7 +136,7 @@ public sealed class SharedMachineTests
     };
 
     private static string Run(string host, string script) =>
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(host), "sh", "-ec", script);
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-ec", script);
 
     /// <summary>The node's machine "a", a server "s", and a client "c" that sends datagrams from one port while the test waits.</summary>
     private sealed class Site : IDisposable
@@ -162,7 +162,7 @@ public sealed class SharedMachineTests
         public void Open(string bind) => NamespaceThread.Start("a", () =>
         {
             _forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance, problems: Problems);
-            _forwarding.Replace(new ServerPool("logs", BalanceAlgorithm.RoundRobin, [PoolServer]));
+            _forwarding.ReplacePool(new ServerPool("logs", BalanceAlgorithm.RoundRobin, [PoolServer]));
             _forwarding.Open(Frontend(bind));
         }).Join();
 

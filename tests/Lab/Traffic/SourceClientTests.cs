@@ -17,8 +17,8 @@ public sealed class SourceClientTests
         Skip.IfNot(File.Exists("/usr/sbin/nginx"), "needs nginx: Debian package nginx-light");
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), ("c", "10.77.0.3/24"), ("d", "10.77.0.4/24"), ("web", $"{Server}/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace(Node), "addr", "add", $"{ServersSide}/24", "dev", "eth0");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("web"), "route", "add", "default", "via", ServersSide);
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(Node), "addr", "add", $"{ServersSide}/24", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("web"), "route", "add", "default", "via", ServersSide);
         RouteRepliesLocally();
         using var nginx = StartNginx();
         using var node = new LabNode(Node, Address, Programs.Folder);
@@ -37,7 +37,8 @@ public sealed class SourceClientTests
             }
 
             """, node);
-        Assert.True(SpinWait.SpinUntil(() => node.Show("lb").Count(row => row["state"] == "up") == 2, WaitTimeout), "the servers come up");
+        Assert.True(
+            SpinWait.SpinUntil(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, WaitTimeout), "the servers come up");
         // Alternate between clients over keep-alive connections. No server connection may be reused for another client.
         for (var i = 0; i < 3; i++)
         {
@@ -91,7 +92,7 @@ public sealed class SourceClientTests
             "ip",
             "netns",
             "exec",
-            LabNetwork.Namespace("web"),
+            LabNetwork.NamespaceOf("web"),
             "/usr/sbin/nginx",
             "-c",
             file);

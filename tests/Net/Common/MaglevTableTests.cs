@@ -38,8 +38,8 @@ public sealed class MaglevTableTests
         var table = Table([100, 100, 100, 100, 100]);
 
         string[] clients = ["192.0.2.1", "192.0.2.2", "198.51.100.77", "2001:db8::1", "2001:db8::2"];
-        Assert.Equal("23441", string.Concat(clients.Select(client => table[StableHash.Of(IPAddress.Parse(client))])));
-        Assert.Equal(StableHash.Of(IPAddress.Parse("192.0.2.1")), StableHash.Of(IPAddress.Parse("::ffff:192.0.2.1")));
+        Assert.Equal("23441", string.Concat(clients.Select(client => table[StableHash.Compute(IPAddress.Parse(client))])));
+        Assert.Equal(StableHash.Compute(IPAddress.Parse("192.0.2.1")), StableHash.Compute(IPAddress.Parse("::ffff:192.0.2.1")));
     }
 
     [Theory]

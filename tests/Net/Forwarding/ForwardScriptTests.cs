@@ -121,7 +121,8 @@ public sealed class ForwardScriptTests
                     ],
                     new[] { pool, pool with { Name = "two" } }.ToDictionary(each => each.Name));
                 Assert.True(library.TryRun(script.ToString(), out var refusal), refusal);
-                var counts = ForwardCounts.Parse(new NftObjects(library.QuerySocket).ReadCounters("inet", ForwardScript.Table), script);
+                var counts =
+                    ForwardedConnectionTotals.Parse(new NftObjects(library.QuerySocket).ReadCounters("inet", ForwardScript.Table), script);
                 Assert.Equal(10, counts.Count);
                 Assert.All(counts.Values, count => Assert.Equal(0, count));
             }

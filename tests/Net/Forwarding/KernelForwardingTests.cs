@@ -29,7 +29,7 @@ public sealed class KernelForwardingTests
         driftEvents.Lost += loss => losses.Enqueue(loss.Description);
         using (var forwarding = new KernelForwarding(driftEvents, NullLogger.Instance, ownsTables))
         {
-            forwarding.Replace(
+            forwarding.ReplacePool(
                 new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
             forwarding.Open(Frontend("10.0.0.1:80"));
             Assert.Contains("dnat ip to 10.0.0.5:80", Rules(nft), StringComparison.Ordinal);
@@ -62,7 +62,7 @@ public sealed class KernelForwardingTests
         const string liberal = "net/netfilter/nf_conntrack_tcp_be_liberal";
         using (var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance))
         {
-            forwarding.Replace(
+            forwarding.ReplacePool(
                 new ServerPool("app", balance, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)])
                 {
                     Balancing = new() { SourceClient = true },
@@ -83,7 +83,7 @@ public sealed class KernelForwardingTests
     [InlineData(50, 1_000)]
     [InlineData(30_000, 10_000)]
     public void Pause_between_polls_grows_with_the_poll_duration_up_to_10_seconds(long took, long pause) =>
-        Assert.Equal(pause, KernelForwarding.PauseAfter(took));
+        Assert.Equal(pause, KernelForwarding.NextPollDelay(took));
 
     [SkippableFact]
     public Task Rejected_frontend_leaves_no_kernel_state() => Run(nft =>
@@ -108,7 +108,8 @@ public sealed class KernelForwardingTests
         using var server = new TcpListener(IPEndPoint.Parse("10.0.0.5:80"));
         server.Start();
         using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
-        forwarding.Replace(new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
+        forwarding.ReplacePool(
+            new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
         forwarding.Open(Frontend("10.0.0.1:80"));
         using var client = new TcpClient("10.0.0.1", 80);
         Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 1, TestTimeout));
@@ -154,7 +155,7 @@ public sealed class KernelForwardingTests
     {
         const string later = "net/ipv4/conf/eth2/forwarding";
         var driftEvents = new KernelDriftEvents();
-        var losses = new ConcurrentQueue<KernelDriftEvents.Loss>();
+        var losses = new ConcurrentQueue<KernelDriftEvents.Drift>();
         driftEvents.Lost += losses.Enqueue;
         SystemSettings.Write(Forwarding, 1);
         using (var forwarding = new KernelForwarding(driftEvents, NullLogger.Instance))
@@ -178,10 +179,10 @@ public sealed class KernelForwardingTests
         Assert.Null(forwarding.Enable());
         var guard = CrashGuard.TryStart(out var missing);
         Skip.If(guard is null, missing);
-        guard.Watch(forwarding.GuardItems);
+        guard.SetCleanupItems(forwarding.GuardItems);
         SystemSettings.Write(IpForward, global);
 
-        guard.Abandon();
+        guard.SimulateCrash();
 
         Assert.Equal(global, SystemSettings.Read(Forwarding));
     });

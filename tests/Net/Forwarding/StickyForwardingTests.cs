@@ -74,7 +74,7 @@ public sealed class StickyForwardingTests
 
         void Use(PoolServer[] open, PoolServer[] draining)
         {
-            forwarding.Replace(new ServerPool("app", BalanceAlgorithm.RoundRobin, [.. open])
+            forwarding.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, [.. open])
             {
                 BoundOnly = [.. draining],
                 Balancing = new() { Stick = new StickSettings(StickKey.Source, "", 8, TimeSpan.FromDays(365)) },

@@ -21,15 +21,15 @@ public sealed class AgentStateTests
     [InlineData("", false, 100, null, AdminState.Ready, "")]
     public void Each_agent_reply_keyword_changes_only_its_own_field(
         string line, bool isDown, int weight, int? maxConnections, AdminState admin, string reason) =>
-        Assert.Equal(new AgentState(isDown, weight, maxConnections, admin, reason), AgentState.Initial.After(line));
+        Assert.Equal(new AgentState(isDown, weight, maxConnections, admin, reason), AgentState.Initial.ApplyReply(line));
 
     [Fact]
     public void Fields_keep_their_values_until_a_later_agent_reply_changes_them()
     {
-        var state = AgentState.Initial.After("down 50% maxconn:5").After("drain");
+        var state = AgentState.Initial.ApplyReply("down 50% maxconn:5").ApplyReply("drain");
         Assert.Equal(new AgentState(true, 50, 5, AdminState.Drain, "down"), state);
 
-        Assert.Equal(new AgentState(false, 50, 5, AdminState.Ready, ""), state.After("up ready"));
+        Assert.Equal(new AgentState(false, 50, 5, AdminState.Ready, ""), state.ApplyReply("up ready"));
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class AgentStateTests
     [InlineData(100, "0%", 0)]
     [InlineData(200, "300%", 256)]
     public void Weight_is_a_percentage_of_the_configured_weight(int configured, string line, int weight) =>
-        Assert.Equal(weight, AgentState.Initial.After(line).WeightOf(configured));
+        Assert.Equal(weight, AgentState.Initial.ApplyReply(line).ScaleWeight(configured));
 
     [Theory]
     [InlineData("up 75%\n", ProbeCode.L7OK, "up 75%")]

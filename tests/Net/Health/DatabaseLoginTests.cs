@@ -23,7 +23,7 @@ public sealed class DatabaseLoginTests
         Assert.Equal($"n,,n=user,r={Nonce}", scram.ClientFirst);
         Assert.Equal(
             "c=biws,r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=",
-            scram.ClientFinal(Challenge));
+            scram.BuildClientFinal(Challenge));
         Assert.True(scram.VerifyServerFinal("v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
         Assert.False(scram.VerifyServerFinal("v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
     }
@@ -38,7 +38,7 @@ public sealed class DatabaseLoginTests
     [InlineData("r=rOprNGfwEbeRWgbNEkqOx,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=2000000000")]
     public void Scram_rejects_malformed_or_too_expensive_challenges(string challenge) =>
         Assert.Equal(
-            ProbeCode.L7RSP, Assert.Throws<ProbeFailure>(() => new ScramSha256("user", "pencil", Nonce).ClientFinal(challenge)).Code);
+            ProbeCode.L7RSP, Assert.Throws<ProbeFailure>(() => new ScramSha256("user", "pencil", Nonce).BuildClientFinal(challenge)).Code);
 
     [Theory]
     [InlineData("R\0\0\0\u0008\0\0\0\0", ProbeCode.L7OK, "logged in")]

@@ -33,7 +33,7 @@ public sealed class HealthCounterTests
     [InlineData(Draining, 2, false, Down, 0)]
     public void State_transitions_follow_the_table(HealthState state, int consecutive, bool success, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).After(success, Check));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterCheck(success, Check));
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class HealthCounterTests
     [InlineData(Draining, 2, Draining, 0)]
     public void Success_with_a_drain_request_sets_draining(HealthState state, int consecutive, HealthState next, int nextConsecutive)
     {
-        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).After(true, Check, drains: true));
+        Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterCheck(true, Check, drains: true));
     }
 
     [Theory]
@@ -80,8 +80,8 @@ public sealed class HealthCounterTests
         foreach (var before in Enum.GetValues<HealthState>())
         {
             var counter = new HealthCounter(before, 1);
-            Assert.Equal(new HealthCounter(state, 0), counter.After(true, Check with { Status = status }));
-            Assert.Equal(new HealthCounter(state, 0), counter.After(false, Check with { Status = status }));
+            Assert.Equal(new HealthCounter(state, 0), counter.AfterCheck(true, Check with { Status = status }));
+            Assert.Equal(new HealthCounter(state, 0), counter.AfterCheck(false, Check with { Status = status }));
             Assert.Equal(counter, counter.AfterTrafficError(TrafficErrorAction.MarkDown, Check with { Status = status }));
         }
     }
@@ -93,7 +93,7 @@ public sealed class HealthCounterTests
     {
         var atOnce = Check with { Rise = 1, Fall = 1 };
 
-        Assert.Equal(new HealthCounter(next, 0), new HealthCounter(state, 0).After(success, atOnce));
+        Assert.Equal(new HealthCounter(next, 0), new HealthCounter(state, 0).AfterCheck(success, atOnce));
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class HealthCounterTests
         var counter = new HealthCounter(state, 0);
 
         Assert.Equal(usable, counter.IsUsable);
-        Assert.Equal(TimeSpan.FromSeconds(intervalSeconds), counter.Interval(Check));
+        Assert.Equal(TimeSpan.FromSeconds(intervalSeconds), counter.NextInterval(Check));
     }
 
     [Theory]

@@ -11,7 +11,7 @@ public sealed class KernelStateMonitorTests
 {
     private const string ArpIgnore = "net/ipv4/conf/eth0/arp_ignore";
 
-    private readonly List<KernelDriftEvents.Loss> _losses = [];
+    private readonly List<KernelDriftEvents.Drift> _losses = [];
     private readonly KernelStateMonitor _states;
 
     public KernelStateMonitorTests()

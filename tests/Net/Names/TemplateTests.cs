@@ -69,7 +69,7 @@ public sealed class TemplateTests
 
     private static void Exchange(Node one, Node other)
     {
-        var (fromOne, fromOther) = (one.Registry.InUse().Single(), other.Registry.InUse().Single());
+        var (fromOne, fromOther) = (one.Registry.GetUsedAssignments().Single(), other.Registry.GetUsedAssignments().Single());
         one.Registry.Merge(fromOther);
         other.Registry.Merge(fromOne);
     }

@@ -22,7 +22,7 @@ public sealed class CallBudgetTests
         Assert.Equal((25, 25), (SpendAll(budget, isUrgent: false), SpendAll(budget, isUrgent: true)));
     }
 
-    private static int SpendAll(CallBudget budget, bool isUrgent) => Enumerable.Range(0, 200).Count(_ => budget.TrySpend(isUrgent));
+    private static int SpendAll(CallBudget budget, bool isUrgent) => Enumerable.Range(0, 200).Count(_ => budget.TryAcquire(isUrgent));
 
     private sealed class SteppedClock : TimeProvider
     {

@@ -66,7 +66,7 @@ public sealed class HetznerTests : IDisposable
         int status, string body, string error, bool pauses)
     {
         Assert.Equal(error, await FailureOf(Create(ProviderType.HetznerDedicated, (status, body)).ClaimAsync(Address, default)));
-        Assert.Equal(pauses, !_budget.TrySpend(isUrgent: true));
+        Assert.Equal(pauses, !_budget.TryAcquire(isUrgent: true));
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class RouteReconcilerTests
     {
         using var route = Start(TimeSpan.FromMilliseconds(200));
         var first = await _provider.NextQueryAsync();
-        route.Suspect();
+        route.RecheckRoute();
         await _provider.NextQueryAsync();
 
         Assert.True(first.Task.IsCanceled);

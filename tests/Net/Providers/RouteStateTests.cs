@@ -66,7 +66,7 @@ public sealed class RouteStateTests
     public void Route_that_changes_after_a_conflict_is_claimed_again(double changedAt, double claimedAt)
     {
         OwnUntil(100);
-        _state.Suspect(_now);
+        _state.ScheduleRecheck(_now);
         RunUntil(changedAt);
         _route = Elsewhere;
         RunUntil(1000);
@@ -79,7 +79,7 @@ public sealed class RouteStateTests
         _afterClaim = Elsewhere;
         OwnUntil(50);
         Assert.False(_state.IsRouted);
-        _state.Suspect(_now);
+        _state.ScheduleRecheck(_now);
         RunUntil(51);
         Assert.Equal([0.5, 5.5, 15.5, 35.5, 50], _claims);
     }
@@ -100,7 +100,7 @@ public sealed class RouteStateTests
         _fails = _ => true;
         RunUntil(1000);
         Assert.Equal((true, "failed"), (_state.IsRouted, _state.Error));
-        _state.Suspect(_now);
+        _state.ScheduleRecheck(_now);
         Assert.False(_state.IsRouted);
     }
 

@@ -17,9 +17,9 @@ public sealed class DataPlaneTests
         plane.UseServers(listeners);
 
         var clients = Enumerable.Range(0, 9).Select(_ => plane.Connect()).ToList();
-        WaitUntil(() => plane.Plane.Read().Servers.Sum(each => each.Sessions) == 9, "nine sessions");
+        WaitUntil(() => plane.Plane.ReadCounters().Servers.Sum(each => each.Sessions) == 9, "nine sessions");
 
-        Assert.Equal([3, 3, 3], plane.Plane.Read().Servers.Select(each => each.Total));
+        Assert.Equal([3, 3, 3], plane.Plane.ReadCounters().Servers.Select(each => each.Total));
         clients.ForEach(client => client.Dispose());
     }
 
@@ -29,12 +29,12 @@ public sealed class DataPlaneTests
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
         plane.UseServers(listener);
-        var unused = plane.Plane.Read().Backends.Single().Servers;
-        Assert.True(unused == plane.Plane.Read().Backends.Single().Servers);
+        var unused = plane.Plane.ReadCounters().Backends.Single().Servers;
+        Assert.True(unused == plane.Plane.ReadCounters().Backends.Single().Servers);
 
         using var client = plane.Connect();
 
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Servers is [{ Total: 1 }], "the session");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Servers is [{ Total: 1 }], "the session");
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class DataPlaneTests
         var clients = Enumerable.Range(0, 200).Select(_ => plane.Connect()).ToList();
         WaitUntil(() => plane.Www.Sessions == 200, "200 sessions");
         var relays = new int[4];
-        plane.Plane.OnEveryLoop((loop, i) => relays[i] = loop.TcpSessions.All.Count);
+        plane.Plane.RunOnEveryLoop((loop, i) => relays[i] = loop.TcpSessions.All.Count);
 
         Assert.All(relays, count => Assert.InRange(count, 1, 199));
         clients.ForEach(client => client.Dispose());
@@ -114,19 +114,19 @@ public sealed class DataPlaneTests
         var servers = Enumerable.Range(0, 10).Select(_ => Accept(listener)).ToList();
         WaitUntil(() => plane.Server("s1").Sessions == 10, "ten sessions");
 
-        var sessions = plane.Plane.Sessions(new SessionFilter(Backend: "app", Server: "s1"), 100);
+        var sessions = plane.Plane.ListSessions(new SessionFilter(Backend: "app", Server: "s1"), 100);
         Assert.Equal(10, sessions.DistinctBy(session => session.Id).Count());
         Assert.Equal(clients.Select(PortOf).Order(), sessions.Select(session => session.Client.Port).Order());
         Assert.All(
             sessions,
             session =>
                 Assert.Equal(("www", "app", "s1", SessionPhase.Data), (session.Frontend, session.Backend, session.Server, session.Phase)));
-        Assert.Equal(4, plane.Plane.Sessions(new SessionFilter(), 4).Length);
+        Assert.Equal(4, plane.Plane.ListSessions(new SessionFilter(), 4).Length);
 
         var one = sessions.Single(session => session.Client.Port == PortOf(clients[3]));
         Assert.Equal(1, plane.Plane.KillSessions(new SessionFilter(Id: one.Id)));
         clients[3].ExpectReset();
-        Assert.Equal(9, plane.Plane.Sessions(new SessionFilter(), 100).Length);
+        Assert.Equal(9, plane.Plane.ListSessions(new SessionFilter(), 100).Length);
         clients.ForEach(client => client.Dispose());
         servers.ForEach(server => server.Dispose());
     }
@@ -183,7 +183,7 @@ public sealed class DataPlaneTests
         plane.UseServers(listener);
         using var busy = new ManualResetEventSlim();
         using var holding = new ManualResetEventSlim();
-        var hold = DedicatedThread.Run(() => plane.Plane.OnEveryLoop((_, _) =>
+        var hold = DedicatedThread.Run(() => plane.Plane.RunOnEveryLoop((_, _) =>
         {
             holding.Set();
             busy.Wait(TestTimeout);

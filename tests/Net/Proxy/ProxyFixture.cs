@@ -46,13 +46,13 @@ internal sealed class ProxyFixture : IDisposable
 
     public IPEndPoint Endpoint { get; }
 
-    public FrontendCounters Www => Plane.Read().Frontends.Single(each => each.Frontend == "www");
+    public FrontendCounters Www => Plane.ReadCounters().Frontends.Single(each => each.Frontend == "www");
 
     public string NextLogLine() => _lines.Next();
 
     public long OutcomeCount(SessionOutcome outcome) => Www.Outcomes[(int)outcome];
 
-    public ServerCounters Server(string name) => Plane.Read().Servers.Single(each => each.Server == name);
+    public ServerCounters Server(string name) => Plane.ReadCounters().Servers.Single(each => each.Server == name);
 
     public static IPEndPoint FreePort() => TestPorts.NextEndpoint();
 

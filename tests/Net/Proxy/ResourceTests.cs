@@ -119,11 +119,11 @@ public sealed class ResourceTests
         // epoll rejects this descriptor until it is replaced by a socket.
         var refused = dup((int)file.DangerousGetHandle());
         var frontend = new LoopFrontend("late", new SessionLimit(), new CounterCell(FrontendCounter.Count));
-        plane.Plane.OnEveryLoop((loop, _) =>
+        plane.Plane.RunOnEveryLoop((loop, _) =>
         {
             frontend.Apply(
                 plane.Frontend, loop, tls: null, http: null, rules: null, new ClientLimits(plane.Plane.Guard, [], isHttp: false, loop));
-            loop.Listen(frontend, refused);
+            loop.AddListener(frontend, refused);
         });
         WaitUntil(() => frontend.Counters.Read(FrontendCounter.AcceptPauses) > 1, "two attempts");
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -183,7 +183,7 @@ public sealed class ResourceTests
     private static long AllocatedOnLoop(ProxyFixture plane)
     {
         long bytes = 0;
-        plane.Plane.OnEveryLoop((_, _) => bytes = GC.GetAllocatedBytesForCurrentThread());
+        plane.Plane.RunOnEveryLoop((_, _) => bytes = GC.GetAllocatedBytesForCurrentThread());
         return bytes;
     }
 

@@ -228,7 +228,7 @@ public sealed class SlownessTests
         while (plane.GetHeldResources() == (0, 0))
         {
             sent += server.Send(chunk);
-            WaitUntil(() => plane.Read().Servers[0].BytesOut >= sent || plane.GetHeldResources() != (0, 0), "the proxy to take it");
+            WaitUntil(() => plane.ReadCounters().Servers[0].BytesOut >= sent || plane.GetHeldResources() != (0, 0), "the proxy to take it");
         }
 
         return sent;

@@ -49,7 +49,7 @@ public sealed class BackupStateTests
         var backup = In(VipState.Backup);
         backup.ReceiveAdvert(0);
 
-        Assert.Equal("", backup.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+        Assert.Equal("", backup.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 
     [Fact]

@@ -17,22 +17,22 @@ public sealed class ListeningTests
     [Fact]
     public void Planned_priority_increase_shortens_the_startup_wait_for_a_master()
     {
-        Assert.Equal("MasterDown=215625", _machine.Apply(RedundancyEvent.NewPriority(214, isPlanned: true)));
-        Assert.Equal("MasterDown=153125", _machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+        Assert.Equal("MasterDown=215625", _machine.Apply(RedundancyEvent.PriorityChanged(214, isPlanned: true)));
+        Assert.Equal("MasterDown=153125", _machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 
     [Fact]
     public void Startup_wait_is_not_shortened_while_another_host_has_the_address()
     {
         Assert.Equal("MasterDown=3609375", _machine.Apply(RedundancyEventKind.AddressAnswered));
-        Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+        Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 
     [Fact]
     public void Track_change_or_low_planned_priority_does_not_shorten_the_startup_wait()
     {
-        Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(150)));
-        Assert.Equal("", _machine.Apply(RedundancyEvent.NewPriority(101, isPlanned: true)));
+        Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(150)));
+        Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(101, isPlanned: true)));
     }
 
     /// <summary>
@@ -49,13 +49,13 @@ public sealed class ListeningTests
         var machine =
             new MachineDriver(Many with { Interval = interval, ThrottledInterval = throttledInterval, CanProbeOwner = hasSegment }, 100);
         machine.Apply(RedundancyEventKind.Startup);
-        Assert.Equal("", machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+        Assert.Equal("", machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 
     [Fact]
     public void Known_owner_is_preempted_normally()
     {
         _machine.ReceiveAdvert(100, MachineDriver.Lower, Interval);
-        Assert.Equal("MasterDown=3125", _machine.Apply(RedundancyEvent.NewPriority(254, isPlanned: true)));
+        Assert.Equal("MasterDown=3125", _machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 }

@@ -45,12 +45,12 @@ internal sealed class MachineDriver(RedundancyParameters parameters, byte priori
         return string.Join(' ', Enumerable.Range(0, effects.Count).Select(i => Text(effects[i])));
     }
 
-    public string Apply(RedundancyEventKind kind) => Apply(RedundancyEvent.Of(kind));
+    public string Apply(RedundancyEventKind kind) => Apply(RedundancyEvent.From(kind));
 
     public string ReceiveAdvert(byte advertPriority, uint source = Higher, long interval = Interval) =>
-        Apply(RedundancyEvent.Advert(advertPriority, source, interval));
+        Apply(RedundancyEvent.ForAdvert(advertPriority, source, interval));
 
-    public string Fire(RedundancyTimer timer, long lateness = 0) => Apply(RedundancyEvent.Fired(timer, lateness));
+    public string Fire(RedundancyTimer timer, long lateness = 0) => Apply(RedundancyEvent.TimerFired(timer, lateness));
 
     /// <summary>A machine of priority 100 in a state; a Backup follows <see cref="Higher"/> of priority 200.</summary>
     public static MachineDriver In(VipState state, RedundancyParameters? parameters = null)

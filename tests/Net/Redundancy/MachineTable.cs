@@ -19,13 +19,13 @@ internal static class MachineTable
         var parts = text.Split(':');
         return Enum.Parse<RedundancyEventKind>(parts[0]) switch
         {
-            RedundancyEventKind.TimerFired => RedundancyEvent.Fired(Enum.Parse<RedundancyTimer>(parts[1])),
+            RedundancyEventKind.TimerFired => RedundancyEvent.TimerFired(Enum.Parse<RedundancyTimer>(parts[1])),
             RedundancyEventKind.AdvertReceived => Advert(byte.Parse(parts[1])),
-            RedundancyEventKind.PriorityChanged => RedundancyEvent.NewPriority(byte.Parse(parts[1])),
-            var kind => RedundancyEvent.Of(kind),
+            RedundancyEventKind.PriorityChanged => RedundancyEvent.PriorityChanged(byte.Parse(parts[1])),
+            var kind => RedundancyEvent.From(kind),
         };
 
         RedundancyEvent Advert(byte priority) =>
-            RedundancyEvent.Advert(priority, MachineDriver.Higher, interval(priority));
+            RedundancyEvent.ForAdvert(priority, MachineDriver.Higher, interval(priority));
     }
 }

@@ -81,7 +81,7 @@ public sealed class PeerFailureDetectorTests
     [Fact]
     public void Host_that_never_replied_to_a_probe_is_never_declared_dead()
     {
-        var state = PeerFailureDetector.Initial(Now, 1);
+        var state = PeerFailureDetector.InitialState(Now, 1);
         for (var i = 0; i < 1000 && state.Due != long.MaxValue; i++)
         {
             state = PeerFailureDetector.Step(state, new PeerEvent(Due, state.Due), out var effect);

@@ -10,7 +10,7 @@ public sealed class PeerTimeoutTests
     private const long Day = 24 * 3600 * Second;
     private const long Start = 2 * Day;
 
-    private static readonly PeerState Unproven = PeerFailureDetector.Initial(Start, 1);
+    private static readonly PeerState Unproven = PeerFailureDetector.InitialState(Start, 1);
     private static readonly PeerState Alive = Step(Unproven, ProbeReply, 100);
 
     [Theory]

@@ -89,7 +89,8 @@ internal sealed class SimulatedLan
         switch (effect.Kind)
         {
             case RedundancyEffectKind.StartTimer:
-                _events.Enqueue((machine, RedundancyEvent.Fired(effect.Timer), ++node.Generations[(int)effect.Timer]), Now + effect.Delay);
+                _events.Enqueue(
+                    (machine, RedundancyEvent.TimerFired(effect.Timer), ++node.Generations[(int)effect.Timer]), Now + effect.Delay);
                 break;
             case RedundancyEffectKind.StopTimer:
                 node.Generations[(int)effect.Timer]++;
@@ -105,7 +106,7 @@ internal sealed class SimulatedLan
                 node.HasAddress = false;
                 break;
             case RedundancyEffectKind.SendAdvert or RedundancyEffectKind.ProbeMaster:
-                Deliver(machine, RedundancyEvent.Advert(
+                Deliver(machine, RedundancyEvent.ForAdvert(
                     effect.Priority,
                     node.Parameters.Source,
                     node.Parameters.Election.AdvertInterval(Math.Max((byte)1, effect.Priority), node.Parameters.Interval)));

@@ -42,10 +42,10 @@ public sealed class SimulatedLanTests
             var hub = Settled(seed, protocol, 200, 150, 100);
             hub.Run(seed * 1_000);
             hub.ResetGaps();
-            hub.Apply(0, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
+            hub.Apply(0, RedundancyEvent.From(RedundancyEventKind.LinkDown));
             hub.Run(SettlingIntervals * MachineDriver.Of(protocol).Interval);
             Assert.Equal([1], hub.Masters);
-            Assert.InRange(hub.Gaps.None, 2 * interval, election.MasterDown(150, interval, interval) + 1_000);
+            Assert.InRange(hub.Gaps.None, 2 * interval, election.MasterDownInterval(150, interval, interval) + 1_000);
             Assert.Equal(0, hub.Gaps.Several);
         }
     }
@@ -65,7 +65,7 @@ public sealed class SimulatedLanTests
             var hub = Settled(seed, protocol, 200, 150, 100);
             hub.Run(seed * 1_000);
             hub.ResetGaps();
-            hub.Apply(node, RedundancyEvent.NewPriority(priority));
+            hub.Apply(node, RedundancyEvent.PriorityChanged(priority));
             hub.Run(2 * MachineDriver.Of(protocol).Interval);
             Assert.Equal([1], hub.Masters);
             Assert.Equal(0, hub.Gaps.None);
@@ -82,7 +82,7 @@ public sealed class SimulatedLanTests
             var hub = Settled(seed, protocol, 200, 150, 100);
             hub.Run(seed * 1_000);
             hub.ResetGaps();
-            hub.Apply(0, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
+            hub.Apply(0, RedundancyEvent.From(RedundancyEventKind.Shutdown));
             hub.Run(SettlingIntervals * MachineDriver.Of(protocol).Interval);
             Assert.Equal([1], hub.Masters);
             Assert.Equal(VipState.Initialize, hub[0].State);
@@ -96,18 +96,18 @@ public sealed class SimulatedLanTests
     {
         var hub = Settled(1, protocol, 200, 150, 100);
         hub.ResetGaps();
-        hub.Apply(0, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
-        hub.Apply(0, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
+        hub.Apply(0, RedundancyEvent.From(RedundancyEventKind.Shutdown));
+        hub.Apply(0, RedundancyEvent.From(RedundancyEventKind.Shutdown));
         hub.Run(SettlingIntervals * MachineDriver.Of(protocol).Interval);
         Assert.Equal([1], hub.Masters);
-        Assert.InRange(hub.Gaps.None, 1, MachineDriver.Of(protocol).Election.Skew(150, MachineDriver.Of(protocol).Interval) + 1_000);
+        Assert.InRange(hub.Gaps.None, 1, MachineDriver.Of(protocol).Election.SkewTime(150, MachineDriver.Of(protocol).Interval) + 1_000);
     }
 
     private static SimulatedLan Settled(int seed, RedundancyProtocol protocol, params ReadOnlySpan<byte> priorities)
     {
         var hub = new SimulatedLan(seed, MachineDriver.Of(protocol), priorities);
         for (var i = 0; i < priorities.Length; i++)
-            hub.Apply(i, RedundancyEvent.Of(RedundancyEventKind.Startup));
+            hub.Apply(i, RedundancyEvent.From(RedundancyEventKind.Startup));
         hub.Run(SettlingIntervals * MachineDriver.Of(protocol).Interval);
         return hub;
     }
@@ -117,25 +117,25 @@ public sealed class SimulatedLanTests
     {
         var hub = new SimulatedLan(random.Next(), parameters, Any(), Any(), Any(), Any());
         for (var i = 0; i < 4; i++)
-            hub.Apply(i, RedundancyEvent.Of(RedundancyEventKind.Startup));
+            hub.Apply(i, RedundancyEvent.From(RedundancyEventKind.Startup));
         hub.Loss = random.NextDouble();
         for (var i = 0; i < 30; i++)
         {
             hub.Run(random.NextInt64(3 * parameters.Interval));
             var e = random.Next(4) switch
             {
-                0 => RedundancyEvent.NewPriority(Any()),
-                1 => RedundancyEvent.Of(RedundancyEventKind.LinkDown),
-                2 => RedundancyEvent.Of(RedundancyEventKind.Shutdown),
-                _ => RedundancyEvent.Of(RedundancyEventKind.LinkUp),
+                0 => RedundancyEvent.PriorityChanged(Any()),
+                1 => RedundancyEvent.From(RedundancyEventKind.LinkDown),
+                2 => RedundancyEvent.From(RedundancyEventKind.Shutdown),
+                _ => RedundancyEvent.From(RedundancyEventKind.LinkUp),
             };
             hub.Apply(random.Next(4), e);
         }
 
         // Keep one node available: its link is up and it is not shutting down.
         var staying = random.Next(4);
-        hub.Apply(staying, RedundancyEvent.Of(RedundancyEventKind.LinkUp));
-        hub.Apply(staying, RedundancyEvent.NewPriority(Any()));
+        hub.Apply(staying, RedundancyEvent.From(RedundancyEventKind.LinkUp));
+        hub.Apply(staying, RedundancyEvent.PriorityChanged(Any()));
         return hub;
 
         byte Any() => (byte)random.Next(1, 255);

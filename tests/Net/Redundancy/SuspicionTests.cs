@@ -58,16 +58,16 @@ public sealed class SuspicionTests
         {
             var hub = new SimulatedLan(seed, Default, 200, 150, 100);
             for (var i = 0; i < 3; i++)
-                hub.Apply(i, RedundancyEvent.Of(RedundancyEventKind.Startup));
+                hub.Apply(i, RedundancyEvent.From(RedundancyEventKind.Startup));
             hub.Run(8 * Interval + seed * 1_000);
             hub.ResetGaps();
-            hub.Apply(1, RedundancyEvent.Of(RedundancyEventKind.MasterSuspected));
+            hub.Apply(1, RedundancyEvent.From(RedundancyEventKind.MasterSuspected));
             hub.Run(8 * Interval);
             Assert.Equal([0], hub.Masters);
             Assert.Equal((0, 0), hub.Gaps);
 
-            hub.Apply(0, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
-            hub.Apply(1, RedundancyEvent.Of(RedundancyEventKind.MasterSuspected));
+            hub.Apply(0, RedundancyEvent.From(RedundancyEventKind.LinkDown));
+            hub.Apply(1, RedundancyEvent.From(RedundancyEventKind.MasterSuspected));
             hub.Run(8 * Interval);
             Assert.Equal([1], hub.Masters);
             Assert.InRange(hub.Gaps.None, 1, RedundancyMachine.MasterProbeTimeout);

@@ -53,13 +53,13 @@ public sealed class ThrottledMachineTests
     [InlineData(40_000, "MasterDown=140468")]
     [InlineData(Second, "MasterDown=0")]
     public void Stalled_master_times_out_at_the_short_interval_counted_from_its_last_heartbeat(long silence, string effects) =>
-        Assert.Equal(effects, BackupOfSlowMaster().Apply(RedundancyEvent.Stalled(silence)));
+        Assert.Equal(effects, BackupOfSlowMaster().Apply(RedundancyEvent.MasterStalled(silence)));
 
     [Fact]
     public void Resumed_master_times_out_at_its_advertised_interval_again()
     {
         var backup = BackupOfSlowMaster();
-        backup.Apply(RedundancyEvent.Stalled(40_000));
+        backup.Apply(RedundancyEvent.MasterStalled(40_000));
 
         Assert.Equal("MasterDown=3609375", backup.Apply(MasterResumed));
     }
@@ -70,7 +70,7 @@ public sealed class ThrottledMachineTests
         var backup = BackupOfSlowMaster();
 
         Assert.Equal("MasterDown=30468", backup.ReceiveAdvert(0));
-        Assert.Equal("", backup.Apply(RedundancyEvent.Stalled(40_000)));
+        Assert.Equal("", backup.Apply(RedundancyEvent.MasterStalled(40_000)));
     }
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed class VrrpMachineTests
     {
         var machine = In(VipState.Backup, Default with { Preempt = false });
         Assert.Equal("MasterDown=180468", machine.ReceiveAdvert(1));
-        Assert.Equal("", machine.Apply(RedundancyEvent.NewPriority(254)));
+        Assert.Equal("", machine.Apply(RedundancyEvent.PriorityChanged(254)));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class VrrpMachineTests
     public void Preempt_delay_does_not_apply_to_a_planned_priority_increase()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
-        Assert.Equal("MasterDown=10546", machine.Apply(RedundancyEvent.NewPriority(202, isPlanned: true)));
+        Assert.Equal("MasterDown=10546", machine.Apply(RedundancyEvent.PriorityChanged(202, isPlanned: true)));
         machine.Fire(RedundancyTimer.MasterDown);
         Assert.Equal(VipState.Master, machine.State.State);
     }
@@ -101,7 +101,7 @@ public sealed class VrrpMachineTests
     public void Preempt_delay_applies_to_a_priority_increase_from_tracks()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
-        Assert.EndsWith("PreemptDelay=1000000", machine.Apply(RedundancyEvent.NewPriority(202)));
+        Assert.EndsWith("PreemptDelay=1000000", machine.Apply(RedundancyEvent.PriorityChanged(202)));
     }
 
     [Fact]
@@ -180,9 +180,9 @@ public sealed class VrrpMachineTests
     public void Lowering_the_priority_again_cancels_a_pending_preemption()
     {
         var machine = In(VipState.Backup);
-        machine.Apply(RedundancyEvent.NewPriority(210));
+        machine.Apply(RedundancyEvent.PriorityChanged(210));
         Assert.Equal(FastTakeoverReason.Preempting, machine.State.FastTakeoverReason);
-        Assert.Equal("MasterDown=180468", machine.Apply(RedundancyEvent.NewPriority(100)));
+        Assert.Equal("MasterDown=180468", machine.Apply(RedundancyEvent.PriorityChanged(100)));
         Assert.Equal(FastTakeoverReason.None, machine.State.FastTakeoverReason);
     }
 
@@ -267,7 +267,7 @@ public sealed class VrrpMachineTests
     {
         var machine = In(VipState.Master);
         machine.Apply(RedundancyEventKind.Shutdown);
-        Assert.Equal("Handover=off advert:1 Advert=50000", machine.Apply(RedundancyEvent.NewPriority(1)));
+        Assert.Equal("Handover=off advert:1 Advert=50000", machine.Apply(RedundancyEvent.PriorityChanged(1)));
         Assert.False(machine.State.Leaving);
     }
 
@@ -288,8 +288,8 @@ public sealed class VrrpMachineTests
             EffectList effects = default;
             state = backup;
             for (var i = 0; i < 100; i++)
-                state = RedundancyMachine.Step(Default, state, RedundancyEvent.Advert(200, Higher, Interval), ref effects);
-            state = RedundancyMachine.Step(Default, state, RedundancyEvent.Fired(RedundancyTimer.MasterDown), ref effects);
+                state = RedundancyMachine.Step(Default, state, RedundancyEvent.ForAdvert(200, Higher, Interval), ref effects);
+            state = RedundancyMachine.Step(Default, state, RedundancyEvent.TimerFired(RedundancyTimer.MasterDown), ref effects);
         });
         Assert.Equal(VipState.Master, state.State);
     }

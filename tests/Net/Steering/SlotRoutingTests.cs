@@ -19,22 +19,22 @@ public sealed class SlotRoutingTests
     [Fact]
     public void Slots_of_a_silent_node_move_to_their_successors_immediately()
     {
-        var failover = (Stable with { Successors = [First, Here, Second, First] }).Without(First);
+        var failover = (Stable with { Successors = [First, Here, Second, First] }).WithoutNode(First);
 
         Assert.NotNull(failover);
         Assert.Equal((int[])[Here, Here, Second, Second], failover.Holders);
         Assert.Equal((int[])[NoNode, First, NoNode, NoNode], failover.PreviousHolders);
 
         // The failed node is no longer the successor for another node's slots.
-        Assert.Null(failover.Without(Second));
+        Assert.Null(failover.WithoutNode(Second));
     }
 
     [Fact]
     public void Slot_without_a_successor_keeps_its_holder()
     {
-        Assert.Null(Stable.Without(First));
+        Assert.Null(Stable.WithoutNode(First));
         Assert.Equal(
-            (int[])[Here, First, Second, Second], (Stable with { Successors = [Here, First, Second, Second] }).Without(First)!.Holders);
+            (int[])[Here, First, Second, Second], (Stable with { Successors = [Here, First, Second, Second] }).WithoutNode(First)!.Holders);
     }
 
     private static SlotRouting Rules(ImmutableArray<int> holders, ImmutableArray<int> formers) =>

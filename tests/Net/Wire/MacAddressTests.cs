@@ -20,5 +20,5 @@ public sealed class MacAddressTests
     [InlineData(51, false, "00:00:5e:00:01:33")]
     [InlineData(255, true, "00:00:5e:00:02:ff")]
     public void Virtual_router_mac_follows_RFC_9568(byte id, bool v6, string expected) =>
-        Assert.Equal(expected, MacAddress.OfRouter(id, v6).ToString());
+        Assert.Equal(expected, MacAddress.ForVirtualRouter(id, v6).ToString());
 }

@@ -23,7 +23,7 @@ public sealed class FakeDataPlane : IDataPlane
     /// <summary>The filter and outcome of each request to kill sessions, in order.</summary>
     public ConcurrentQueue<(SessionFilter Which, SessionOutcome Outcome)> KillRequests { get; } = new();
 
-    /// <summary>What <see cref="Read"/> returns for servers.</summary>
+    /// <summary>What <see cref="ReadCounters"/> returns for servers.</summary>
     public ImmutableArray<ServerCounters> Servers { get; set; } = [];
 
     /// <summary>If set, opening any frontend throws this exception.</summary>
@@ -79,20 +79,20 @@ public sealed class FakeDataPlane : IDataPlane
 
     public void SetStopping(bool isStopping) => IsStopping = isStopping;
 
-    /// <summary>The open sessions that <see cref="Sessions"/> filters.</summary>
+    /// <summary>The open sessions that <see cref="ListSessions"/> filters.</summary>
     public ImmutableArray<SessionInfo> Open { get; set; } = [];
 
     public int KillSessions(SessionFilter which, SessionOutcome outcome = SessionOutcome.Killed)
     {
         KillRequests.Enqueue((which, outcome));
-        var killed = Sessions(which, int.MaxValue);
+        var killed = ListSessions(which, int.MaxValue);
         Open = Open.RemoveRange(killed);
         if (which == new SessionFilter(Backend: which.Backend))
             Servers = [.. Servers.Select(counters => counters.Backend == which.Backend ? counters with { Sessions = 0 } : counters)];
         return killed.Length;
     }
 
-    public ImmutableArray<SessionInfo> Sessions(SessionFilter which, int maxCount) =>
+    public ImmutableArray<SessionInfo> ListSessions(SessionFilter which, int maxCount) =>
     [
         .. Open.Where(session => (which.Id ?? session.Id) == session.Id
             && (which.Frontend ?? session.Frontend) == session.Frontend
@@ -118,11 +118,11 @@ public sealed class FakeDataPlane : IDataPlane
         while (entries.Count < maxCount && PendingStickChanges.TryDequeue(out var entry))
             entries.Add(entry);
 
-        MergeStick(entries);
+        MergeStickEntries(entries);
         return entries;
     }
 
-    public StickPage ReadStick(string? backend, StickCursor from, int maxCount)
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int maxCount)
     {
         StickEntry[] all =
         [
@@ -134,7 +134,7 @@ public sealed class FakeDataPlane : IDataPlane
             from.Place + maxCount < all.Length ? new StickCursor("", from.Place + maxCount) : null);
     }
 
-    public IReadOnlyList<StickEntry> MergeStick(IReadOnlyCollection<StickEntry> entries)
+    public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries)
     {
         if (!HasStickTables)
         {
@@ -148,13 +148,13 @@ public sealed class FakeDataPlane : IDataPlane
         return [];
     }
 
-    public IReadOnlyList<StickTableInfo> StickTables() =>
+    public IReadOnlyList<StickTableInfo> ListStickTables() =>
         [new StickTableInfo("app", new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromMinutes(30)), StickEntries.Count)];
 
-    /// <summary>Runs at the start of each <see cref="Read"/>.</summary>
+    /// <summary>Runs at the start of each <see cref="ReadCounters"/>.</summary>
     public Action? OnRead { get; set; }
 
-    public DataPlaneCounters Read()
+    public DataPlaneCounters ReadCounters()
     {
         OnRead?.Invoke();
         return Counters();
@@ -191,16 +191,16 @@ public sealed class FakeDataPlane : IDataPlane
             Memory = Memory,
         };
 
-    /// <summary>What <see cref="Read"/> returns for every frontend.</summary>
+    /// <summary>What <see cref="ReadCounters"/> returns for every frontend.</summary>
     public long FullPauses { get; set; }
     public long FullQueues { get; set; }
     public long AcceptPauses { get; set; }
     public ImmutableArray<long> Outcomes { get; set; } = [];
 
-    public KernelCounts Kernel { get; set; } = KernelCounts.None;
+    public ListenQueueCounters Kernel { get; set; } = ListenQueueCounters.None;
     public MemoryLoad Memory { get; set; }
 
-    /// <summary>What <see cref="Read"/> returns for the session log.</summary>
+    /// <summary>What <see cref="ReadCounters"/> returns for the session log.</summary>
     public long LostLogLines { get; set; }
 
     public void Dispose()

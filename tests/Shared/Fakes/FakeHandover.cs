@@ -35,7 +35,7 @@ public sealed class FakeHandover : IHandoverNetwork
         _released.TrySetResult();
     }
 
-    public async Task<Neighbour?> KeepAsync(VipSettings vip, TimeSpan lifetime)
+    public async Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime)
     {
         await RecordCall($"keep {vip.Name}");
         return IsSupported ? new Neighbour(IPAddress.Parse("10.77.0.11"), null) : null;
@@ -43,7 +43,7 @@ public sealed class FakeHandover : IHandoverNetwork
 
     public Task StopKeepingAsync(VipSettings vip, bool abort) => RecordCall($"{(abort ? "abort" : "forget")} {vip.Name}");
 
-    public Task<int> CountAsync(VipSettings vip)
+    public Task<int> CountConnectionsAsync(VipSettings vip)
     {
         Interlocked.Increment(ref _counts);
         return Task.FromResult(Connections);

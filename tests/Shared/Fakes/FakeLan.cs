@@ -124,7 +124,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
     /// <summary>The VIPs whose master was reported as failed, in order.</summary>
     public System.Collections.Concurrent.ConcurrentQueue<string> Suspected { get; } = new();
 
-    public void Suspect(string vip) => Suspected.Enqueue(vip);
+    public void SuspectOwner(string vip) => Suspected.Enqueue(vip);
 
     /// <summary>How many other nodes the cluster has.</summary>
     public int Others { get; private set; }

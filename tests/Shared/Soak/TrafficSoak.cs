@@ -64,14 +64,15 @@ internal sealed class TrafficSoak(int seed, int clientsPerMode)
                 each.Join();
             operators.Join();
             ReplacePools(plane, FullPool);
-            WaitUntil(faults, "all sessions have ended", () => plane.Read().Frontends.All(each => each.Sessions == 0));
+            WaitUntil(faults, "all sessions have ended", () => plane.ReadCounters().Frontends.All(each => each.Sessions == 0));
             WaitUntil(
                 faults,
                 "every connection was accepted",
-                () => plane.Read().Frontends.Sum(each => each.Total) == Interlocked.Read(ref _connected));
-            WaitUntil(faults, "no place at a server is taken", () => plane.Read().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
+                () => plane.ReadCounters().Frontends.Sum(each => each.Total) == Interlocked.Read(ref _connected));
+            WaitUntil(faults, "no place at a server is taken", () =>
+                plane.ReadCounters().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
             WaitUntil(faults, "no session holds a buffer or a pipe", () => plane.GetHeldResources() == (0, 0));
-            frontends = plane.Read().Frontends;
+            frontends = plane.ReadCounters().Frontends;
             foreach (var each in frontends.Where(each => each.Total != each.Outcomes.Sum()))
                 faults.Add($"{each.Frontend}: {each.Total} accepted, {each.Outcomes.Sum()} ended");
             _serversStop.Cancel();

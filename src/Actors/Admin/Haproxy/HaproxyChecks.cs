@@ -29,7 +29,7 @@ internal static partial class HaproxyChecks
         yield return ("check_duration", Math.Round(state.Last.Duration.TotalMilliseconds));
         yield return ("check_rise", check.Rise);
         yield return ("check_fall", check.Fall);
-        yield return ("check_health", HealthOf(state.State, check));
+        yield return ("check_health", GetHealthCounter(state.State, check));
         yield return ("last_chk", text);
         if (StatusCodePattern().Match(text) is { Success: true } status)
             yield return ("check_code", int.Parse(status.Groups[1].Value, CultureInfo.InvariantCulture));
@@ -54,7 +54,7 @@ internal static partial class HaproxyChecks
             : (last.Code == ProbeCode.L7ROLE ? ProbeCode.L7OKC : last.Code, last.Detail);
 
     // HAProxy's health counter runs from 0 to rise + fall - 1. Below rise, the server is down.
-    private static int HealthOf(HealthState state, CheckSettings check) => state switch
+    private static int GetHealthCounter(HealthState state, CheckSettings check) => state switch
     {
         HealthState.Up or HealthState.Draining or HealthState.Standby => check.Rise + check.Fall - 1,
         HealthState.GoingDown => Math.Max(check.Rise, check.Rise + check.Fall - 2),

@@ -59,5 +59,5 @@ public static class HaproxyColumns
     public static int IndexOf(string column) => IndexByName[column];
 
     /// <summary>Returns the value of a column in a line. It is empty where HAProxy has no value either.</summary>
-    public static string Of(this ImmutableArray<string> line, string column) => line[IndexOf(column)];
+    public static string GetValue(this ImmutableArray<string> line, string column) => line[IndexOf(column)];
 }

@@ -16,7 +16,7 @@ public static class HaproxyCsv
         foreach (var line in lines)
         {
             foreach (var value in line)
-                text.Append(Quoted(value)).Append(',');
+                text.Append(QuoteIfNeeded(value)).Append(',');
             text.Append('\n');
         }
 
@@ -24,6 +24,6 @@ public static class HaproxyCsv
     }
 
     // Quotes as RFC 4180 specifies and as HAProxy does.
-    private static string Quoted(string value) =>
+    private static string QuoteIfNeeded(string value) =>
         value.AsSpan().ContainsAny(",\"\r\n") ? $"\"{value.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : value;
 }

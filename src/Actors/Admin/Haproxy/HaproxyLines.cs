@@ -39,7 +39,7 @@ public static class HaproxyLines
     /// </summary>
     /// <param name="tables">The health state, by backend.</param>
     /// <param name="time">The clock of the server histories in the tables.</param>
-    public static ImmutableArray<ImmutableArray<string>> Of(
+    public static ImmutableArray<ImmutableArray<string>> Build(
         ServiceSettings settings,
         DataPlaneCounters counters,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables,
@@ -48,7 +48,7 @@ public static class HaproxyLines
         var lines = ImmutableArray.CreateBuilder<ImmutableArray<string>>();
         var frontends = counters.Frontends.ToLookup(each => each.Frontend);
         foreach (var (frontend, i) in settings.Frontends.Select((each, i) => (each, i)))
-            lines.Add(Frontend(frontend, i, frontends[frontend.Name].FirstOrDefault()).ToLine());
+            lines.Add(BuildFrontendLine(frontend, i, frontends[frontend.Name].FirstOrDefault()).ToLine());
 
         var all = counters.Servers.ToLookup(each => each.Backend);
         var backends = counters.Backends.ToLookup(each => each.Backend);
@@ -63,18 +63,19 @@ public static class HaproxyLines
             foreach (var (server, n) in backend.Servers.Select((each, n) => (each, n)))
             {
                 var state = states.GetValueOrDefault(server.Name);
-                lines.Add(Server(backend, server, id, n + 1, servers.GetValueOrDefault(server.Name), state, isHttp)
+                lines.Add(BuildServerLine(backend, server, id, n + 1, servers.GetValueOrDefault(server.Name), state, isHttp)
                     .With(HaproxyChecks.Of(backend, server, state, time)).ToLine());
             }
 
-            var whole = Backend(backend, id, servers.Values, backends[backend.Name].FirstOrDefault(), table?.Servers ?? [], isHttp);
+            var whole =
+                BuildBackendLine(backend, id, servers.Values, backends[backend.Name].FirstOrDefault(), table?.Servers ?? [], isHttp);
             lines.Add(whole.With(HaproxyChecks.Of(table?.History, time)).ToLine());
         }
 
         return lines.ToImmutable();
     }
 
-    private static HaproxyLineBuilder Frontend(FrontendSettings frontend, int index, FrontendCounters? read) =>
+    private static HaproxyLineBuilder BuildFrontendLine(FrontendSettings frontend, int index, FrontendCounters? read) =>
         new HaproxyLineBuilder
         {
             ["pxname"] = frontend.Name,
@@ -87,7 +88,7 @@ public static class HaproxyLines
             ["bout"] = read?.BytesOut ?? 0,
             ["dreq"] = read?.Denied ?? 0,
             ["dresp"] = 0,
-            ["ereq"] = read is null ? 0 : read.OutcomeOf(SessionOutcome.BadHeader) + read.BadRequests,
+            ["ereq"] = read is null ? 0 : read.GetOutcomeCount(SessionOutcome.BadHeader) + read.BadRequests,
             ["status"] = read is { IsOpen: true } ? "OPEN" : "STOP",
             ["pid"] = 1,
             ["iid"] = index + 1,
@@ -102,7 +103,7 @@ public static class HaproxyLines
             ["conn_tot"] = read?.Total ?? 0,
             ["dcon"] = 0,
             ["dses"] = 0,
-            ["eint"] = read?.OutcomeOf(SessionOutcome.NoResources) ?? 0,
+            ["eint"] = read?.GetOutcomeCount(SessionOutcome.NoResources) ?? 0,
             ["-"] = "-",
         }.With(frontend.Http is null || read is null ? [] :
         [
@@ -113,7 +114,7 @@ public static class HaproxyLines
             .. StatusClassColumns.Zip(read.Answers, (column, count) => (column, (object)count)),
         ]);
 
-    private static HaproxyLineBuilder Server(
+    private static HaproxyLineBuilder BuildServerLine(
         BackendSettings backend,
         ServerSettings server,
         int id,
@@ -157,7 +158,7 @@ public static class HaproxyLines
             ["mode"] = isHttp ? "http" : "tcp",
         }.With(Exchanges(read?.Exchanges ?? new(), isHttp));
 
-    private static HaproxyLineBuilder Backend(
+    private static HaproxyLineBuilder BuildBackendLine(
         BackendSettings backend,
         int id,
         IEnumerable<ServerCounters> servers,

@@ -17,12 +17,12 @@ internal sealed class AssignmentProblem(long[][] costs, int unit, int[] weights,
     public long[] Loads => loads;
 
     /// <summary>The anti-affinity group of each item, or -1 for none. Items of one group should be on different bins.</summary>
-    public int[] Groups { get; init; } = Ungrouped(costs.Length);
+    public int[] Groups { get; init; } = CreateUngrouped(costs.Length);
 
     /// <summary>The number of items already placed, by group and bin. Grows as items are placed.</summary>
     public int[][] GroupCounts { get; init; } = [];
 
-    private static int[] Ungrouped(int items)
+    private static int[] CreateUngrouped(int items)
     {
         var groups = new int[items];
         Array.Fill(groups, -1);

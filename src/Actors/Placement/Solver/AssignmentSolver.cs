@@ -50,8 +50,8 @@ internal sealed class AssignmentSolver
         for (var bin = 0; bin < assignment._bins; bin++)
             assignment.UpdateMoveCosts(bin);
 
-        while (assignment.FindChain() is var end and >= 0)
-            assignment.ApplyChain(end);
+        while (assignment.FindMoveChain() is var end and >= 0)
+            assignment.ApplyMoveChain(end);
 
         return assignment._binOf;
     }
@@ -70,7 +70,7 @@ internal sealed class AssignmentSolver
                 [.. _problem.GroupCounts[group.Key].Select(count => (long)count)]));
             for (var i = 0; i < items.Length; i++)
             {
-                Put(items[i], apart[i]);
+                AssignItem(items[i], apart[i]);
                 _problem.Loads[apart[i]] += _problem.Unit;
             }
         }
@@ -130,7 +130,7 @@ internal sealed class AssignmentSolver
 
     /// <summary>Runs Bellman-Ford from all bins simultaneously. Each bin starts with the gain of removing one item.</summary>
     /// <returns>The bin where the cheapest chain of moves ends, or -1 if no chain lowers the cost.</returns>
-    private int FindChain()
+    private int FindMoveChain()
     {
         Array.Fill(_distance, Unreached);
         for (var bin = 0; bin < _bins; bin++)
@@ -178,14 +178,14 @@ internal sealed class AssignmentSolver
         foreach (var item in _grouped)
         {
             var (a, counts, costs) = (_binOf[item], _problem.GroupCounts[_problem.Groups[item]], _problem.Costs[item]);
-            var cell = Cell(_problem.Groups[item], a);
+            var cell = GroupBinIndex(_problem.Groups[item], a);
             relaxed |= Relax(a, cell, -1, -GroupPenalty(counts[a] - 1)) | Relax(cell, a, -1, GroupPenalty(counts[a]));
             for (var b = 0; b < _bins; b++)
             {
                 if (b != a && costs[b] != PlacementCost.Forbidden)
                 {
                     // Relaxes both into the cell and directly to the bin, because only cells with an item to push on have outgoing edges.
-                    relaxed |= Relax(cell, Cell(_problem.Groups[item], b), item, costs[b] - costs[a])
+                    relaxed |= Relax(cell, GroupBinIndex(_problem.Groups[item], b), item, costs[b] - costs[a])
                         | Relax(cell, b, item, costs[b] - costs[a] + GroupPenalty(counts[b]));
                 }
             }
@@ -205,9 +205,9 @@ internal sealed class AssignmentSolver
 
     private static Int128 GroupPenalty(int others) => (Int128)((2 * others) + 1) << GroupShift;
 
-    private int Cell(int group, int bin) => _bins * (1 + group) + bin;
+    private int GroupBinIndex(int group, int bin) => _bins * (1 + group) + bin;
 
-    private void ApplyChain(int end)
+    private void ApplyMoveChain(int end)
     {
         // Reads the whole chain before moving any item.
         var moves = new List<(int Item, int To)>();
@@ -226,7 +226,7 @@ internal sealed class AssignmentSolver
         }
 
         foreach (var (item, to) in moves)
-            Put(item, to, _binOf[item]);
+            AssignItem(item, to, _binOf[item]);
 
         _problem.Loads[start % _bins] -= _problem.Unit;
         _problem.Loads[end] += _problem.Unit;
@@ -234,7 +234,7 @@ internal sealed class AssignmentSolver
             UpdateMoveCosts(bin);
     }
 
-    private void Put(int item, int to, int from = -1)
+    private void AssignItem(int item, int to, int from = -1)
     {
         _binOf[item] = to;
         if (_problem.Groups[item] is var group and >= 0)

@@ -14,21 +14,21 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
     private readonly ImmutableArray<PlannerNode> _lacking = [.. nodes.Where(node => !node.MissingVips.IsEmpty || !node.Gaps.IsEmpty)];
 
     /// <summary>Returns the fitness for the VIP, by node index.</summary>
-    public Fitness[] Of(VipSettings vip)
+    public Fitness[] GetRow(VipSettings vip)
     {
         // A space is a safe separator for the cache key, because names contain no spaces.
         var idle = string.Join(' ', _partlyIdle.Where(node => node.UnavailableVips.Contains(vip.Name)).Select(node => node.Name));
         var lacking = string.Join(' ', _lacking.Select(node => (node.MissingVips.Contains(vip.Name), node.Gaps.ContainsKey(vip.Name))));
         var key = (string.Join(' ', vip.Requires), string.Join(' ', vip.Track), string.Join(' ', vip.Eligible), idle, lacking);
         if (!_rows.TryGetValue(key, out var row))
-            _rows[key] = row = RowFor(vip);
+            _rows[key] = row = ComputeRow(vip);
 
         return row;
     }
 
     // A node that lacks some of the VIP's ports or backends is ranked only if the VIP would otherwise have no successor. It then ranks
     // last, and can at least serve the remaining ports.
-    private Fitness[] RowFor(VipSettings vip)
+    private Fitness[] ComputeRow(VipSettings vip)
     {
         Fitness[] row = [.. nodes.Select(node => IsEligible(node) ? node.FitnessFor(vip) : None)];
         var able = nodes.Where((node, i) => row[i] is <= Fitness.ZeroWeight or Fitness.Drained && node.Reachable && !node.Stopping).Count();
@@ -40,7 +40,7 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
 
     /// <summary>Returns the indices of the nodes with the best fitness, in order.</summary>
     /// <param name="except">The index of a node to exclude, or -1 for none.</param>
-    public static List<int> Fittest(Fitness[] row, int except = -1)
+    public static List<int> FindFittestNodes(Fitness[] row, int except = -1)
     {
         var (best, found) = (None, new List<int>(row.Length));
         for (var node = 0; node < row.Length; node++)

@@ -12,7 +12,7 @@ internal static class PlacementCost
     // Enough for the sum over a chain of moves, which has at most as many moves as there are nodes plus grouped VIPs.
     private const int BitsPerPart = 13;
 
-    public static long Of(bool moves, bool missesHome, bool leavesPlan, bool homeFirst = false)
+    public static long Compute(bool moves, bool missesHome, bool leavesPlan, bool homeFirst = false)
     {
         var (first, second) = homeFirst ? (missesHome, moves) : (moves, missesHome);
         return (first ? 1L << (2 * BitsPerPart) : 0) + (second ? 1L << BitsPerPart : 0) + (leavesPlan ? 1L : 0);

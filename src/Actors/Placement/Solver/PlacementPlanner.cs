@@ -14,7 +14,7 @@ namespace HaActors.Actors.Placement.Solver;
 public static class PlacementPlanner
 {
     /// <summary>The plan for the input; <see cref="PlannerInput.Last"/> itself if nothing would change.</summary>
-    public static Plan Make(PlannerInput input) => Decide(input).Plan;
+    public static Plan CreatePlan(PlannerInput input) => Decide(input).Plan;
 
     /// <summary>Makes a plan within the input's move limit, and counts the deferred moves.</summary>
     public static PlanDecision Decide(PlannerInput input)
@@ -36,7 +36,7 @@ public static class PlacementPlanner
             Members = input.Nodes.Select(node => node.Name).ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = input.Last == Plan.None ? input.Now.ToUnixTimeSeconds() : input.Last.Origin,
         };
-        return new PlanDecision(plan.SamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);
+        return new PlanDecision(plan.HasSamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);
     }
 
     // A VIP whose ranking has not changed keeps the reason from the earlier plan.
@@ -44,7 +44,7 @@ public static class PlacementPlanner
     {
         Rankings = plan.Rankings.ToImmutableSortedDictionary(
             pair => pair.Key,
-            pair => last.Rankings.TryGetValue(pair.Key, out var before) && before.SamePlacement(pair.Value)
+            pair => last.Rankings.TryGetValue(pair.Key, out var before) && before.HasSamePlacement(pair.Value)
                 ? before
                 : pair.Value,
             StringComparer.Ordinal),
@@ -54,7 +54,8 @@ public static class PlacementPlanner
     {
         foreach (var placements in HeaviestFirst(board.Vips.Where(placement => !placement.Frozen)))
         {
-            Assign(board, placements, board.Loads, board.GroupCounts, PlannerState.OwnerCandidates, (placement, node) => PlacementCost.Of(
+            Assign(board, placements, board.Loads, board.GroupCounts, PlannerState.OwnerCandidates,
+                (placement, node) => PlacementCost.Compute(
                 Differs(placement.Successor, node), Differs(placement.Home, node), Differs(placement.LastOwner, node), returnHome));
         }
     }
@@ -71,8 +72,8 @@ public static class PlacementPlanner
                 placements,
                 loads,
                 counts,
-                placement => FitnessTable.Fittest(placement.Fitness, owner),
-                (placement, node) => PlacementCost.Of(
+                placement => FitnessTable.FindFittestNodes(placement.Fitness, owner),
+                (placement, node) => PlacementCost.Compute(
                     placement.LastOwner == owner && Differs(placement.LastRunnerUp, node), Differs(placement.Home, node), false));
         }
     }

@@ -9,9 +9,9 @@ namespace HaActors.Actors.Placement.Solver;
 /// <param name="Drains">Nodes that should own no VIPs.</param>
 internal sealed record PlanConstraints(ImmutableSortedDictionary<string, string> Pins, ImmutableSortedSet<string> Drains)
 {
-    public static PlanConstraints Of(Plan plan) => new(plan.Pins, plan.Drains);
+    public static PlanConstraints From(Plan plan) => new(plan.Pins, plan.Drains);
 
-    public static PlanConstraints Of(OperatorIntent intent) => new(intent.Pins, intent.Drains);
+    public static PlanConstraints From(OperatorIntent intent) => new(intent.Pins, intent.Drains);
 
     public bool AreFollowedBy(Plan plan) => Pins.SequenceEqual(plan.Pins) && Drains.SetEquals(plan.Drains);
 }

@@ -40,7 +40,7 @@ internal static class SyncGroupPlanning
             select KeyValuePair.Create(vip.Name, rankings[first]));
 
     // A node that has only some VIPs of the group stays eligible as a last resort, because it is possible that no node has all of them.
-    private static PlannerNode JoinGaps(PlannerNode node, string first, HashSet<string> names)
+    private static PlannerNode MergeGroupGaps(PlannerNode node, string first, HashSet<string> names)
     {
         var gap = names.Order(StringComparer.Ordinal)
             .Select(vip => node.MissingVips.Contains(vip) ? $"VIP {vip}" : node.Gaps.GetValueOrDefault(vip))
@@ -64,7 +64,7 @@ internal static class SyncGroupPlanning
             Owners = CollapseEntries(input.Owners),
             ExternalMasters = CollapseEntries(input.ExternalMasters),
             FlappingVips = input.FlappingVips.Overlaps(names) ? input.FlappingVips.Add(first.Name) : input.FlappingVips,
-            Nodes = [.. input.Nodes.Select(node => JoinGaps(node, first.Name, names))
+            Nodes = [.. input.Nodes.Select(node => MergeGroupGaps(node, first.Name, names))
                 .Select(node =>
                     node.UnavailableVips.Overlaps(names) ? node with { UnavailableVips = node.UnavailableVips.Add(first.Name) } : node)],
         };

@@ -37,10 +37,10 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly TrafficServices _services;
     private readonly Dictionary<string, HostAddress> _addresses = [];
     private readonly ServerTransitionTracker _changes;
-    private readonly ServerTimes _times;
+    private readonly ServerStateTimes _times;
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private BackendSettings _backend;
-    private ServerAdmin _admin;
+    private ServerAdminStates _admin;
     private bool _isNew;
     private HashSet<string> _replicas = [];
     private IDisposable? _names;
@@ -58,8 +58,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var backend = latest.Value!;
         (_backend, _node, _services, _isNew) = (backend, node, services, isNew);
         (_changes, _admin) =
-            (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdmin(backend, services));
-        _times = new ServerTimes(backend, services.HealthStates, services.Time);
+            (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdminStates(backend, services));
+        _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
 
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<OverrideTable>(SetOverrides);
@@ -81,7 +81,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        WatchNames();
+        WatchDnsNames();
         foreach (var server in _backend.Servers)
         {
             _addresses[server.Name] = _services.Names.Find(server.Lookup);
@@ -96,7 +96,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _names?.Dispose();
 
-    private void WatchNames()
+    private void WatchDnsNames()
     {
         var self = Self;
         using var previous = _names;
@@ -107,8 +107,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         var (removed, added) = (Except(_backend, next), Except(next, _backend));
         _changes.UpdateServers(next, removed, added);
-        (_backend, _admin) = (next, new ServerAdmin(next, _services));
-        WatchNames();
+        (_backend, _admin) = (next, new ServerAdminStates(next, _services));
+        WatchDnsNames();
         foreach (var server in removed)
         {
             _addresses.Remove(server.Name);
@@ -198,11 +198,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _updatePending = _durationUpdatePending = false;
         Timers.Cancel(nameof(FirstResultsDelay));
         var changes = _changes.Update(StateOf, _admin.StateOf);
-        var candidates = _backend.Servers.Select(Candidate).ToList();
-        var eligible = candidates.ConvertAll(UncheckedServers.AsConfigured);
-        if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.AwaitsActive(eligible))
+        var candidates = _backend.Servers.Select(CreateCandidate).ToList();
+        var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
+        if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible))
             eligible.RemoveAll(server => server.Settings.Backup);
-        var pool = PoolBuilder.PoolOf(_backend, eligible, _node.Address);
+        var pool = PoolBuilder.Build(_backend, eligible, _node.Address);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
         // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The same applies while
         // only a sample server is checked, because that server must not get all the clients.
@@ -228,8 +228,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var failed = pool.Servers.IsEmpty && !starting && _backend.NeedsServers;
         var histories = _services.HealthStates.Backends;
         if (!starting || !pool.Servers.IsEmpty)
-            histories[_backend.Name] = ServerHistory.After(histories.GetValueOrDefault(_backend.Name), !failed, _services.Time);
-        Context.Parent.Tell(new HealthMessages.BackendChanged(_backend.Name, failed, [.. candidates.Select(Row)])
+            histories[_backend.Name] = ServerHistory.CreateNext(histories.GetValueOrDefault(_backend.Name), !failed, _services.Time);
+        Context.Parent.Tell(new HealthMessages.BackendChanged(_backend.Name, failed, [.. candidates.Select(BuildServerRow)])
         {
             History = histories.GetValueOrDefault(_backend.Name),
             IsDiscoveryPending = _backend.IsDiscoveryPending,
@@ -246,8 +246,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// </summary>
     private void UseOptimisticPool(IEnumerable<ServerCandidate> candidates)
     {
-        var assumed = candidates.Select(server => RoleOf(server.Settings) is null ? UncheckedServers.AsLastResort(server) : server);
-        var pool = PoolBuilder.PoolOf(_backend, assumed, _node.Address);
+        var assumed = candidates.Select(server => RoleOf(server.Settings) is null ? UncheckedServers.AssumeUpAsLastResort(server) : server);
+        var pool = PoolBuilder.Build(_backend, assumed, _node.Address);
         if (pool == _optimisticPool)
             return;
         try
@@ -293,7 +293,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Returns the server's effective state after its check, agent, slow start and operator overrides.</summary>
-    private ServerCandidate Candidate(ServerSettings server)
+    private ServerCandidate CreateCandidate(ServerSettings server)
     {
         var maxConnections = _changes.ApplySlowStart(server, _admin.MaxConnectionsOf(server));
         return new ServerCandidate(
@@ -314,7 +314,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         else if (_pool is null || !_pool.Servers.Select(server => server.Name).SequenceEqual(pool.Servers.Select(server => server.Name)))
             _log.Info("Backend {0} uses {1}", _backend.Name, Names());
 
-        string Names() => InitialCheckPolicy.AreSummarized(pool.Servers.Length)
+        string Names() => InitialCheckPolicy.ShouldSummarize(pool.Servers.Length)
             ? $"{pool.Servers.Length} of {_backend.Servers.Length} servers"
             : string.Join(' ', pool.Servers.Select(server => server.Name));
     }
@@ -351,7 +351,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         return _admin.AgentDownReason(server) is { } reason ? last with { Detail = $"agent: {reason}" } : last;
     }
 
-    private HealthMessages.BackendServer Row(ServerCandidate candidate)
+    private HealthMessages.BackendServer BuildServerRow(ServerCandidate candidate)
     {
         var server = candidate.Settings;
         var check = _checks.GetValueOrDefault(server.Name);

@@ -14,7 +14,7 @@ public static class PoolBuilder
     /// selected, or draining, still accept their sticky sessions.
     /// </summary>
     /// <param name="own">This node's address. Servers on it or on a loopback address are local.</param>
-    public static ServerPool PoolOf(BackendSettings backend, IEnumerable<ServerCandidate> servers, IPAddress own)
+    public static ServerPool Build(BackendSettings backend, IEnumerable<ServerCandidate> servers, IPAddress own)
     {
         var usable = servers.Where(server => server.IsUsable).ToList();
         var open = usable.Where(server => server.AcceptsNewSessions).ToList();
@@ -25,18 +25,19 @@ public static class PoolBuilder
         var chosen = local.Count > 0 ? backend.Balancing.Spill ? active : local
             : active.Count > 0 ? active
             : backend.Balancing.AllBackups ? open : open.Take(1).ToList();
-        return new ServerPool(backend, [.. chosen.Select(server => Entry(server, overflow: local.Count > 0 && !local.Contains(server)))])
+        return new ServerPool(
+            backend, [.. chosen.Select(server => ToPoolServer(server, overflow: local.Count > 0 && !local.Contains(server)))])
         {
             Members = backend.Servers,
             BoundOnly =
             [
                 .. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance)
-                    .Select(server => Entry(server, overflow: false)),
+                    .Select(server => ToPoolServer(server, overflow: false)),
             ],
         };
     }
 
-    private static PoolServer Entry(ServerCandidate server, bool overflow) =>
+    private static PoolServer ToPoolServer(ServerCandidate server, bool overflow) =>
         new(server.Settings, server.Address!) { Weight = server.Weight, Overflow = overflow };
 }
 

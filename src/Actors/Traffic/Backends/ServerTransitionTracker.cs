@@ -59,8 +59,8 @@ internal sealed class ServerTransitionTracker(BackendSettings backend, HealthSta
                 new LastServerState(
                     isUp,
                     serves,
-                    ServerHistory.After(before?.History, serves, time),
-                    SlowStartAfter(before, serves, server.Health.SlowStart)));
+                    ServerHistory.CreateNext(before?.History, serves, time),
+                    GetSlowStartTimestamp(before, serves, server.Health.SlowStart)));
         }
 
         return changes;
@@ -72,7 +72,7 @@ internal sealed class ServerTransitionTracker(BackendSettings backend, HealthSta
         foreach (var server in removed)
             _lastStates.Remove(server.Name);
         foreach (var server in backend.IsDiscoveryPending ? [] : added)
-            Store(server, new LastServerState(false, false, ServerHistory.After(null, false, time), null));
+            Store(server, new LastServerState(false, false, ServerHistory.CreateNext(null, false, time), null));
         backend = next;
     }
 
@@ -95,7 +95,7 @@ internal sealed class ServerTransitionTracker(BackendSettings backend, HealthSta
     /// <summary>Returns null before the server's first result.</summary>
     public ServerHistory? HistoryOf(ServerSettings server) => _lastStates.GetValueOrDefault(server.Name)?.History;
 
-    private long? SlowStartAfter(LastServerState? before, bool serves, TimeSpan slowStart) =>
+    private long? GetSlowStartTimestamp(LastServerState? before, bool serves, TimeSpan slowStart) =>
         before is null || !serves || slowStart == TimeSpan.Zero ? null
         : before.Serves ? before.SlowStartSince
         : time.GetTimestamp();

@@ -29,7 +29,7 @@ internal sealed class TemplateActor : ReplicatedTableActor<TemplateAssignment>
 
     protected override void PostStop() => _templates.Changed -= _onChanged;
 
-    protected override IEnumerable<TemplateAssignment> ReadAll() => _templates.InUse();
+    protected override IEnumerable<TemplateAssignment> ReadAll() => _templates.GetUsedAssignments();
 
     protected override bool IsValid(TemplateAssignment entry) => entry.IsValid();
 

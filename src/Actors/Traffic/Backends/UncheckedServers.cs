@@ -8,7 +8,7 @@ namespace HaActors.Actors.Traffic.Backends;
 internal static class UncheckedServers
 {
     /// <summary>Counts a server as up if its <c>init-state</c> says so.</summary>
-    public static ServerCandidate AsConfigured(ServerCandidate server) =>
+    public static ServerCandidate ApplyInitState(ServerCandidate server) =>
         server is { State: HealthState.Starting, Settings.Health.InitState: InitState.Up or InitState.FullyUp }
             ? server with { State = HealthState.Up }
             : server;
@@ -17,13 +17,13 @@ internal static class UncheckedServers
     /// Counts a server as up because the alternative is to refuse the client. That does not hold for a server whose sessions must end
     /// when its check fails: such a check usually selects a role, such as the primary of a database.
     /// </summary>
-    public static ServerCandidate AsLastResort(ServerCandidate server) =>
+    public static ServerCandidate AssumeUpAsLastResort(ServerCandidate server) =>
         server is { State: HealthState.Starting, Settings.Health: { InitState: InitState.Auto, ShutdownSessions: false } }
             ? server with { State = HealthState.Up }
             : server;
 
     /// <summary>True if no active server takes sessions yet, but one may after its first check.</summary>
-    public static bool AwaitsActive(IEnumerable<ServerCandidate> servers)
+    public static bool IsActiveServerPending(IEnumerable<ServerCandidate> servers)
     {
         var active = servers.Where(server => !server.Settings.Backup).ToList();
         return !active.Exists(server => server is { IsUsable: true, AcceptsNewSessions: true })

@@ -16,10 +16,10 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         : base("failed requests", context)
     {
         (_table, _plane) = (new FailureTable(context.Node, context.Time), plane);
-        Receive<Poll>(_ => Collect());
+        Receive<Poll>(_ => CollectFailures());
         Receive<DiagnosisMessages.GetFailures>(_ =>
         {
-            Collect();
+            CollectFailures();
             Sender.Tell(new DiagnosisMessages.FailureGroups(_table.Read()));
         });
         Receive<DiagnosisMessages.TraceRoute>(trace => Sender.Tell(new DiagnosisMessages.Route(plane.TraceRoute(trace.Query))));
@@ -42,7 +42,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
             _table.Merge(entry);
     }
 
-    private void Collect()
+    private void CollectFailures()
     {
         if (_plane.TakeFailures() is { IsEmpty: false } failures)
             Publish([.. failures.Select(_table.Add)]);

@@ -32,7 +32,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         Receive<TrafficMessages.BanClient>(BanForLimit);
         Receive<ClientMessages.AddBan>(Add);
         Receive<ClientMessages.RemoveBan>(Remove);
-        Receive<ClientMessages.GetBans>(_ => List());
+        Receive<ClientMessages.GetBans>(_ => ListBans());
         Receive<ExpireBans>(_ => RemoveExpired());
         Receive<Save>(_ => SaveChanges());
     }
@@ -64,19 +64,19 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
             Apply(ban);
     }
 
-    private void List()
+    private void ListBans()
     {
-        var bans = ActiveBans.Take(Listing.MaxRows + 1).ToList();
-        var rows = bans.Take(Listing.MaxRows).Select(Row);
-        Sender.Tell(new ClientMessages.BanTable([.. rows]) { IsTruncated = bans.Count > Listing.MaxRows });
+        var bans = ActiveBans.Take(RowLimitedReply.MaxRows + 1).ToList();
+        var rows = bans.Take(RowLimitedReply.MaxRows).Select(BuildRow);
+        Sender.Tell(new ClientMessages.BanTable([.. rows]) { IsTruncated = bans.Count > RowLimitedReply.MaxRows });
     }
 
     private bool Apply(Ban ban)
     {
-        if (_registry.IsFull && _registry.Of(ban.Parsed!.Value) is null)
+        if (_registry.IsFull && _registry.Find(ban.Parsed!.Value) is null)
         {
             if (!_hasDiscarded)
-                ReportBound(_node, TableFullText);
+                ReportLimitReached(_node, TableFullText);
             _hasDiscarded = true;
             return false;
         }
@@ -95,7 +95,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         if (!Apply(ban))
             return false;
 
-        Publish([_registry.Of(ban.Parsed!.Value)!]);
+        Publish([_registry.Find(ban.Parsed!.Value)!]);
         return true;
     }
 
@@ -118,7 +118,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     private void RemoveExpired()
     {
         if (_registry.IsFull)
-            ReportBound(_node, TableFullText);
+            ReportLimitReached(_node, TableFullText);
         _registry.RemoveExpired(_table, Now);
 
         // Ask the peers for the discarded bans only when 10% of the table is free. Otherwise, during a long flood, every free entry would
@@ -126,7 +126,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         if (_hasDiscarded && _registry.All.Count <= _registry.Capacity * 0.9)
         {
             _hasDiscarded = false;
-            RequestCopies();
+            RequestFullCopies();
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     private void BanForLimit(TrafficMessages.BanClient client)
     {
         var ban = _registry.CreateEntry(client.Network, Now, client.Time, _node, client.Cause);
-        if (_registry.Of(client.Network) is not { IsLifted: false } known || known.EndUnixMs < ban.EndUnixMs)
+        if (_registry.Find(client.Network) is not { IsLifted: false } known || known.EndUnixMs < ban.EndUnixMs)
             ApplyAndPublish(ban);
     }
 
@@ -147,16 +147,16 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
             return;
         }
 
-        Log.Info("{0} is banned until {1}: {2}", ban.Network, EndOf(ban), ban.Cause);
-        AcknowledgeWhenSaved($"{ban.Network} is banned until {EndOf(ban)}; existing connections continue");
+        Log.Info("{0} is banned until {1}: {2}", ban.Network, FormatExpiry(ban), ban.Cause);
+        AcknowledgeWhenSaved($"{ban.Network} is banned until {FormatExpiry(ban)}; existing connections continue");
     }
 
     private void Remove(ClientMessages.RemoveBan command)
     {
-        if (_registry.Of(command.Network) is not { IsLifted: false } ban || ban.EndUnixMs <= Now.ToUnixTimeMilliseconds())
+        if (_registry.Find(command.Network) is not { IsLifted: false } ban || ban.EndUnixMs <= Now.ToUnixTimeMilliseconds())
         {
             var covering = ActiveBans.FirstOrDefault(each => each.Parsed!.Value.Contains(command.Network.BaseAddress));
-            var text = $"{Networks.TextOf(command.Network)} is not banned";
+            var text = $"{Networks.Format(command.Network)} is not banned";
             Sender.Tell(covering is null
                 ? new AdminMessages.ChangeResult(false, text) { IsRedundant = true }
                 : new AdminMessages.ChangeResult(false, $"{text} individually, but {covering.Network} is"));
@@ -168,10 +168,11 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         AcknowledgeWhenSaved($"{ban.Network} is no longer banned");
     }
 
-    private static string EndOf(Ban ban) => DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
+    private static string FormatExpiry(Ban ban) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
 
-    private static ClientMessages.BanRow Row(Ban ban) =>
-        new(ban.Network, EndOf(ban), DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node, ban.Cause);
+    private static ClientMessages.BanRow BuildRow(Ban ban) =>
+        new(ban.Network, FormatExpiry(ban), DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node,
+            ban.Cause);
 
     private sealed class Save : INodeMessage
     {

@@ -20,14 +20,14 @@ public sealed class BanRegistry
     /// <summary>All active and lifted bans, unordered.</summary>
     public IReadOnlyCollection<Ban> All => _bans.Values;
 
-    public Ban? Of(IPNetwork network) => _bans.GetValueOrDefault(network);
+    public Ban? Find(IPNetwork network) => _bans.GetValueOrDefault(network);
 
     /// <summary>Creates a ban entry whose timestamp is later than that of the network's current entry.</summary>
     public Ban CreateEntry(IPNetwork network, DateTimeOffset now, TimeSpan time, string node, string cause)
     {
-        var set = Math.Max(now.ToUnixTimeMilliseconds(), (Of(network)?.SetUnixMs ?? 0) + 1);
+        var set = Math.Max(now.ToUnixTimeMilliseconds(), (Find(network)?.SetUnixMs ?? 0) + 1);
         return new Ban(
-            Networks.TextOf(network),
+            Networks.Format(network),
             set,
             set + (long)time.TotalMilliseconds,
             false,
@@ -40,7 +40,7 @@ public sealed class BanRegistry
     public bool TryMerge(Ban ban, BanTable table, DateTimeOffset now)
     {
         var network = ban.Parsed!.Value;
-        var known = Of(network);
+        var known = Find(network);
         if (ban.KeptUnixMs <= now.ToUnixTimeMilliseconds() || (known is null && IsFull))
             return false;
 

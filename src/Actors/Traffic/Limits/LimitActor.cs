@@ -43,7 +43,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
             ReplicateCounts();
             ProcessHits();
         });
-        Receive<ClientMessages.GetLimits>(_ => Sender.Tell(new ClientMessages.LimitTable([.. guard.Read().Select(Row)])));
+        Receive<ClientMessages.GetLimits>(_ => Sender.Tell(new ClientMessages.LimitTable([.. guard.ReadLimits().Select(BuildRow)])));
     }
 
     public static Props Props(ReplicationContext context, ClientGuard guard, TimeSpan interval) =>
@@ -70,13 +70,13 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         if (_unmatched.Values.Any(_guard.TryMergeCounts))
         {
             _unmatched.Clear();
-            RequestCopies();
+            RequestFullCopies();
         }
 
         Publish(_guard.TakeChangedCounts());
         foreach (var (frontend, limit) in _guard.SweepCounts())
         {
-            ReportBound(
+            ReportLimitReached(
                 $"{frontend}/{limit.Name}",
                 $"Limit {limit.Name} of frontend {frontend} has too many clients for its size of {limit.Size}, so some are not counted. "
                 + $"Raise ha.frontends.{frontend}.limits.{limit.Name}.size.");
@@ -86,7 +86,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private void ProcessHits()
     {
         if (_time.GetElapsedTime(_minuteStart) >= Minute)
-            BeginMinute();
+            ReportAndResetHits();
 
         foreach (var hit in _guard.TakeHits(MaxHitsPerInterval))
         {
@@ -110,7 +110,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         }
     }
 
-    private void BeginMinute()
+    private void ReportAndResetHits()
     {
         foreach (var ((frontend, limit), count) in _hitsThisMinute.Where(over => over.Value > 1))
         {
@@ -124,7 +124,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 
     private void RaiseWarning(string frontend, string text) => Context.Parent.Tell(new TrafficMessages.FrontendWarning(frontend, text));
 
-    private static ClientMessages.LimitRow Row(LimitInfo info) =>
+    private static ClientMessages.LimitRow BuildRow(LimitInfo info) =>
         new(info.Frontend, info.Limit.Name, info.Limit.Text, info.Limit.ThenText, info.Refused);
 
     private sealed class Tick : INodeMessage

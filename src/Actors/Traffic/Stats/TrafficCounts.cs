@@ -10,17 +10,17 @@ public static class TrafficCounts
 {
     public static readonly ImmutableArray<long> None = [];
 
-    public static ImmutableArray<long> Of(FrontendCounters read) => TrimTrailingZeros(
+    public static ImmutableArray<long> From(FrontendCounters read) => TrimTrailingZeros(
     [
         read.BytesIn,
         read.BytesOut,
         read.Requests,
         .. read.Answers,
         read.Denied,
-        read.BadRequests + read.OutcomeOf(SessionOutcome.BadHeader),
+        read.BadRequests + read.GetOutcomeCount(SessionOutcome.BadHeader),
     ]);
 
-    public static ImmutableArray<long> Of(ServerCounters read) => TrimTrailingZeros(
+    public static ImmutableArray<long> From(ServerCounters read) => TrimTrailingZeros(
     [
         read.BytesIn, read.BytesOut, read.Exchanges.Requests, .. read.Exchanges.Answers, 0, 0, read.ConnectErrors,
         read.Exchanges.BadAnswers,
@@ -28,7 +28,7 @@ public static class TrafficCounts
     ]);
 
     /// <param name="servers">The backend's servers, including removed ones.</param>
-    public static ImmutableArray<long> Of(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) => TrimTrailingZeros(
+    public static ImmutableArray<long> From(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) => TrimTrailingZeros(
     [
         servers.Sum(server => server.BytesIn), servers.Sum(server => server.BytesOut), read.Exchanges.Requests, .. read.Exchanges.Answers,
         read.Exchanges.Denied, 0, servers.Sum(server => server.ConnectErrors) + read.Exchanges.NoServer, read.Exchanges.BadAnswers,
@@ -37,7 +37,7 @@ public static class TrafficCounts
     ]);
 
     /// <summary>Returns 0 if nothing was counted or the node does not have this counter.</summary>
-    public static long Of(this ImmutableArray<long> counts, TrafficCount count) => (int)count < counts.Length ? counts[(int)count] : 0;
+    public static long Get(this ImmutableArray<long> counts, TrafficCount count) => (int)count < counts.Length ? counts[(int)count] : 0;
 
     public static ImmutableArray<long> Plus(this ImmutableArray<long> counts, ImmutableArray<long> more)
     {

@@ -63,7 +63,7 @@ internal sealed class TrafficEntries
     {
         Rate = Math.Max(read.Rate, read.RequestRate),
         IsClosed = !read.IsOpen,
-        Counts = TrafficCounts.Of(read),
+        Counts = TrafficCounts.From(read),
     };
 
     private static ClusterMessages.ServerSessions EntryOf(TrafficMessages.ServerTraffic server, ServerCounters? read) =>
@@ -72,7 +72,7 @@ internal sealed class TrafficEntries
             Rate = read.Rate,
             Waiting = read.Waiting,
             Latency = LatencyOf(read.Exchanges),
-            Counts = TrafficCounts.Of(read),
+            Counts = TrafficCounts.From(read),
         };
 
     private static ClusterMessages.ServerSessions EntryOf(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) =>
@@ -81,7 +81,7 @@ internal sealed class TrafficEntries
             Rate = read.Rate,
             Waiting = read.Waiting + servers.Sum(server => server.Waiting),
             Latency = LatencyOf(read.Exchanges),
-            Counts = TrafficCounts.Of(read, servers),
+            Counts = TrafficCounts.From(read, servers),
         };
 
     // Sums all timers except the last, which is the total time.

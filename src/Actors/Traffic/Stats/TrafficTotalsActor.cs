@@ -31,7 +31,7 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
 
         Receive<TrafficMessages.BackendTraffic>(traffic => _backends[traffic.Backend] = traffic);
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
-        Receive<Tick>(_ => Report());
+        Receive<Tick>(_ => PublishReports());
     }
 
     /// <param name="startedAtUnixMs">When this process started counting, in milliseconds since 1970.</param>
@@ -63,14 +63,14 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
             _totals.ClearSessions(gone);
     }
 
-    private void Report()
+    private void PublishReports()
     {
         _version = Math.Max(_version + 1, _context.Time.GetTimestamp());
         var reports = new List<ClusterMessages.TrafficReport>();
         foreach (var (backend, entries) in _entries.Of(_backends.Values, _counters))
         {
             if (!_published.TryGetValue(backend, out var before) || !(ReferenceEquals(before, entries) || before.SequenceEqual(entries)))
-                reports.AddRange(Reports(backend, entries));
+                reports.AddRange(BuildReports(backend, entries));
             _published[backend] = entries;
         }
 
@@ -82,7 +82,7 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
 
     // Splits the entries into pages before omitting unused servers. Otherwise a server could move between pages and be missing from both
     // for a moment.
-    private IEnumerable<ClusterMessages.TrafficReport> Reports(
+    private IEnumerable<ClusterMessages.TrafficReport> BuildReports(
         string backend, IReadOnlyCollection<ClusterMessages.ServerSessions> entries) =>
         from piece in ClusterMessages.Piece.Of(entries, ServersPerReport)
         let used = TrafficEntries.WithoutUnusedServers(backend, piece.Entries)

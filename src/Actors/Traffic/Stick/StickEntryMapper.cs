@@ -7,7 +7,7 @@ namespace HaActors.Actors.Traffic.Stick;
 /// <summary>Maps stick tables and their entries to operator rows. Pure.</summary>
 internal static class StickEntryMapper
 {
-    public static AdminMessages.StickTableRow Row(StickTableInfo table) => new(
+    public static AdminMessages.StickTableRow ToRow(StickTableInfo table) => new(
         table.Backend,
         table.Settings.On == StickKey.Source ? "ip" : "string",
         table.Settings.On switch
@@ -21,6 +21,6 @@ internal static class StickEntryMapper
         table.Settings.Expire.TotalSeconds);
 
     /// <param name="nowUnixMs">By this node's clock.</param>
-    public static AdminMessages.StickRow Row(StickEntry entry, StickSettings settings, long nowUnixMs) => new(
+    public static AdminMessages.StickRow ToRow(StickEntry entry, StickSettings settings, long nowUnixMs) => new(
         entry.Backend, entry.Key, entry.Server, Math.Round((entry.UsedUnixMs + settings.Expire.TotalMilliseconds - nowUnixMs) / 1000, 1));
 }

@@ -36,8 +36,8 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         (_dataPlane, _time, _interval) = (dataPlane, context.Time, interval);
 
         Receive<AdminMessages.GetStickTables>(_ =>
-            Sender.Tell(new AdminMessages.StickTables([.. dataPlane.StickTables().Select(StickEntryMapper.Row)])));
-        Receive<AdminMessages.GetStickEntries>(List);
+            Sender.Tell(new AdminMessages.StickTables([.. dataPlane.ListStickTables().Select(StickEntryMapper.ToRow)])));
+        Receive<AdminMessages.GetStickEntries>(ListEntries);
         Receive<Tick>(_ => ReplicateChanges());
         Receive<CheckSizes>(_ => ReportFullTables());
     }
@@ -51,7 +51,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
     {
         for (var cursor = StickCursor.Start; cursor is not null;)
         {
-            var page = _dataPlane.ReadStick(null, cursor, EntriesPerRead);
+            var page = _dataPlane.ReadStickEntries(null, cursor, EntriesPerRead);
             foreach (var entry in page.Entries)
                 yield return entry;
             cursor = page.Next;
@@ -60,16 +60,16 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
     protected override void Merge(IReadOnlyList<StickEntry> entries)
     {
-        foreach (var entry in _dataPlane.MergeStick(entries))
+        foreach (var entry in _dataPlane.MergeStickEntries(entries))
             _unmatched[entry.Backend] = entry;
     }
 
     private void ReplicateChanges()
     {
-        if (_unmatched.Count > 0 && _dataPlane.MergeStick(_unmatched.Values).Count < _unmatched.Count)
+        if (_unmatched.Count > 0 && _dataPlane.MergeStickEntries(_unmatched.Values).Count < _unmatched.Count)
         {
             _unmatched.Clear();
-            RequestCopies();
+            RequestFullCopies();
         }
 
         var changes = _dataPlane.TakeStickChanges(MaxChangesPerInterval);
@@ -83,18 +83,18 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
     private void ReportFullTables()
     {
-        foreach (var table in _dataPlane.StickTables().Where(table => table.Used >= table.Settings.Size))
+        foreach (var table in _dataPlane.ListStickTables().Where(table => table.Used >= table.Settings.Size))
         {
-            ReportBound(
+            ReportLimitReached(
                 table.Backend,
                 $"The stick table of backend {table.Backend} has reached its size of {table.Settings.Size}, so the oldest entries are "
                 + $"evicted before they expire. Raise ha.backends.{table.Backend}.stick-table.size or lower its expire.");
         }
     }
 
-    private void List(AdminMessages.GetStickEntries query)
+    private void ListEntries(AdminMessages.GetStickEntries query)
     {
-        var tables = _dataPlane.StickTables();
+        var tables = _dataPlane.ListStickTables();
         if (tables.FirstOrDefault(table => table.Backend == query.Backend) is not { } table)
         {
             var others = tables.Count == 0
@@ -106,17 +106,18 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
         var rows = ImmutableArray.CreateBuilder<AdminMessages.StickRow>();
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        for (var from = StickCursor.Start; from is not null && rows.Count <= Listing.MaxRows;)
+        for (var from = StickCursor.Start; from is not null && rows.Count <= RowLimitedReply.MaxRows;)
         {
-            var page = _dataPlane.ReadStick(query.Backend, from, Listing.MaxRows);
+            var page = _dataPlane.ReadStickEntries(query.Backend, from, RowLimitedReply.MaxRows);
             rows.AddRange(page.Entries
                 .Where(entry => (query.Key ?? entry.Key) == entry.Key && (query.Server ?? entry.Server) == entry.Server)
-                .Take(Listing.MaxRows + 1 - rows.Count)
-                .Select(entry => StickEntryMapper.Row(entry, table.Settings, now)));
+                .Take(RowLimitedReply.MaxRows + 1 - rows.Count)
+                .Select(entry => StickEntryMapper.ToRow(entry, table.Settings, now)));
             from = page.Next;
         }
 
-        Sender.Tell(new AdminMessages.StickEntries([.. rows.Take(Listing.MaxRows)], null) { IsTruncated = rows.Count > Listing.MaxRows });
+        Sender.Tell(new AdminMessages.StickEntries([.. rows.Take(RowLimitedReply.MaxRows)],
+            null) { IsTruncated = rows.Count > RowLimitedReply.MaxRows });
     }
 
     /// <summary>Compares the tables with their sizes.</summary>

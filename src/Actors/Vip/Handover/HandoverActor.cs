@@ -40,22 +40,22 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<PeerLiveness>(OnPeersChanged);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
-        Receive<HandoverMessages.PrepareToTake>(Prepare);
+        Receive<HandoverMessages.PrepareTakeover>(PrepareTakeover);
         Receive<HandoverMessages.OfferVips>(offers => _offers.Begin(offers, Sender));
         Receive<HandoverMessages.OfferVip>(OnOffer);
         Receive<HandoverMessages.OfferTaken>(taken => _offers.OnReply(taken));
-        Receive<HandoverMessages.AskHandOver>(ask => Step(ask.Vip, new HandoverEvent.HandoverRequested(ask.Attempt, ask.Taker)));
+        Receive<HandoverMessages.AskHandOver>(ask => ApplyEvent(ask.Vip, new HandoverEvent.HandoverRequested(ask.Attempt, ask.Taker)));
         Receive<HandoverMessages.HandOverReady>(OnOwnerReply);
         Receive<HandoverMessages.VipTaken>(OnVipTaken);
         Receive<HandoverMessages.KeepingEnded>(ended =>
-            Step(ended.Vip, new HandoverEvent.PreviousOwnerDone(ended.Keeper, ValidRouteOrNull(ended.Next))));
+            ApplyEvent(ended.Vip, new HandoverEvent.PreviousOwnerDone(ended.Keeper, ValidRouteOrNull(ended.Next))));
         Receive<HandoverMessages.DrainKeptConnections>(OnDrainKeptConnections);
-        Receive<VipHandoverEvent>(handoverEvent => Step(handoverEvent.Vip, handoverEvent.Event));
-        Receive<CountNow>(count => _executor.Count(count));
+        Receive<VipHandoverEvent>(handoverEvent => ApplyEvent(handoverEvent.Vip, handoverEvent.Event));
+        Receive<CountNow>(count => _executor.CountKeptConnections(count));
         Receive<OffersTimedOut>(_ => _offers.OnTimeout());
         Receive<KeptDrainTimedOut>(_ => FinishDrain());
         Receive<NetworkReset>(_ => ReplyDrained());
-        Receive<ClusterMessages.Unreadable>(_ => { });
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -65,7 +65,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        _executor = new HandoverExecutor(Context, Timers, _services, _timings, _self, Step);
+        _executor = new HandoverExecutor(Context, Timers, _services, _timings, _self, ApplyEvent);
         // The offers time out after the new owner's request timeout plus 50% for message delivery.
         _offers = new ShutdownOffers(_moves, _executor, Timers, _self, _timings.HandoverRequestTimeout * 1.5, KeepsConnections);
         var now = _services.Time.GetTimestamp();
@@ -80,7 +80,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         foreach (var (vip, state) in _moves.All.ToArray())
         {
             if (_vips.TryGetValue(vip.Name, out var next) && HasSameAddresses(vip, next))
-                Step(vip.Name, new HandoverEvent.Resumed());
+                ApplyEvent(vip.Name, new HandoverEvent.Resumed());
             else
                 Abandon(vip, state);
         }
@@ -111,17 +111,17 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             {
                 // A node that has lost only its cluster connections still serves the connections that it kept.
                 if (!_peers.IsAlive(node.Host))
-                    StepAll(new HandoverEvent.NodeLost(node.Name));
+                    ApplyEventToAll(new HandoverEvent.NodeLost(node.Name));
                 _moves.ClearAnnouncementsOf(node.Name);
             }
         }
 
-        foreach (var (vip, next) in _moves.EndsToRepeat(before.Values))
+        foreach (var (vip, next) in _moves.KeepingEndsToResend(before.Values))
             _executor.Broadcast(new HandoverMessages.KeepingEnded(vip, _self, next));
 
         _moves.CountReports();
         foreach (var (vip, previousOwner) in _moves.FindIdlePreviousOwners())
-            Step(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, ValidRouteOrNull(_moves[vip].Route?.Onward)));
+            ApplyEvent(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, ValidRouteOrNull(_moves[vip].Route?.Onward)));
 
         FindOwners();
     }
@@ -132,20 +132,20 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         _peers = peers;
         foreach (var (vip, state) in _moves.All.ToArray())
         {
-            if (state.Route is { } route && peers.HasEnded(route.Address.Length > 0 ? route.Address : route.LinkLocal)
+            if (state.Route is { } route && peers.IsGoneOrDead(route.Address.Length > 0 ? route.Address : route.LinkLocal)
                 && _moves.Snapshot?.View.Nodes.ContainsKey(route.Node) == false)
             {
-                Step(vip.Name, new HandoverEvent.NodeLost(route.Node));
+                ApplyEvent(vip.Name, new HandoverEvent.NodeLost(route.Node));
             }
         }
     }
 
-    private void Prepare(HandoverMessages.PrepareToTake prepare)
+    private void PrepareTakeover(HandoverMessages.PrepareTakeover prepare)
     {
         _awaitingOwner.Remove(prepare.Vip);
         if (!KeepsConnections(prepare.Vip) || _moves.Snapshot?.ExternalMasters().ContainsKey(prepare.Vip) == true)
         {
-            Context.Parent.Tell(new HandoverMessages.MayTake(prepare.Vip));
+            Context.Parent.Tell(new HandoverMessages.TakeoverPrepared(prepare.Vip));
             return;
         }
 
@@ -155,7 +155,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             return;
         }
 
-        Step(prepare.Vip, new HandoverEvent.TakeRequested(OwnerOf(prepare.Vip), false));
+        ApplyEvent(prepare.Vip, new HandoverEvent.TakeRequested(OwnerOf(prepare.Vip), false));
     }
 
     private void FindOwners()
@@ -163,7 +163,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         foreach (var vip in _awaitingOwner.Where(vip => OwnerOf(vip) is not null).ToArray())
         {
             _awaitingOwner.Remove(vip);
-            Step(vip, new HandoverEvent.TakeRequested(OwnerOf(vip), false));
+            ApplyEvent(vip, new HandoverEvent.TakeRequested(OwnerOf(vip), false));
         }
     }
 
@@ -181,15 +181,15 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         if (isMaster == _moves[changed.Vip].IsMaster)
             return;
 
-        Step(changed.Vip, isMaster ? new HandoverEvent.BecameMaster(changed.OwnerDied) : new HandoverEvent.LeftMaster());
+        ApplyEvent(changed.Vip, isMaster ? new HandoverEvent.BecameMaster(changed.OwnerDied) : new HandoverEvent.LeftMaster());
         if (!isMaster && newOwner is not null)
-            Step(changed.Vip, new HandoverEvent.PreviousOwnerDone(newOwner.Node, newOwner.Next));
+            ApplyEvent(changed.Vip, new HandoverEvent.PreviousOwnerDone(newOwner.Node, newOwner.Next));
     }
 
     private void OnOwnerReply(HandoverMessages.HandOverReady ready)
     {
         if (ready.Route is null
-            && _moves[ready.Vip].Taking is { Step: TakingStep.Requested, IsOffer: false } taking
+            && _moves[ready.Vip].Taking is { Step: TakeoverStep.Requested, IsOffer: false } taking
             && taking.Attempt == ready.Attempt)
         {
             // The node that was asked may have owned the VIP only briefly: two nodes took it, and their announcements arrived out of order.
@@ -205,12 +205,12 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             }
         }
 
-        Step(ready.Vip, ready.IsNotOwner
+        ApplyEvent(ready.Vip, ready.IsNotOwner
             ? new HandoverEvent.NotOwner(ready.Attempt)
             : new HandoverEvent.OwnerReplied(ready.Attempt, ValidRouteOrNull(ready.Route)));
         // Reply only when the redirect rules are installed. Network operations run in order, so a completed connection count proves that.
         if (ready.Attempt == HandoverMessages.HandOverReady.Unsolicited && _vips.TryGetValue(ready.Vip, out var vip))
-            _network.CountAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
+            _network.CountConnectionsAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
     }
 
     private void OnVipTaken(HandoverMessages.VipTaken taken)
@@ -220,11 +220,11 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         // An owner that was stalled may learn of a temporary takeover while it is still Master. The other node then continues to serve the
         // connections that it accepted, so the redirect stays.
         if (!_moves[taken.Vip].IsMaster)
-            Step(taken.Vip, new HandoverEvent.PreviousOwnerDone(taken.Taker, next));
+            ApplyEvent(taken.Vip, new HandoverEvent.PreviousOwnerDone(taken.Taker, next));
         FindOwners();
     }
 
-    private void Step(string vip, HandoverEvent handoverEvent)
+    private void ApplyEvent(string vip, HandoverEvent handoverEvent)
     {
         if (!_vips.TryGetValue(vip, out var settings))
             return;
@@ -262,15 +262,15 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         // derived from reports and lack that information.
         var timer = (vip.Name, nameof(Postpone));
         if (handoverEvent is HandoverEvent.Counted counted)
-            _executor.Perform(vip, new HandoverEffect.Count(counted.Attempt));
+            _executor.Perform(vip, new HandoverEffect.CountConnections(counted.Attempt));
         else if (!Timers.IsTimerActive(timer))
             Timers.StartSingleTimer(timer, new VipHandoverEvent(vip.Name, handoverEvent), _timings.KeptCountInterval);
     }
 
-    private void StepAll(HandoverEvent handoverEvent)
+    private void ApplyEventToAll(HandoverEvent handoverEvent)
     {
         foreach (var vip in _vips.Keys)
-            Step(vip, handoverEvent);
+            ApplyEvent(vip, handoverEvent);
     }
 
     /// <summary>Returns null for a route that is invalid or leads to this node.</summary>
@@ -292,7 +292,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     private void OnOffer(HandoverMessages.OfferVip offer)
     {
         if (!_offers.TryDecline(offer))
-            Step(offer.Vip, new HandoverEvent.TakeRequested(offer.Owner, true));
+            ApplyEvent(offer.Vip, new HandoverEvent.TakeRequested(offer.Owner, true));
     }
 
     private void OnDrainKeptConnections(HandoverMessages.DrainKeptConnections end)
@@ -312,7 +312,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Timers.Cancel(nameof(KeptDrainTimedOut));
         foreach (var (vip, state) in _moves.All.Where(move => move.State.Keeping is not null).ToArray())
         {
-            Step(vip.Name, state.Keeping!.IsDraining
+            ApplyEvent(vip.Name, state.Keeping!.IsDraining
                 ? new HandoverEvent.DrainTimedOut(state.Keeping.Attempt)
                 : new HandoverEvent.KeepingTimedOut(state.Keeping.Attempt));
         }

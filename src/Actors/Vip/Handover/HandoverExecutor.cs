@@ -30,8 +30,8 @@ internal sealed class HandoverExecutor(
     {
         switch (effect)
         {
-            case HandoverEffect.Proceed clear:
-                context.Parent.Tell(new HandoverMessages.MayTake(vip.Name, clear.IsAgreed));
+            case HandoverEffect.AllowTakeover clear:
+                context.Parent.Tell(new HandoverMessages.TakeoverPrepared(vip.Name, clear.IsAgreed));
                 if (clear.OfferedBy is { } owner)
                     SendToNode(owner, new HandoverMessages.OfferTaken(vip.Name, self));
 
@@ -45,10 +45,10 @@ internal sealed class HandoverExecutor(
                     IsNotOwner = !services.Moves[vip.Name].IsMaster,
                 });
                 break;
-            case HandoverEffect.Keep keep:
-                Keep(vip, keep.Attempt);
+            case HandoverEffect.KeepConnections keep:
+                KeepConnections(vip, keep.Attempt);
                 break;
-            case HandoverEffect.StopKeeping forget:
+            case HandoverEffect.StopKeepingConnections forget:
                 services.Handover.StopKeepingAsync(vip, forget.Abort);
                 break;
             case HandoverEffect.Redirect redirect:
@@ -57,13 +57,13 @@ internal sealed class HandoverExecutor(
             case HandoverEffect.StopRedirect:
                 services.Handover.StopRedirectAsync(vip);
                 break;
-            case HandoverEffect.Count count:
+            case HandoverEffect.CountConnections count:
                 timers.StartSingleTimer(
                     (vip.Name, nameof(CountNow)),
                     new CountNow(vip, count.Attempt),
-                    DelayUntilCount(services.Time.GetElapsedTime(0), timings.KeptCountInterval));
+                    DelayUntilNextCount(services.Time.GetElapsedTime(0), timings.KeptCountInterval));
                 break;
-            case HandoverEffect.BroadcastTaken taken:
+            case HandoverEffect.BroadcastNewOwner taken:
                 Broadcast(new HandoverMessages.VipTaken(vip.Name, self, taken.Next));
                 break;
             case HandoverEffect.BroadcastKeepingEnded ended:
@@ -84,17 +84,17 @@ internal sealed class HandoverExecutor(
     public void SendToNode(string node, IClusterMessage message)
     {
         if (services.Moves.Snapshot?.View.Nodes.TryGetValue(node, out var member) == true)
-            context.OnNode(member.Address).Tell(message);
+            context.SelectOnNode(member.Address).Tell(message);
     }
 
     /// <summary>
     /// Returns the delay until the next connection count. It is rounded so that all VIPs are counted together, because the kernel counts
     /// the connections of many VIPs as quickly as those of one.
     /// </summary>
-    public static TimeSpan DelayUntilCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
+    public static TimeSpan DelayUntilNextCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
 
     /// <summary>Counts the connections that are kept.</summary>
-    public void Count(CountNow count) => services.Handover.CountAsync(count.Vip).PipeTo(
+    public void CountKeptConnections(CountNow count) => services.Handover.CountConnectionsAsync(count.Vip).PipeTo(
         _actor, success: left => new VipHandoverEvent(count.Vip.Name, new HandoverEvent.Counted(count.Attempt, left)));
 
     public void Broadcast(IClusterMessage message)
@@ -107,7 +107,7 @@ internal sealed class HandoverExecutor(
     {
         HandoverEvent.DrainTimedOut => vip.DrainTimeout,
         HandoverEvent.ReplyOverdue => timings.HandoverRetryInterval,
-        HandoverEvent.TakingTimedOut when services.Moves[vip.Name].Taking is not { Step: TakingStep.Ready } =>
+        HandoverEvent.TakeoverTimedOut when services.Moves[vip.Name].Taking is not { Step: TakeoverStep.Ready } =>
             timings.HandoverRequestTimeout,
         // Allow extra advert intervals: a preempting Backup first waits for an advert and then for its Skew_Time.
         _ => timings.HandoverMoveTimeout + (4 * vip.AdvertInterval),
@@ -120,7 +120,7 @@ internal sealed class HandoverExecutor(
         timers.StartSingleTimer((vip.Name, due.GetType().Name), new VipHandoverEvent(vip.Name, due), timeout);
     }
 
-    private void Keep(VipSettings vip, long attempt)
+    private void KeepConnections(VipSettings vip, long attempt)
     {
         if (!vip.MovesConnections)
         {
@@ -129,7 +129,7 @@ internal sealed class HandoverExecutor(
         }
 
         var lifetime = vip.DrainTimeout + timings.HandoverMoveTimeout + (4 * vip.AdvertInterval) + RouteMargin;
-        services.Handover.KeepAsync(vip, lifetime).PipeTo(
+        services.Handover.KeepAddressesAsync(vip, lifetime).PipeTo(
             _actor,
             success: own =>
                 new VipHandoverEvent(vip.Name, new HandoverEvent.Kept(attempt, own is null ? null : NodeRoute.From(self, own))));

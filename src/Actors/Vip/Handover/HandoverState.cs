@@ -8,7 +8,7 @@ namespace HaActors.Actors.Vip.Handover;
 /// <param name="Taking">The move to this node that is being prepared, if any.</param>
 /// <param name="Keeping">Set while this node continues, or is about to continue, to serve the VIP's existing connections.</param>
 /// <param name="Route">Where this node forwards packets of unknown connections.</param>
-public sealed record HandoverState(bool IsMaster, long Attempts, Taking? Taking, Keeping? Keeping, NodeRoute? Route)
+public sealed record HandoverState(bool IsMaster, long Attempts, PendingTakeover? Taking, OutgoingMove? Keeping, NodeRoute? Route)
 {
     /// <summary>The state before the VIP's state machine first reports.</summary>
     public static readonly HandoverState Initial = new(false, 0, null, null, null);
@@ -18,10 +18,10 @@ public sealed record HandoverState(bool IsMaster, long Attempts, Taking? Taking,
 /// <param name="Owner">The current owner.</param>
 /// <param name="IsOffer">The owner is waiting for confirmation that this node is ready.</param>
 /// <param name="PreviousRoute">The route that the preparation replaced.</param>
-public sealed record Taking(long Attempt, string Owner, TakingStep Step, bool IsOffer, NodeRoute? PreviousRoute);
+public sealed record PendingTakeover(long Attempt, string Owner, TakeoverStep Step, bool IsOffer, NodeRoute? PreviousRoute);
 
 /// <summary>The progress of a move to this node.</summary>
-public enum TakingStep
+public enum TakeoverStep
 {
     /// <summary>The owner has not replied yet.</summary>
     Requested,
@@ -40,7 +40,7 @@ public enum TakingStep
 /// </param>
 /// <param name="IsDraining">The VIP has moved and only its connections remain.</param>
 /// <param name="Remaining">The connections at the last count.</param>
-public sealed record Keeping(long Attempt, string NewOwner, NodeRoute? Route, bool IsDraining, int Remaining)
+public sealed record OutgoingMove(long Attempt, string NewOwner, NodeRoute? Route, bool IsDraining, int Remaining)
 {
     /// <summary>
     /// True if this node is the owner again because the new owner fell silent. If that node returns, this node resumes serving its kept
@@ -71,7 +71,7 @@ public abstract record HandoverEvent
     public sealed record ReplyOverdue(long Attempt) : HandoverEvent;
 
     /// <summary>The preparation, or the move after it, has timed out.</summary>
-    public sealed record TakingTimedOut(long Attempt) : HandoverEvent;
+    public sealed record TakeoverTimedOut(long Attempt) : HandoverEvent;
 
     /// <summary>This node is the owner now.</summary>
     /// <param name="OwnerDied">This node took over because the owner had fallen silent.</param>
@@ -114,7 +114,7 @@ public abstract record HandoverEffect
 {
     /// <summary>Lets the VIP actor proceed, and also the owner if it is waiting.</summary>
     /// <param name="IsAgreed">False if no owner has agreed to the move.</param>
-    public sealed record Proceed(string? OfferedBy, bool IsAgreed = true) : HandoverEffect;
+    public sealed record AllowTakeover(string? OfferedBy, bool IsAgreed = true) : HandoverEffect;
 
     /// <summary>Asks the owner to keep its connections.</summary>
     public sealed record SendRequest(string Owner, long Attempt) : HandoverEffect;
@@ -125,10 +125,10 @@ public abstract record HandoverEffect
     /// <summary>
     /// Starts serving the open connections of a VIP that is moving to another node. Results in <see cref="HandoverEvent.Kept"/>.
     /// </summary>
-    public sealed record Keep(long Attempt) : HandoverEffect;
+    public sealed record KeepConnections(long Attempt) : HandoverEffect;
 
     /// <summary>Stops receiving for the addresses.</summary>
-    public sealed record StopKeeping(bool Abort) : HandoverEffect;
+    public sealed record StopKeepingConnections(bool Abort) : HandoverEffect;
 
     /// <summary>Redirects unknown connections. Results in <see cref="HandoverEvent.Routed"/>.</summary>
     public sealed record Redirect(long Attempt, NodeRoute Route, bool IsOwner) : HandoverEffect;
@@ -137,10 +137,10 @@ public abstract record HandoverEffect
     public sealed record StopRedirect : HandoverEffect;
 
     /// <summary>Counts the kept connections after a delay. Results in <see cref="HandoverEvent.Counted"/>.</summary>
-    public sealed record Count(long Attempt) : HandoverEffect;
+    public sealed record CountConnections(long Attempt) : HandoverEffect;
 
     /// <summary>Notifies all peers that this node is the owner.</summary>
-    public sealed record BroadcastTaken(NodeRoute? Next) : HandoverEffect;
+    public sealed record BroadcastNewOwner(NodeRoute? Next) : HandoverEffect;
 
     /// <summary>Notifies all peers that this node no longer keeps connections.</summary>
     public sealed record BroadcastKeepingEnded(NodeRoute? Next) : HandoverEffect;

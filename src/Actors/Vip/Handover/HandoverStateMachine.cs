@@ -6,8 +6,8 @@ using static HaActors.Actors.Vip.Handover.HandoverEvent;
 namespace HaActors.Actors.Vip.Handover;
 
 /// <summary>
-/// The planned move of a VIP, as one pure function of state and event. Every preparation ends in <see cref="Proceed"/>. The new owner may
-/// preempt only an owner that has replied. Connections break only if one of the two systems cannot keep them.
+/// The planned move of a VIP, as one pure function of state and event. Every preparation ends in <see cref="AllowTakeover"/>. The new owner
+/// may preempt only an owner that has replied. Connections break only if one of the two systems cannot keep them.
 /// <code>
 /// new owner:  TakeRequested -> SendRequest | OwnerReplied -> Redirect | Routed -> Proceed | BecameMaster -> BroadcastTaken
 /// owner:      HandoverRequested -> Keep | Kept -> SendReply | LeftMaster -> Count
@@ -25,7 +25,7 @@ internal static class HandoverStateMachine
         NotOwner reply => OnNotOwner(s, reply),
         Routed routed => OnRouted(s, routed),
         ReplyOverdue overdue => OnReplyOverdue(s, overdue),
-        TakingTimedOut timeout => OnTakingTimedOut(s, timeout),
+        TakeoverTimedOut timeout => OnTakingTimedOut(s, timeout),
         BecameMaster became => OnBecameMaster(s, became),
         LeftMaster => OnLeftMaster(s),
         HandoverRequested asked => OnHandoverRequested(s, asked),
@@ -43,25 +43,25 @@ internal static class HandoverStateMachine
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakeRequested(HandoverState s, TakeRequested e)
     {
         if (s.IsMaster || e.Owner is null)
-            return (s, [new Proceed(e.IsOffer ? e.Owner : null, IsAgreed: false)]);
+            return (s, [new AllowTakeover(e.IsOffer ? e.Owner : null, IsAgreed: false)]);
 
         if (s.Taking is { } taking && taking.Owner == e.Owner)
         {
             // A move to this node is already being prepared. The same preparation serves both the plan's request and the owner's offer.
-            return taking.Step == TakingStep.Ready
-                ? (s, [new Proceed(e.IsOffer ? e.Owner : null)])
+            return taking.Step == TakeoverStep.Ready
+                ? (s, [new AllowTakeover(e.IsOffer ? e.Owner : null)])
                 : (s with { Taking = taking with { IsOffer = taking.IsOffer || e.IsOffer } }, []);
         }
 
         var attempt = s.Attempts + 1;
         return (
-            s with { Attempts = attempt, Taking = new Taking(attempt, e.Owner, TakingStep.Requested, e.IsOffer, null) },
-            [new SendRequest(e.Owner, attempt), new StartTimer(new ReplyOverdue(attempt)), new StartTimer(new TakingTimedOut(attempt))]);
+            s with { Attempts = attempt, Taking = new PendingTakeover(attempt, e.Owner, TakeoverStep.Requested, e.IsOffer, null) },
+            [new SendRequest(e.Owner, attempt), new StartTimer(new ReplyOverdue(attempt)), new StartTimer(new TakeoverTimedOut(attempt))]);
     }
 
     // The request may have been lost, as is every message that arrives while its receiver reloads.
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnReplyOverdue(HandoverState s, ReplyOverdue e) =>
-        s.Taking is { Step: TakingStep.Requested } taking && taking.Attempt == e.Attempt
+        s.Taking is { Step: TakeoverStep.Requested } taking && taking.Attempt == e.Attempt
             ? (s, [new SendRequest(taking.Owner, e.Attempt), new StartTimer(e)])
             : (s, []);
 
@@ -70,50 +70,51 @@ internal static class HandoverStateMachine
         if (e is { Attempt: HandoverMessages.HandOverReady.Unsolicited, Route: { } outside } && s is { IsMaster: false, Taking: null })
             return (s with { Route = outside }, [new Redirect(e.Attempt, outside, IsOwner: false)]);
 
-        if (s.Taking is not { Step: TakingStep.Requested } taking || taking.Attempt != e.Attempt)
+        if (s.Taking is not { Step: TakeoverStep.Requested } taking || taking.Attempt != e.Attempt)
             return (s, []);
 
         return e.Route is null
-            ? (s with { Taking = null }, [ProceedFor(taking)])
+            ? (s with { Taking = null }, [AllowTakeoverFor(taking)])
             : (
-                s with { Taking = taking with { Step = TakingStep.Routing, PreviousRoute = s.Route }, Route = e.Route },
+                s with { Taking = taking with { Step = TakeoverStep.Routing, PreviousRoute = s.Route }, Route = e.Route },
                 [new Redirect(e.Attempt, e.Route, s.IsMaster)]);
     }
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNotOwner(HandoverState s, NotOwner e) =>
-        s.Taking is { Step: TakingStep.Requested } taking && taking.Attempt == e.Attempt
-            ? (s with { Taking = null }, [ProceedFor(taking, isAgreed: false)])
+        s.Taking is { Step: TakeoverStep.Requested } taking && taking.Attempt == e.Attempt
+            ? (s with { Taking = null }, [AllowTakeoverFor(taking, isAgreed: false)])
             : (s, []);
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnRouted(HandoverState s, Routed e)
     {
-        if (s.Taking is not { Step: TakingStep.Routing } taking || taking.Attempt != e.Attempt)
+        if (s.Taking is not { Step: TakeoverStep.Routing } taking || taking.Attempt != e.Attempt)
             return (s, []);
 
         return e.Done
-            ? (s with { Taking = taking with { Step = TakingStep.Ready } },
-                [new StartTimer(new TakingTimedOut(e.Attempt)), ProceedFor(taking)])
-            : (s with { Taking = null, Route = null }, [ProceedFor(taking)]);
+            ? (s with { Taking = taking with { Step = TakeoverStep.Ready } },
+                [new StartTimer(new TakeoverTimedOut(e.Attempt)), AllowTakeoverFor(taking)])
+            : (s with { Taking = null, Route = null }, [AllowTakeoverFor(taking)]);
     }
 
     /// <summary>
     /// Handles the timeout of a move to this node. If the move was not ready yet, the owner keeps the address. If it was ready, the address
     /// did not arrive in time, so the redirect is undone.
     /// </summary>
-    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakingTimedOut(HandoverState s, TakingTimedOut e)
+    private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnTakingTimedOut(HandoverState s, TakeoverTimedOut e)
     {
         if (s.Taking is not { } taking || taking.Attempt != e.Attempt)
             return (s, []);
 
         return taking.Step switch
         {
-            TakingStep.Requested => (
+            TakeoverStep.Requested => (
                 s with { Taking = null },
                 [
                     new Log($"{taking.Owner} did not reply to the handover request and keeps the address"),
-                    ProceedFor(taking, isAgreed: false),
+                    AllowTakeoverFor(taking, isAgreed: false),
                 ]),
-            TakingStep.Routing => (s with { Taking = null, Route = null }, [new StopRedirect(), ProceedFor(taking, isAgreed: false)]),
+            TakeoverStep.Routing =>
+                (s with { Taking = null, Route = null }, [new StopRedirect(), AllowTakeoverFor(taking, isAgreed: false)]),
             _ => Undo(s),
         };
     }
@@ -136,23 +137,23 @@ internal static class HandoverStateMachine
         else if (s.Keeping is not null)
         {
             // The interface has the address again, so the kernel state for kept connections is not needed.
-            effects.Add(new StopKeeping(Abort: false));
+            effects.Add(new StopKeepingConnections(Abort: false));
         }
 
         if (s.Taking is { } taking)
         {
-            if (e.OwnerDied && taking.Step != TakingStep.Requested)
+            if (e.OwnerDied && taking.Step != TakeoverStep.Requested)
             {
                 var undone = Undo(s with { IsMaster = true });
                 next = undone.State with { Keeping = next.Keeping };
                 effects.AddRange(undone.Effects);
             }
 
-            if (taking.Step != TakingStep.Ready)
-                effects.Add(ProceedFor(taking));
+            if (taking.Step != TakeoverStep.Ready)
+                effects.Add(AllowTakeoverFor(taking));
         }
 
-        effects.Add(new BroadcastTaken(s.Taking is { Step: TakingStep.Ready } ready ? ready.PreviousRoute : next.Route));
+        effects.Add(new BroadcastNewOwner(s.Taking is { Step: TakeoverStep.Ready } ready ? ready.PreviousRoute : next.Route));
         return (next, effects.ToImmutable());
     }
 
@@ -164,10 +165,11 @@ internal static class HandoverStateMachine
         var next = s with { IsMaster = false };
         if (s.Keeping is { } keeping)
         {
-            ImmutableArray<HandoverEffect> effects = [new StartTimer(new DrainTimedOut(keeping.Attempt)), new Count(keeping.Attempt)];
+            ImmutableArray<HandoverEffect> effects =
+                [new StartTimer(new DrainTimedOut(keeping.Attempt)), new CountConnections(keeping.Attempt)];
             return (
                 next with { Keeping = keeping with { IsDraining = true, IsStandIn = false, Remaining = -1 } },
-                keeping.IsStandIn ? [new Keep(keeping.Attempt), .. effects] : effects);
+                keeping.IsStandIn ? [new KeepConnections(keeping.Attempt), .. effects] : effects);
         }
 
         // No node forwards packets here, so there is nothing left to redirect.
@@ -182,7 +184,7 @@ internal static class HandoverStateMachine
         if (s.Keeping is { } keeping && keeping.Attempt == e.Attempt && keeping.NewOwner == e.NewOwner)
             return (s, keeping.Route is null ? [] : ReplyFor(keeping));
 
-        return (s with { Keeping = new Keeping(e.Attempt, e.NewOwner, null, false, -1) }, [new Keep(e.Attempt)]);
+        return (s with { Keeping = new OutgoingMove(e.Attempt, e.NewOwner, null, false, -1) }, [new KeepConnections(e.Attempt)]);
     }
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnKept(HandoverState s, Kept e)
@@ -198,12 +200,13 @@ internal static class HandoverStateMachine
         return (s with { Keeping = kept }, ReplyFor(kept));
     }
 
-    private static ImmutableArray<HandoverEffect> ReplyFor(Keeping keeping) =>
+    private static ImmutableArray<HandoverEffect> ReplyFor(OutgoingMove keeping) =>
         [new SendReply(keeping.NewOwner, keeping.Attempt, keeping.Route), new StartTimer(new KeepingTimedOut(keeping.Attempt))];
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnKeepingTimedOut(HandoverState s, KeepingTimedOut e) =>
         s.Keeping is { IsDraining: false, IsStandIn: false } keeping && keeping.Attempt == e.Attempt
-            ? (s with { Keeping = null }, [new Log($"{keeping.NewOwner} did not take over in time"), new StopKeeping(Abort: false)])
+            ? (s with { Keeping = null },
+                [new Log($"{keeping.NewOwner} did not take over in time"), new StopKeepingConnections(Abort: false)])
             : (s, []);
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnCounted(HandoverState s, Counted e)
@@ -218,8 +221,9 @@ internal static class HandoverStateMachine
         var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
         return keeping.Remaining < 0 && e.Remaining > 0
             ? (next,
-                [new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"), new Count(e.Attempt)])
-            : (next, [new Count(e.Attempt)]);
+                [new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"), new CountConnections(
+                    e.Attempt)])
+            : (next, [new CountConnections(e.Attempt)]);
     }
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnDrainTimedOut(HandoverState s, DrainTimedOut e) =>
@@ -229,21 +233,21 @@ internal static class HandoverStateMachine
                 EndKeeping(s, abort: true, $"the drain timeout expired with {Math.Max(0, keeping.Remaining)} connections still open"),
             // Notify the peers: the new owner may still hold the address on its side of a partition and forward unknown connections here.
             { IsStandIn: true } keeping when keeping.Attempt == e.Attempt =>
-                (s with { Keeping = null }, [new BroadcastKeepingEnded(s.Route), new StopKeeping(Abort: false)]),
+                (s with { Keeping = null }, [new BroadcastKeepingEnded(s.Route), new StopKeepingConnections(Abort: false)]),
             _ => (s, []),
         };
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) EndKeeping(HandoverState s, bool abort, string reason)
     {
         // A move back to this node is being prepared. The route leads to the current owner's connections, so it must stay.
-        if (s.Taking is { Step: not TakingStep.Requested } taking)
+        if (s.Taking is { Step: not TakeoverStep.Requested } taking)
         {
             return (s with { Keeping = null, Taking = taking with { PreviousRoute = null } },
-                [new Log(reason), new BroadcastKeepingEnded(taking.PreviousRoute), new StopKeeping(abort)]);
+                [new Log(reason), new BroadcastKeepingEnded(taking.PreviousRoute), new StopKeepingConnections(abort)]);
         }
 
         var next = s with { Keeping = null, Route = null };
-        ImmutableArray<HandoverEffect> effects = [new Log(reason), new BroadcastKeepingEnded(s.Route), new StopKeeping(abort)];
+        ImmutableArray<HandoverEffect> effects = [new Log(reason), new BroadcastKeepingEnded(s.Route), new StopKeepingConnections(abort)];
         return (next, s.Route is null ? effects : effects.Add(new StopRedirect()));
     }
 
@@ -269,13 +273,13 @@ internal static class HandoverStateMachine
         // Bypass the lost node, so that the connections of the owner before it survive.
         var onward = s.Route?.Node == e.Node && s.Route.Onward?.ToNeighbour() is not null ? s.Route.Onward : null;
         var (next, effects) = OnPreviousOwnerDone(s, new PreviousOwnerDone(e.Node, onward));
-        if (next.Taking is { Step: not TakingStep.Ready } taking && taking.Owner == e.Node)
-            (next, effects) = (next with { Taking = null }, effects.Add(ProceedFor(taking, isAgreed: false)));
+        if (next.Taking is { Step: not TakeoverStep.Ready } taking && taking.Owner == e.Node)
+            (next, effects) = (next with { Taking = null }, effects.Add(AllowTakeoverFor(taking, isAgreed: false)));
 
         // Stop keeping connections if the intended new owner is gone. If that node had already taken the VIP, this node keeps serving its
         // connections until they end.
         return next.Keeping is { IsDraining: false } keeping && keeping.NewOwner == e.Node
-            ? (next with { Keeping = null }, effects.Add(new StopKeeping(Abort: false)))
+            ? (next with { Keeping = null }, effects.Add(new StopKeepingConnections(Abort: false)))
             : (next, effects);
     }
 
@@ -284,14 +288,14 @@ internal static class HandoverStateMachine
     {
         HandoverEffect? taking = s.Taking switch
         {
-            { Step: TakingStep.Requested } asked => new SendRequest(asked.Owner, asked.Attempt),
-            { Step: TakingStep.Routing } routing => new Redirect(routing.Attempt, s.Route!, s.IsMaster),
+            { Step: TakeoverStep.Requested } asked => new SendRequest(asked.Owner, asked.Attempt),
+            { Step: TakeoverStep.Routing } routing => new Redirect(routing.Attempt, s.Route!, s.IsMaster),
             _ => null,
         };
         HandoverEffect? keeping = s.Keeping switch
         {
-            { IsDraining: true } draining => new Count(draining.Attempt),
-            { } prepared => new Keep(prepared.Attempt),
+            { IsDraining: true } draining => new CountConnections(draining.Attempt),
+            { } prepared => new KeepConnections(prepared.Attempt),
             _ => null,
         };
         return [.. new[] { taking, keeping }.OfType<HandoverEffect>()];
@@ -306,5 +310,6 @@ internal static class HandoverStateMachine
         return next.Route is null ? (next, effects) : (next with { Route = null }, effects.Add(new StopRedirect()));
     }
 
-    private static Proceed ProceedFor(Taking taking, bool isAgreed = true) => new(taking.IsOffer ? taking.Owner : null, isAgreed);
+    private static AllowTakeover AllowTakeoverFor(PendingTakeover taking, bool isAgreed = true) =>
+        new(taking.IsOffer ? taking.Owner : null, isAgreed);
 }

@@ -48,7 +48,7 @@ public sealed class PlannedMoves
     /// message and still sends the packets here.
     /// </summary>
     /// <param name="before">The members of the previous snapshot.</param>
-    public IReadOnlyList<KeyValuePair<string, NodeRoute>> EndsToRepeat(IEnumerable<NodeMember> before) =>
+    public IReadOnlyList<KeyValuePair<string, NodeRoute>> KeepingEndsToResend(IEnumerable<NodeMember> before) =>
         _earlierKeepers.Count > 0 && Snapshot?.View.Nodes.Values.ExceptBy(before.Select(Identity), Identity).Any() == true
             ? [.. _earlierKeepers]
             : [];

@@ -24,7 +24,7 @@ internal sealed class ShutdownOffers(
 
     // A VIP that this node accepted before it began to stop is about to arrive and must be passed on.
     private bool IsAboutToOwn =>
-        moves.All.Any(move => move.State is { IsMaster: false, Taking: { IsOffer: true, Step: TakingStep.Ready } });
+        moves.All.Any(move => move.State is { IsMaster: false, Taking: { IsOffer: true, Step: TakeoverStep.Ready } });
 
     public void Begin(HandoverMessages.OfferVips offers, IActorRef requester)
     {
@@ -90,7 +90,7 @@ internal sealed class ShutdownOffers(
     {
         foreach (var (vip, state) in moves.All)
         {
-            if (state.Taking is { IsOffer: true, Step: not TakingStep.Ready } taking)
+            if (state.Taking is { IsOffer: true, Step: not TakeoverStep.Ready } taking)
                 Decline(vip.Name, taking.Owner);
         }
     }

@@ -108,7 +108,7 @@ public sealed record SlotAssignment(
     /// </summary>
     /// <param name="next">The node that would get each slot without its holder.</param>
     /// <param name="informed">The nodes that use the current table.</param>
-    public ImmutableArray<string> SuccessorsAmong(ImmutableArray<string> next, IReadOnlySet<string> informed) =>
+    public ImmutableArray<string> FailoverTargets(ImmutableArray<string> next, IReadOnlySet<string> informed) =>
     [
         .. next.Select((successor, slot) =>
             Targets[slot] == Holders[slot][0] && (successor == Self || (informed.Contains(successor) && !Holders[slot].Contains(successor)))
@@ -117,7 +117,7 @@ public sealed record SlotAssignment(
     ];
 
     /// <summary>Switches every slot to its current holder, once all nodes have had time to apply the table.</summary>
-    public SlotAssignment Settle() =>
+    public SlotAssignment SwitchToNewHolders() =>
         this with { Targets = [.. Holders.Select(history => history[0])], Fallbacks = [.. Holders.Select(FallbackOf)] };
 
     /// <summary>Drops the previous holders, once connections from before the last change have had time to drain.</summary>

@@ -59,8 +59,8 @@ internal sealed record SlotState
         };
     }
 
-    /// <inheritdoc cref="SlotAssignment.Settle"/>
-    public SlotState Settle() => this with { Assignment = Assignment!.Settle() };
+    /// <inheritdoc cref="SlotAssignment.SwitchToNewHolders"/>
+    public SlotState SwitchToNewHolders() => this with { Assignment = Assignment!.SwitchToNewHolders() };
 
     /// <summary>Drops the earlier tables, once connections from before the last change have had time to drain.</summary>
     public SlotState DropHistory() => this with { Tables = [.. Tables.TakeLast(1)], Assignment = Assignment!.DropHistory() };
@@ -74,7 +74,7 @@ internal sealed record SlotState
         {
             IsStable = Assignment.Holders.All(history => history.Length == 1),
             Generation = Assignment.Generation,
-            Successors = Indices(Assignment.SuccessorsAmong(SlotTable.Successors(Tables[^1]), Informed)),
+            Successors = Indices(Assignment.FailoverTargets(SlotTable.Successors(Tables[^1]), Informed)),
         };
 
         ImmutableArray<int> Indices(ImmutableArray<string> nodes) => [.. nodes.Select(node => names.IndexOf(node))];

@@ -22,7 +22,7 @@ internal static class SlotStateMachine
     {
         var (state, suspected) = MergeSuspicions(TrackPeers(before, input), input);
         var step = new SlotStep(state, [.. state.SilentSince.Keys.Except(before.SilentSince.Keys)]);
-        var members = SpreadMembers.Of(input.Vip, input.Snapshot, node => ConditionOf(node, state, input) == PeerCondition.Serving);
+        var members = SpreadMembers.Find(input.Vip, input.Snapshot, node => ConditionOf(node, state, input) == PeerCondition.Serving);
 
         // Skips unchanged input, because snapshots arrive many times a second.
         var peers = state.Nodes.Select(node => $"{node} {SyncStateOf(node.Key, state, input)} {input.ReportOf(node.Key)?.Table}");
@@ -56,7 +56,7 @@ internal static class SlotStateMachine
             if (ConditionOf(node, state, input) == PeerCondition.Serving)
                 state = state with { SilentSince = silent.Remove(node) };
             else if (!silent.ContainsKey(node))
-                state = Suspect(node, state, input);
+                state = MarkSuspected(node, state, input);
             else if (!input.Snapshot.View.Nodes.ContainsKey(node) && SyncStateOf(node, state, input) == PeerSyncState.Gone)
                 state = state with { SilentSince = silent.Remove(node), Nodes = state.Nodes.Remove(node) };
         }
@@ -64,7 +64,7 @@ internal static class SlotStateMachine
         return state;
     }
 
-    private static SlotState Suspect(string node, SlotState state, SlotInput input) =>
+    private static SlotState MarkSuspected(string node, SlotState state, SlotInput input) =>
         state with { SilentSince = state.SilentSince.Add(node, input.Now), Suspicions = state.Suspicions.Raise(node, input.SuspicionId) };
 
     private static (SlotState State, List<string> Suspected) MergeSuspicions(SlotState state, SlotInput input)
@@ -97,7 +97,7 @@ internal static class SlotStateMachine
             state = state.Assign(weights.Remove(node), _ => PeerSyncState.Present);
 
         var table = SlotTable.Assign(weights);
-        if (SlotTable.StampOf(table) is var stamp && stamp != state.AssignedStamp)
+        if (SlotTable.ComputeHash(table) is var stamp && stamp != state.AssignedStamp)
             state = state with { PreviousStamp = state.AssignedStamp, AssignedStamp = stamp };
         var next = state.Assign(weights, node => SyncStateOf(node, state, input)) with
         {

@@ -23,7 +23,7 @@ internal static class SlotTable
         [.. Rank(weights).Select(slot => slot.Second)];
 
     /// <summary>Returns a hash that identifies the table.</summary>
-    public static long StampOf(ImmutableArray<string> table) => (long)table.Aggregate(0UL, (stamp, node) => Mix(stamp + SeedOf(node)));
+    public static long ComputeHash(ImmutableArray<string> table) => (long)table.Aggregate(0UL, (stamp, node) => Mix(stamp + SeedOf(node)));
 
     /// <summary>The first two nodes for each slot.</summary>
     private static (string First, string Second)[] Rank(IReadOnlyDictionary<string, int> weights)
@@ -34,10 +34,10 @@ internal static class SlotTable
         var ranks = new (string First, string Second)[SlotRouting.Count];
         for (var slot = 0; slot < ranks.Length; slot++)
         {
-            var (first, second) = (new Bid("", 1, 0), new Bid("", 1, 0));
+            var (first, second) = (new SlotDraw("", 1, 0), new SlotDraw("", 1, 0));
             foreach (var node in nodes)
             {
-                var bid = new Bid(node.Key, NegativeLog2(Mix(node.Seed + (ulong)slot)), node.Weight);
+                var bid = new SlotDraw(node.Key, NegativeLog2(Mix(node.Seed + (ulong)slot)), node.Weight);
                 if (bid.Beats(first))
                     (first, second) = (bid, first);
                 else if (bid.Beats(second))
@@ -82,8 +82,8 @@ internal static class SlotTable
     }
 
     /// <summary>A node's draw from an exponential distribution whose rate is its weight. The lowest draw wins the slot.</summary>
-    private readonly record struct Bid(string Node, ulong Wait, ulong Weight)
+    private readonly record struct SlotDraw(string Node, ulong Wait, ulong Weight)
     {
-        public bool Beats(in Bid other) => Wait * other.Weight < other.Wait * Weight;
+        public bool Beats(in SlotDraw other) => Wait * other.Weight < other.Wait * Weight;
     }
 }

@@ -46,7 +46,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             !vips.TryGetValue(known.Vip.Name, out var vip) || !HasSameKernelState(vip, known.Vip))
             .ToList())
         {
-            Leave(gone.Vip);
+            StopSpreading(gone.Vip);
         }
 
         foreach (var vip in vips.Values)
@@ -60,15 +60,15 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<VipMessages.NodeDisconnected>(OnDisconnected);
         Receive<LivenessChanged>(heard => OnLivenessChanged(heard.Life));
-        Receive<HandoverMessages.PrepareToTake>(prepare => Prepare(prepare.Vip));
-        Receive<EnableReceive>(_ => EnableReceiveAll());
+        Receive<HandoverMessages.PrepareTakeover>(prepare => PrepareTakeover(prepare.Vip));
+        Receive<EnableReceive>(_ => EnableReceiveForAllVips());
         Receive<ReceiveEnabled>(OnReceiveEnabled);
-        Receive<Installed>(OnRulesInstalled);
-        Receive<SuspicionExpired>(_ => AssignAll());
-        Receive<Settled>(Settle);
-        Receive<Count>(_ => CountAll());
-        Receive<Counted>(OnCounted);
-        Receive<DrainElapsed>(over => Change(over.Vip, slots => slots.DropHistory()));
+        Receive<RulesInstalled>(OnRulesInstalled);
+        Receive<SuspicionExpired>(_ => AssignAllSlots());
+        Receive<Settled>(OnSettleTimeElapsed);
+        Receive<Count>(_ => CountConnections());
+        Receive<ConnectionsCounted>(OnCounted);
+        Receive<DrainElapsed>(over => UpdateSlots(over.Vip, slots => slots.DropHistory()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -92,30 +92,36 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
         (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
-    private void Leave(VipSettings vip)
+    private void StopSpreading(VipSettings vip)
     {
         _state.Vips.Remove(vip.Name);
         _state.Members = [.. _state.Members.Where(member => member.Vip != vip.Name)];
         _services.Handover.StopSpreadAsync(vip);
     }
 
-    private void EnableReceiveAll()
+    private void EnableReceiveForAllVips()
     {
         foreach (var entry in _state.Vips.Values)
-            _services.Handover.KeepAsync(entry.Vip, Lifetime).PipeTo(Self, success: own => new ReceiveEnabled(entry.Vip.Name, own));
+        {
+            _services.Handover.KeepAddressesAsync(entry.Vip, Lifetime)
+                .PipeTo(Self, success: own => new ReceiveEnabled(entry.Vip.Name, own));
+        }
     }
 
-    private void CountAll()
+    private void CountConnections()
     {
         foreach (var member in _state.Members)
         {
             if (_state.Vips.TryGetValue(member.Vip, out var entry))
-                _services.Handover.CountAsync(entry.Vip).PipeTo(Self, success: connections => new Counted(member.Vip, connections));
+            {
+                _services.Handover.CountConnectionsAsync(entry.Vip)
+                    .PipeTo(Self, success: connections => new ConnectionsCounted(member.Vip, connections));
+            }
         }
     }
 
     /// <summary>Stores the count for the node's next regular report.</summary>
-    private void OnCounted(Counted counted) =>
+    private void OnCounted(ConnectionsCounted counted) =>
         _state.Members =
             [.. _state.Members.Select(member => member.Vip == counted.Vip ? member with { Connections = counted.Connections } : member)];
 
@@ -124,7 +130,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         if (!_state.Vips.TryGetValue(joined.Vip, out var entry))
             return;
         var before = _state.Members.FirstOrDefault(known => known.Vip == joined.Vip);
-        var member = joined.At is { } at && Reaches(entry.Vip, at)
+        var member = joined.At is { } at && CanForwardTo(entry.Vip, at)
             ? new ClusterMessages.SpreadMember(joined.Vip, NodeRoute.From(_self, at), (long)at.Mac.Value)
             {
                 Table = entry.InstalledStamp,
@@ -142,10 +148,10 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         }
 
         if (member != before)
-            Report(joined.Vip, member);
+            ReportMembership(joined.Vip, member);
     }
 
-    private void Report(string vip, ClusterMessages.SpreadMember? member)
+    private void ReportMembership(string vip, ClusterMessages.SpreadMember? member)
     {
         _state.Members = [.. _state.Members.Where(known => known.Vip != vip), .. member is null ? [] : new[] { member }];
         Context.Parent.Tell(SpreadMessages.SpreadMembersChanged.Instance);
@@ -154,7 +160,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     /// <summary>
     /// Whether the node has a next-hop address for each of the VIP's addresses. IPv6 link-local addresses are not spread.
     /// </summary>
-    private static bool Reaches(VipSettings vip, Neighbour at) => vip.Addresses.All(address =>
+    private static bool CanForwardTo(VipSettings vip, Neighbour at) => vip.Addresses.All(address =>
         address.Address.IsIPv6LinkLocal || (WireAddress.From(address.Address).IsV4 ? at.Address : at.LinkLocal) is not null);
 
     private void OnSnapshot(ClusterSnapshot snapshot)
@@ -164,7 +170,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         if (!snapshot.View.SelfIsUp || !snapshot.IsSettled())
             return;
         _snapshot = snapshot;
-        AssignAll();
+        AssignAllSlots();
     }
 
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
@@ -175,7 +181,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             .OfType<IPAddress>();
         foreach (var address in gone.IsSudden ? addresses.Distinct() : [])
             _services.Redundancy.SuspectNode(address);
-        AssignAll();
+        AssignAllSlots();
     }
 
     private void OnLivenessChanged(NodeLiveness life)
@@ -191,18 +197,18 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
                 (entry.Rules, entry.Slots) = (null, entry.Slots.Invalidate());
         }
 
-        AssignAll();
+        AssignAllSlots();
     }
 
-    private void AssignAll()
+    private void AssignAllSlots()
     {
         if (_snapshot is not { } snapshot)
             return;
         foreach (var entry in _state.Vips.Values)
-            Assign(entry, snapshot);
+            AssignSlots(entry, snapshot);
     }
 
-    private void Assign(SpreadState.Entry entry, ClusterSnapshot snapshot)
+    private void AssignSlots(SpreadState.Entry entry, ClusterSnapshot snapshot)
     {
         var input = new SlotInput(_self, entry.Vip, snapshot, (node, at) => _liveness.ConditionOf(node, at, snapshot))
         {
@@ -219,7 +225,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         if (step.Shares is { } shares)
         {
             ReportShares(entry.Vip.Name, shares);
-            Install(entry);
+            InstallRules(entry);
         }
     }
 
@@ -229,7 +235,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer((nameof(DrainElapsed), entry.Vip.Name), new DrainElapsed(entry.Vip.Name), entry.Vip.DrainTimeout);
     }
 
-    private void Settle(Settled settled)
+    private void OnSettleTimeElapsed(Settled settled)
     {
         // Waits while a peer has not installed any rules yet, because that peer would reset the connections of other nodes.
         if (_snapshot is { } snapshot
@@ -240,16 +246,16 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         }
         else
         {
-            Change(settled.Vip, slots => slots.Settle());
+            UpdateSlots(settled.Vip, slots => slots.SwitchToNewHolders());
         }
     }
 
-    private void Change(string vip, Func<SlotState, SlotState> change)
+    private void UpdateSlots(string vip, Func<SlotState, SlotState> change)
     {
         if (!_state.Vips.TryGetValue(vip, out var entry) || entry.Slots.Assignment is null)
             return;
         entry.Slots = change(entry.Slots);
-        Install(entry);
+        InstallRules(entry);
     }
 
     private void ReportShares(string vip, ImmutableArray<SpreadMessages.SlotShare> shares)
@@ -265,7 +271,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         Context.Parent.Tell(new SpreadMessages.SlotsAssigned(vip, shares));
     }
 
-    private void Install(SpreadState.Entry entry)
+    private void InstallRules(SpreadState.Entry entry)
     {
         var (table, heard) = (entry.Slots.AssignedStamp, entry.Slots.Suspicions.Received);
         var rules = entry.Slots.ToRouting(entry.Vip.DrainTimeout + _timings.SlotSettleTime + TimeSpan.FromSeconds(1));
@@ -274,15 +280,16 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             && present.Successors.SequenceEqual(rules.Successors)
             && entry.InstalledStamp == table)
         {
-            OnRulesInstalled(new Installed(entry.Vip.Name, table, heard, null));
+            OnRulesInstalled(new RulesInstalled(entry.Vip.Name, table, heard, null));
             return;
         }
 
         entry.Rules = rules;
-        _services.Handover.SpreadAsync(entry.Vip, rules).PipeTo(Self, success: error => new Installed(entry.Vip.Name, table, heard, error));
+        _services.Handover.SpreadAsync(entry.Vip, rules)
+            .PipeTo(Self, success: error => new RulesInstalled(entry.Vip.Name, table, heard, error));
     }
 
-    private void OnRulesInstalled(Installed installed)
+    private void OnRulesInstalled(RulesInstalled installed)
     {
         if (installed.Error is { } error)
         {
@@ -303,7 +310,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
                 } is var now
                 && now != member)
             {
-                Report(installed.Vip, now);
+                ReportMembership(installed.Vip, now);
             }
         }
 
@@ -311,7 +318,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Prepares this node to own the VIP. All packets will then arrive here, so its rules must be installed first.</summary>
-    private void Prepare(string vip)
+    private void PrepareTakeover(string vip)
     {
         _awaited.Add(vip);
         if (_ready.Contains(vip))
@@ -322,16 +329,16 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     {
         _ready.Add(vip);
         if (_awaited.Remove(vip))
-            Context.Parent.Tell(new HandoverMessages.MayTake(vip));
+            Context.Parent.Tell(new HandoverMessages.TakeoverPrepared(vip));
     }
 
     private sealed record LivenessChanged(NodeLiveness Life) : INodeMessage;
 
     private sealed record ReceiveEnabled(string Vip, Neighbour? At) : INodeMessage;
 
-    private sealed record Counted(string Vip, int Connections) : INodeMessage;
+    private sealed record ConnectionsCounted(string Vip, int Connections) : INodeMessage;
 
-    private sealed record Installed(string Vip, long Table, ImmutableDictionary<string, long> ReceivedSuspicions, string? Error)
+    private sealed record RulesInstalled(string Vip, long Table, ImmutableDictionary<string, long> ReceivedSuspicions, string? Error)
         : INodeMessage;
 
     private sealed record Settled(string Vip) : INodeMessage;

@@ -34,26 +34,26 @@ internal sealed record ApiOperation(PbmCommand Command)
         List<(string, string)> switches = IsQuery ? [(Argument.Output.Switches[0], "json")] : [];
         foreach (var values in given.GroupBy(each => each.Name, each => each.Value))
         {
-            var argument = Parameters.FirstOrDefault(known => known.Name == values.Key) ?? throw Invalid(
+            var argument = Parameters.FirstOrDefault(known => known.Name == values.Key) ?? throw BadRequest(
                 $"{values.Key}: unknown parameter; known: {string.Join(", ", Parameters.Select(p => p.Name).DefaultIfEmpty("none"))}");
-            switches.Add((argument.Switches[0], ValueOf(argument, [.. values])));
+            switches.Add((argument.Switches[0], ParseArgumentValue(argument, [.. values])));
         }
 
         return Parameters.FirstOrDefault(known => known.IsRequired && given.All(each => each.Name != known.Name)) is { } missing
-            ? throw Invalid($"{missing.Name}: must be given. {missing.Description}")
+            ? throw BadRequest($"{missing.Name}: must be given. {missing.Description}")
             : switches;
     }
 
-    private static string ValueOf(Argument argument, string[] values) => values switch
+    private static string ParseArgumentValue(Argument argument, string[] values) => values switch
     {
         // Reject empty values. An omitted filter selects everything, so an unset variable in a client's script must not be treated as
         // omitted.
-        [""] => throw Invalid($"{argument.Name}: must not be empty; omit it to get the default"),
+        [""] => throw BadRequest($"{argument.Name}: must not be empty; omit it to get the default"),
         [var text] when !IsFlag(argument) => text,
         ["true" or "yes"] => "yes",
         ["false" or "no"] => "no",
-        [_] => throw Invalid($"{argument.Name}: must be true or false"),
-        _ => throw Invalid($"{argument.Name}: must be given only once"),
+        [_] => throw BadRequest($"{argument.Name}: must be true or false"),
+        _ => throw BadRequest($"{argument.Name}: must be given only once"),
     };
 
     private static async Task<List<(string, string)>> ReadBodyAsync(HttpRequest request)
@@ -70,7 +70,7 @@ internal sealed record ApiOperation(PbmCommand Command)
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
-            throw Invalid("the body must be a JSON object in UTF-8");
+            throw BadRequest("the body must be a JSON object in UTF-8");
         }
     }
 
@@ -78,8 +78,8 @@ internal sealed record ApiOperation(PbmCommand Command)
     {
         JsonValueKind.String => member.Value.GetString()!,
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => member.Value.GetRawText(),
-        _ => throw Invalid($"{member.Name}: must be a string, a number or a boolean"),
+        _ => throw BadRequest($"{member.Name}: must be a string, a number or a boolean"),
     };
 
-    private static ApiException Invalid(string detail) => new(StatusCodes.Status400BadRequest, detail);
+    private static ApiException BadRequest(string detail) => new(StatusCodes.Status400BadRequest, detail);
 }

@@ -14,14 +14,14 @@ namespace HaActors.Host.Admin.Api;
 /// Prevents lost updates with <c>ETag</c> and <c>If-Match</c> (RFC 9110 section 13.1.1). A tag covers only what operators set, not
 /// counters. There are three tags: for the configuration, the bans and the operator intent. All nodes compute the same tags.
 /// </summary>
-internal sealed class EntityTags(Reloader reloader, IntentMemory intent)
+internal sealed class EntityTags(Reloader reloader, IntentHolder intent)
 {
     /// <summary>The longest wait for another conditional change, which can take minutes, for example a drain that waits.</summary>
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _locks = [];
 
-    public async Task<string> CurrentAsync(PbmCommand command, ManagedNode node)
+    public async Task<string> GetCurrentTagAsync(PbmCommand command, ManagedNode node)
     {
         var state = ScopeOf(command) switch
         {
@@ -51,7 +51,7 @@ internal sealed class EntityTags(Reloader reloader, IntentMemory intent)
             throw new ApiException(StatusCodes.Status409Conflict, "another conditional change is still running; try again");
         try
         {
-            var current = await CurrentAsync(command, node);
+            var current = await GetCurrentTagAsync(command, node);
             return ifMatch.ToString().Split(',', StringSplitOptions.TrimEntries).Contains(current)
                 ? await change()
                 : throw new ApiException(

@@ -24,7 +24,7 @@ internal static class EventStream
         HttpContext context, PbmCommand tail, ManagedNode node, List<(string, string)> switches, CancellationToken stop)
     {
         // Invalid parameters can be reported only before the stream starts.
-        RestApi.Require(await tail.RunAsync(node, switches, _ => { }, stop));
+        RestApi.EnsureSuccess(await tail.RunAsync(node, switches, _ => { }, stop));
         context.Response.ContentType = ContentType;
         context.Response.Headers["X-Accel-Buffering"] = "no";
 

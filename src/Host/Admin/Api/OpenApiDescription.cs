@@ -37,19 +37,21 @@ internal sealed class OpenApiDescription
 
     private readonly JsonObject _schemas = [];
 
-    public static JsonNode Of(IEnumerable<ApiOperation> operations) => new OpenApiDescription().Describe(operations);
+    public static JsonNode Create(IEnumerable<ApiOperation> operations) => new OpenApiDescription().Describe(operations);
 
     private JsonNode Describe(IEnumerable<ApiOperation> operations)
     {
         var paths = new JsonObject();
         foreach (var operation in operations)
         {
-            paths[operation.Path] = operation.IsQuery ? Json(new { get = Query(operation) }) : Json(new { post = Change(operation) });
+            paths[operation.Path] = operation.IsQuery
+                ? ToJson(new { get = DescribeQuery(operation) })
+                : ToJson(new { post = DescribeChange(operation) });
             if (operation.Path == EventStream.QueryPath)
-                paths[EventStream.Path] = Json(new { get = Stream(operation) });
+                paths[EventStream.Path] = ToJson(new { get = DescribeStream(operation) });
         }
 
-        return Json(new
+        return ToJson(new
         {
             openapi = "3.0.3",
             info = new
@@ -66,47 +68,48 @@ internal sealed class OpenApiDescription
         });
     }
 
-    private JsonNode Query(ApiOperation operation)
+    private JsonNode DescribeQuery(ApiOperation operation)
     {
-        var items = RowTypes.TryGetValue($"{operation.Command}", out var row) ? SchemaOf(row) : Json(new { type = "object" });
-        var success = Response("The rows.", ApiResponses.ContentType, Json(new { type = "array", items }));
+        var items = RowTypes.TryGetValue($"{operation.Command}", out var row) ? SchemaOf(row) : ToJson(new { type = "object" });
+        var success = DescribeResponse("The rows.", ApiResponses.ContentType, ToJson(new { type = "array", items }));
         success["headers"] = new JsonObject
         {
-            ["ETag"] = Json(new { description = "For If-Match in a later change.", schema = SchemaOf(typeof(string)) }),
-            [RestApi.WarningHeader] = Json(new { description = "Present if rows are missing.", schema = SchemaOf(typeof(string)) }),
+            ["ETag"] = ToJson(new { description = "For If-Match in a later change.", schema = SchemaOf(typeof(string)) }),
+            [RestApi.WarningHeader] = ToJson(new { description = "Present if rows are missing.", schema = SchemaOf(typeof(string)) }),
         };
-        return Operation(operation.Command, success, operation.Parameters.Select(argument =>
+        return DescribeOperation(operation.Command, success, operation.Parameters.Select(argument =>
             new { name = argument.Name, @in = "query", required = argument.IsRequired, schema = SchemaOf(argument) }));
     }
 
-    private JsonNode Stream(ApiOperation tail)
+    private JsonNode DescribeStream(ApiOperation tail)
     {
-        var stream = Query(new(tail.Command with { Name = "stream", Description = "Sends recent events, then new ones as they occur." }));
-        stream["responses"]!["200"] = Response(
-            "Server-sent events with an EventRow as data.", EventStream.ContentType, Json(new { type = "string", format = "binary" }));
+        var stream =
+            DescribeQuery(new(tail.Command with { Name = "stream", Description = "Sends recent events, then new ones as they occur." }));
+        stream["responses"]!["200"] = DescribeResponse(
+            "Server-sent events with an EventRow as data.", EventStream.ContentType, ToJson(new { type = "string", format = "binary" }));
         return stream;
     }
 
-    private JsonNode Change(ApiOperation operation)
+    private JsonNode DescribeChange(ApiOperation operation)
     {
-        var change = Operation(
+        var change = DescribeOperation(
             operation.Command,
-            Response("The requested state holds.", ApiResponses.ContentType, SchemaOf(typeof(ChangeResponse))),
+            DescribeResponse("The requested state holds.", ApiResponses.ContentType, SchemaOf(typeof(ChangeResponse))),
             [new { name = "If-Match", @in = "header", description = "The ETag of an earlier query.", schema = SchemaOf(typeof(string)) }]);
-        var body = ObjectOf(operation.Parameters.Select(argument => (argument.Name, SchemaOf(argument))));
+        var body = ObjectSchemaOf(operation.Parameters.Select(argument => (argument.Name, SchemaOf(argument))));
         body["additionalProperties"] = false;
         var required = operation.Parameters.Where(argument => argument.IsRequired).Select(argument => argument.Name).ToList();
         if (required.Count > 0)
-            body["required"] = Json(required);
-        var content = Content(ApiResponses.ContentType, Register($"{NameOf(operation.Command)}Request", body));
-        change["requestBody"] = Json(new { required = required.Count > 0, content });
-        change["responses"]!["412"] = Problem("The state has changed since the query that returned the ETag.");
+            body["required"] = ToJson(required);
+        var content = DescribeContent(ApiResponses.ContentType, RegisterSchema($"{OperationIdOf(operation.Command)}Request", body));
+        change["requestBody"] = ToJson(new { required = required.Count > 0, content });
+        change["responses"]!["412"] = DescribeProblem("The state has changed since the query that returned the ETag.");
         return change;
     }
 
-    private JsonNode Operation(PbmCommand command, JsonNode success, IEnumerable<object> parameters) => Json(new
+    private JsonNode DescribeOperation(PbmCommand command, JsonNode success, IEnumerable<object> parameters) => ToJson(new
     {
-        operationId = JsonNamingPolicy.CamelCase.ConvertName(NameOf(command)),
+        operationId = JsonNamingPolicy.CamelCase.ConvertName(OperationIdOf(command)),
         summary = command.Description,
         description = $"Needs a token of level {command.Level.ToString().ToLowerInvariant()}.",
         tags = new[] { command.Palette },
@@ -114,13 +117,14 @@ internal sealed class OpenApiDescription
         responses = new JsonObject
         {
             ["200"] = success,
-            ["401"] = Problem("The token is missing or wrong."),
-            ["422"] = Problem("The node has rejected the command, or the command has failed."),
-            ["default"] = Problem("Any other error. After status 503, try again or use another node."),
+            ["401"] = DescribeProblem("The token is missing or wrong."),
+            ["422"] = DescribeProblem("The node has rejected the command, or the command has failed."),
+            ["default"] = DescribeProblem("Any other error. After status 503, try again or use another node."),
         },
     });
 
-    private JsonNode Problem(string description) => Response(description, ProblemResponse.ContentType, SchemaOf(typeof(ProblemResponse)));
+    private JsonNode DescribeProblem(string description) =>
+        DescribeResponse(description, ProblemResponse.ContentType, SchemaOf(typeof(ProblemResponse)));
 
     private JsonNode SchemaOf(Type type)
     {
@@ -134,12 +138,12 @@ internal sealed class OpenApiDescription
         var contract = JsonSerializerOptions.Web.GetTypeInfo(type);
         return Type.GetTypeCode(type) switch
         {
-            TypeCode.String or TypeCode.DateTime => Json(new { type = "string" }),
-            TypeCode.Boolean => Json(new { type = "boolean" }),
-            TypeCode.Double => Json(new { type = "number", format = "double" }),
-            not TypeCode.Object => Json(new { type = "integer", format = "int64" }),
-            _ when contract.ElementType is { } element => Json(new { type = "array", items = SchemaOf(element) }),
-            _ => Register(type.Name, ObjectOf(
+            TypeCode.String or TypeCode.DateTime => ToJson(new { type = "string" }),
+            TypeCode.Boolean => ToJson(new { type = "boolean" }),
+            TypeCode.Double => ToJson(new { type = "number", format = "double" }),
+            not TypeCode.Object => ToJson(new { type = "integer", format = "int64" }),
+            _ when contract.ElementType is { } element => ToJson(new { type = "array", items = SchemaOf(element) }),
+            _ => RegisterSchema(type.Name, ObjectSchemaOf(
                 from property in contract.Properties
                 where property.Get is not null
                 select (property.Name, SchemaOf(property.PropertyType)))),
@@ -150,29 +154,29 @@ internal sealed class OpenApiDescription
     {
         var isFlag = ApiOperation.IsFlag(argument);
         var description = isFlag ? argument.Description.Replace("yes:", "true:").Replace("no:", "false:") : argument.Description;
-        var schema = Json(new { type = isFlag ? "boolean" : "string", description });
+        var schema = ToJson(new { type = isFlag ? "boolean" : "string", description });
         if (argument is { IsRequired: false, Values: [var first, ..] })
             schema["default"] = isFlag ? first == "yes" : first;
         return schema;
     }
 
-    private JsonObject Register(string name, JsonNode schema)
+    private JsonObject RegisterSchema(string name, JsonNode schema)
     {
         _schemas[name] = schema;
         return new JsonObject { ["$ref"] = $"#/components/schemas/{name}" };
     }
 
     /// <summary>LbSetServer for <c>lb set-server</c>.</summary>
-    private static string NameOf(PbmCommand command) =>
+    private static string OperationIdOf(PbmCommand command) =>
         string.Concat($"{command}".Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 
-    private static JsonNode ObjectOf(IEnumerable<(string, JsonNode)> properties) =>
-        Json(new { type = "object", properties = properties.ToDictionary() });
+    private static JsonNode ObjectSchemaOf(IEnumerable<(string, JsonNode)> properties) =>
+        ToJson(new { type = "object", properties = properties.ToDictionary() });
 
-    private static JsonNode Response(string description, string type, JsonNode schema) =>
-        Json(new { description, content = Content(type, schema) });
+    private static JsonNode DescribeResponse(string description, string type, JsonNode schema) =>
+        ToJson(new { description, content = DescribeContent(type, schema) });
 
-    private static JsonObject Content(string type, JsonNode schema) => new() { [type] = Json(new { schema }) };
+    private static JsonObject DescribeContent(string type, JsonNode schema) => new() { [type] = ToJson(new { schema }) };
 
-    private static JsonNode Json(object value) => JsonSerializer.SerializeToNode(value)!;
+    private static JsonNode ToJson(object value) => JsonSerializer.SerializeToNode(value)!;
 }

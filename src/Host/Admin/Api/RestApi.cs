@@ -33,18 +33,18 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         {
             await RouteAsync(context, token, endStreams);
         }
-        catch (Exception e) when (!context.Response.HasStarted && ProblemOf(e) is { } problem)
+        catch (Exception e) when (!context.Response.HasStarted && ToApiException(e) is { } problem)
         {
             await context.Response.SendProblemAsync(problem);
         }
     }
 
     /// <exception cref="ApiException">The command has failed.</exception>
-    public static CommandResult Require(CommandResult result, params string[] progress) => result.Ok
+    public static CommandResult EnsureSuccess(CommandResult result, params string[] progress) => result.Ok
         ? result
         : throw new ApiException(result.IsTransient ? Status503ServiceUnavailable : Status422UnprocessableEntity, result.Text, progress);
 
-    private static ApiException? ProblemOf(Exception e) => e switch
+    private static ApiException? ToApiException(Exception e) => e switch
     {
         ApiException problem => problem,
         BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
@@ -58,7 +58,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         if (path == DescriptionPath)
         {
             RequireMethod(context, HttpMethods.Get);
-            await context.Response.SendAsync(OpenApiDescription.Of(_operations));
+            await context.Response.SendAsync(OpenApiDescription.Create(_operations));
             return;
         }
 
@@ -71,9 +71,9 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         if (path == EventStream.Path)
             await EventStream.SendAsync(context, operation.Command, node, switches, endStreams);
         else if (operation.IsQuery)
-            await QueryAsync(context, operation.Command, node, switches);
+            await HandleQueryAsync(context, operation.Command, node, switches);
         else
-            await ChangeAsync(context, operation.Command, node, switches);
+            await HandleChangeAsync(context, operation.Command, node, switches);
     }
 
     private ManagedNode Authorize(HttpContext context, ApiToken token, PbmCommand command)
@@ -93,12 +93,12 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         return node with { Origin = new CommandOrigin($"token {token.Name} from {address}", IsAuthenticated: true) };
     }
 
-    private async Task QueryAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
+    private async Task HandleQueryAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
     {
         // Read the ETag before the table. If a change happens in between, the client gets an outdated tag and its conditional write safely
         // fails.
-        var tag = await tags.CurrentAsync(command, node);
-        var result = Require(await command.RunAsync(node, switches, _ => { }, context.RequestAborted));
+        var tag = await tags.GetCurrentTagAsync(command, node);
+        var result = EnsureSuccess(await command.RunAsync(node, switches, _ => { }, context.RequestAborted));
         context.Response.Headers.ETag = tag;
         if (result.Warning is { } warning)
             context.Response.Headers[WarningHeader] = string.Concat(warning.Select(c => c is >= ' ' and <= '~' ? c : ' '));
@@ -106,14 +106,14 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         await context.Response.WriteAsync(result.Text + "\n");
     }
 
-    private async Task ChangeAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
+    private async Task HandleChangeAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
     {
         var progress = new ConcurrentQueue<string>();
         var result = await tags.RunIfMatchAsync(
             context.Request.Headers.IfMatch, command, node, () => command.RunAsync(node, switches, Report, context.RequestAborted));
         // pbm reports a command that has nothing to undo as failed. The API reports success, so that a client can safely repeat a call.
         if (result.Changed != false)
-            Require(result, [.. progress]);
+            EnsureSuccess(result, [.. progress]);
         await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress]));
 
         void Report(string line)

@@ -25,7 +25,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
             return view switch
             {
                 "summary" => new CommandResult(true, Rows.Render([.. Summarize(groups)], format)),
-                "requests" => new CommandResult(true, Rows.Render([.. Latest(groups).Take(MaxRequests)], format)),
+                "requests" => new CommandResult(true, Rows.Render([.. GetLatestRequests(groups).Take(MaxRequests)], format)),
                 _ => new CommandResult(false, $"-view {view}: must be summary or requests"),
             };
         });
@@ -38,7 +38,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
         orderby count descending
         select new SummaryRow(count, last, key.Frontend, key.Backend, key.Server, StatusOf(key), key.Cause, nodes.First().Reason);
 
-    private IEnumerable<RequestRow> Latest(IEnumerable<FailureGroup> groups) =>
+    private IEnumerable<RequestRow> GetLatestRequests(IEnumerable<FailureGroup> groups) =>
         from each in groups
         from request in each.Latest
         let key = each.Key
@@ -49,7 +49,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
 
     private static int? StatusOf(FailureKey key) => key.Status == 0 ? null : key.Status;
 
-    private static string FormatTime(long unixMs) => DisplayText.Of(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
+    private static string FormatTime(long unixMs) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
 
     private sealed record SummaryRow(
         long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason);

@@ -10,22 +10,23 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="rejoinWait">How long a request waits for the next guardian.</param>
 internal sealed class GuardianLink(TimeSpan rejoinWait)
 {
-    private Target? _current;
+    private AttachedGuardian? _current;
 
     /// <summary>Creates a link to one fixed guardian.</summary>
-    public static GuardianLink To(ICanTell guardian)
+    public static GuardianLink CreateFixed(ICanTell guardian)
     {
         var link = new GuardianLink(TimeSpan.Zero);
         link.Attach(guardian, new TaskCompletionSource().Task);
         return link;
     }
 
-    private Target Current => Volatile.Read(ref _current) ?? throw new InvalidOperationException("the actor system has not started yet");
+    private AttachedGuardian Current =>
+        Volatile.Read(ref _current) ?? throw new InvalidOperationException("the actor system has not started yet");
 
     /// <param name="stopped">Completes when this guardian has stopped.</param>
     public void Attach(ICanTell guardian, Task stopped)
     {
-        var next = new Target(guardian, stopped);
+        var next = new AttachedGuardian(guardian, stopped);
         Interlocked.Exchange(ref _current, next)?.Successor.SetResult(next);
     }
 
@@ -35,7 +36,7 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
     /// <exception cref="AskTimeoutException">The guardian did not reply in time.</exception>
     public async Task<T> AskAsync<T>(INodeQuery query, TimeSpan timeout)
     {
-        var target = await RunningAsync();
+        var target = await WaitForGuardianAsync();
         var reply = target.Guardian.Ask<T>(query, timeout);
         if (await Task.WhenAny(reply, target.Stopped) == reply)
             return await reply;
@@ -48,7 +49,7 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
             : await AskAsync<T>(query, timeout);
     }
 
-    private async Task<Target> RunningAsync()
+    private async Task<AttachedGuardian> WaitForGuardianAsync()
     {
         var target = Current;
         try
@@ -61,9 +62,9 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
         }
     }
 
-    private sealed record Target(ICanTell Guardian, Task Stopped)
+    private sealed record AttachedGuardian(ICanTell Guardian, Task Stopped)
     {
-        public TaskCompletionSource<Target> Successor { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<AttachedGuardian> Successor { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }
 

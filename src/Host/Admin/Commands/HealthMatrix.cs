@@ -11,17 +11,18 @@ internal static class HealthMatrix
     public static string ToTable(IReadOnlyCollection<AdminMessages.HealthRow> rows)
     {
         var nodes = rows.Select(row => row.Node).Distinct().Order(StringComparer.Ordinal).ToArray();
-        return Rows.Aligned(
+        return Rows.AlignColumns(
             ["server", .. nodes],
             rows.GroupBy(row => $"{row.Backend}/{row.Server}")
-                .Select(server => (string[])[server.Key, .. nodes.Select(node => Cell(server.FirstOrDefault(row => row.Node == node)))]));
+                .Select(
+                    server => (string[])[server.Key, .. nodes.Select(node => FormatCell(server.FirstOrDefault(row => row.Node == node)))]));
     }
 
     /// <summary>
     /// Shows the state and check code, with the duration of a successful probe or the reason for a failure. A warning replaces the
     /// duration. If the node relies on other nodes' results, they appear in parentheses.
     /// </summary>
-    private static string Cell(AdminMessages.HealthRow? row) => row switch
+    private static string FormatCell(AdminMessages.HealthRow? row) => row switch
     {
         null => "-",
         { Check: "Unknown", Detail: "" } => row.State,

@@ -7,7 +7,7 @@ internal static class NagiosText
 {
     /// <summary>The state and the worst finding, then one line for each other finding.</summary>
     /// <param name="findings">Worst first.</param>
-    public static string Of(IReadOnlyList<Finding> findings)
+    public static string Format(IReadOnlyList<Finding> findings)
     {
         if (findings is not [var worst, ..])
             return "OK: no problems";
@@ -24,5 +24,5 @@ internal static class NagiosText
     }
 
     // Nagios reads everything after a vertical bar as performance data.
-    private static string TextOf(Finding finding) => Printable.Of(finding.Text).Replace('|', '/');
+    private static string TextOf(Finding finding) => PrintableText.From(finding.Text).Replace('|', '/');
 }

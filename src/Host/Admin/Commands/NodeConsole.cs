@@ -47,7 +47,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     private static readonly TimeSpan DrainSettleTime = TimeSpan.FromSeconds(3);
 
     public NodeConsole(ICanTell guardian, TimeSpan timeout, Reloader reloader)
-        : this(GuardianLink.To(guardian), timeout, reloader)
+        : this(GuardianLink.CreateFixed(guardian), timeout, reloader)
     {
     }
 
@@ -66,13 +66,13 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// </param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
-        "status" => Render((await FindingsAsync()).Select(StatusRow.Of).ToArray(), format),
+        "status" => Render((await GetFindingsAsync()).Select(StatusRow.From).ToArray(), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
         "lb" => Render((await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows, format),
         "traffic" => Render((await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows, format),
         "health" => Render(await Ask<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance), format),
-        "discovery" => Render(await SourcesAsync(), format),
+        "discovery" => Render(await GetSourcesAsync(), format),
         "config" => reloader.Show(format),
         "track" => Render((await Ask<AdminMessages.TrackTable>(AdminMessages.GetTracks.Instance)).Rows, format),
         "certificate" => Render((await Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance)).Rows, format),
@@ -84,19 +84,19 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Shows status as a table, or as the output of a Nagios plugin.</summary>
     /// <param name="check">yes or no.</param>
-    public Task<CommandResult> StatusAsync(string check, string output) => (check, output) switch
+    public Task<CommandResult> ShowStatusAsync(string check, string output) => (check, output) switch
     {
         ("no", _) => ShowAsync("status", output),
-        ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Of(await FindingsAsync()))),
+        ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Format(await GetFindingsAsync()))),
         ("yes", _) => FailureTask($"-o {output}: cannot be combined with -check yes"),
         _ => FailureTask($"-check {check}: must be yes or no"),
     };
 
-    private async Task<IReadOnlyList<Finding>> FindingsAsync()
+    private async Task<IReadOnlyList<Finding>> GetFindingsAsync()
     {
         try
         {
-            return [.. await ObservedFindingsAsync(), .. StatusSummary.Sources(await SourcesAsync())];
+            return [.. await GetObservedFindingsAsync(), .. StatusSummary.CheckSources(await GetSourcesAsync())];
         }
         catch (RejoiningException e)
         {
@@ -104,7 +104,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         }
     }
 
-    private async Task<IReadOnlyList<Finding>> ObservedFindingsAsync() => StatusSummary.Of(
+    private async Task<IReadOnlyList<Finding>> GetObservedFindingsAsync() => StatusSummary.CollectFindings(
         (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
         (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
         (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
@@ -115,20 +115,20 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public ServiceSettings Settings => reloader.Active.Effective;
 
     /// <summary>The sources of servers other than the configuration.</summary>
-    public async Task<IReadOnlyCollection<ServerMessages.SourceRow>> SourcesAsync() => ReferenceEquals(Settings, reloader.Active.Current)
+    public async Task<IReadOnlyCollection<ServerMessages.SourceRow>> GetSourcesAsync() => ReferenceEquals(Settings, reloader.Active.Current)
         ? []
-        : (await Ask<ServerMessages.SourceTable>(new ServerMessages.GetSources())).Rows;
+        : (await Ask<ServerMessages.SourceTable>(new ServerMessages.GetDiscoverySources())).Rows;
 
-    public Task<CommandResult> MoveVipAsync(string vip, string node) => ChangeAsync(vip, new AdminMessages.MoveVip(vip, node));
+    public Task<CommandResult> MoveVipAsync(string vip, string node) => ApplyChangeAsync(vip, new AdminMessages.MoveVip(vip, node));
 
-    public Task<CommandResult> ReleaseVipAsync(string vip) => ChangeAsync(vip, new AdminMessages.ReleaseVip(vip));
+    public Task<CommandResult> ReleaseVipAsync(string vip) => ApplyChangeAsync(vip, new AdminMessages.ReleaseVip(vip));
 
     public async Task<CommandResult> ReloadAsync()
     {
         var before = reloader.Current;
         var result = await reloader.ReloadAsync();
         if (!ReferenceEquals(reloader.Current, before))
-            Record("config", $"reloaded {before.Services.Node.Name}");
+            RecordEvent("config", $"reloaded {before.Services.Node.Name}");
         return result;
     }
 
@@ -141,15 +141,15 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         if (state.Length > 0 && admin is null)
             return FailureTask($"-state {state}: must be one of ready, drain, maint");
         var number = TrafficOverride.AsConfigured;
-        if (weight.Length > 0 && weight != "configured" && !Endpoints.TryNumber(weight, 0, 256, out number))
+        if (weight.Length > 0 && weight != "configured" && !Endpoints.TryParseNumber(weight, 0, 256, out number))
             return FailureTask($"-weight {weight}: must be 0-256, or configured");
-        return ChangeAsync(
+        return ApplyChangeAsync(
             JoinNames(backend, server), new AdminMessages.SetServer(backend, server, admin, weight.Length == 0 ? null : number));
     }
 
     /// <summary>Shows the open sessions of this node.</summary>
     /// <param name="frontend">Filters by frontend; empty matches all. The other filters work the same way.</param>
-    public Task<CommandResult> SessionsAsync(string frontend, string backend, string server, string output) =>
+    public Task<CommandResult> ShowSessionsAsync(string frontend, string backend, string server, string output) =>
         ExecuteAsync(output, async format =>
         {
             var filter = new SessionFilter(null, NullIfEmpty(frontend), NullIfEmpty(backend), NullIfEmpty(server));
@@ -158,7 +158,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         });
 
     /// <summary>Kills open sessions of this node.</summary>
-    public Task<CommandResult> KillAsync(string id, string frontend, string backend, string server)
+    public Task<CommandResult> KillSessionsAsync(string id, string frontend, string backend, string server)
     {
         var number = 0L;
         if (id.Length > 0 && !(long.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number > 0))
@@ -167,7 +167,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         if (filter == new SessionFilter())
             return FailureTask("specify the sessions with -id, -frontend, -backend or -server");
         var subject = id.Length > 0 ? $"session {id}" : JoinNames(backend.Length > 0 ? backend : frontend, server);
-        return ChangeAsync(subject, new AdminMessages.KillSessions(filter));
+        return ApplyChangeAsync(subject, new AdminMessages.KillSessions(filter));
     }
 
     /// <summary>Bans a client network on all nodes.</summary>
@@ -188,23 +188,23 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         if (reason.Length > Ban.MaxCauseLength || reason.Any(char.IsControl))
             return FailureTask($"-reason: must have {Ban.MaxCauseLength} characters at most, and no control characters");
         var command = new ClientMessages.AddBan(parsed, duration, reason.Length == 0 ? "an operator" : reason);
-        return ChangeAsync("ban", command, $"set for {Durations.Format(duration)}");
+        return ApplyChangeAsync("ban", command, $"set for {Durations.Format(duration)}");
     }
 
     /// <summary>Lifts a ban.</summary>
     public Task<CommandResult> RemoveBanAsync(string network) => Networks.Parse(network) is { } parsed
-        ? ChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
+        ? ApplyChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
         : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
     /// <summary>Adds all metrics to the Prometheus output. If the result is a failure, that output is incomplete.</summary>
-    public Task<CommandResult> MetricsAsync(PrometheusText text) => ExecuteAsync(async () =>
+    public Task<CommandResult> CollectMetricsAsync(PrometheusText text) => ExecuteAsync(async () =>
     {
         await NodeMetrics.AddAsync(text, this);
         return new CommandResult(true, "");
     });
 
     /// <summary>The counters of this node in HAProxy's CSV format.</summary>
-    public Task<CommandResult> CsvAsync() => ExecuteAsync(async () =>
+    public Task<CommandResult> GetStatsCsvAsync() => ExecuteAsync(async () =>
         new CommandResult(true, HaproxyCsv.Render((await Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Lines)));
 
     private static string? NullIfEmpty(string value) => value.Length == 0 ? null : value;
@@ -213,12 +213,12 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <param name="state">ready or drain.</param>
     public Task<CommandResult> SetFrontendAsync(string frontend, string state) =>
         AdminStates.Parse(state) is { } admin and not AdminState.Maint
-            ? ChangeAsync(frontend, new AdminMessages.SetFrontend(frontend, admin))
+            ? ApplyChangeAsync(frontend, new AdminMessages.SetFrontend(frontend, admin))
             : FailureTask($"-state {state}: must be ready or drain");
 
-    public Task<CommandResult> UndrainAsync(string node) => ChangeAsync(node, new AdminMessages.DrainNode(node, false));
+    public Task<CommandResult> UndrainAsync(string node) => ApplyChangeAsync(node, new AdminMessages.DrainNode(node, false));
 
-    public Task<CommandResult> ForgetAsync(string node) => ChangeAsync(node, new AdminMessages.ForgetNode(node));
+    public Task<CommandResult> ForgetNodeAsync(string node) => ApplyChangeAsync(node, new AdminMessages.ForgetNode(node));
 
     /// <summary>Drains a node and optionally waits until it has no VIPs or connections.</summary>
     /// <param name="wait">yes or no.</param>
@@ -230,7 +230,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             return Failure($"-wait {wait}: must be yes or no");
         if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
             return Failure($"-timeout {timeout}: must be a duration with a unit, such as 5m");
-        var drained = await ChangeAsync(node, new AdminMessages.DrainNode(node, true));
+        var drained = await ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true));
         if (!drained.Ok || wait == "no")
             return drained;
         progress(drained.Text);
@@ -263,7 +263,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     }
 
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
-    public Task<CommandResult> ExplainAsync(string vip, string output) => ExecuteAsync(output, async format =>
+    public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>
     {
         var explained = await Ask<AdminMessages.ExplainTable>(new AdminMessages.ExplainVip(vip));
         if (explained.Failure is { } failure)
@@ -279,7 +279,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Lists the stick tables or, if a backend is given, the entries of its table.</summary>
     /// <param name="key">Filters by key; empty matches all. <paramref name="server"/> works the same way.</param>
-    public Task<CommandResult> StickTableAsync(string backend, string key, string server, string output) =>
+    public Task<CommandResult> ShowStickTableAsync(string backend, string key, string server, string output) =>
         ExecuteAsync(output, async format =>
         {
             if (backend.Length == 0 && (key.Length > 0 || server.Length > 0))
@@ -292,7 +292,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         });
 
     /// <summary>Simulates which VIPs would move if a node failed, was drained or joined. At most one node name may be given.</summary>
-    public Task<CommandResult> PlanAsync(string lose, string drain, string join, string output) => ExecuteAsync(output, async format =>
+    public Task<CommandResult> SimulateMovesAsync(string lose, string drain, string join, string output) =>
+        ExecuteAsync(output, async format =>
     {
         var changes = new[] { ("lose", lose), ("drain", drain), ("join", join) }.Where(change => change.Item2.Length > 0).ToArray();
         if (changes.Length > 1)
@@ -306,7 +307,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <param name="subject">Filters by VIP, node or server; empty matches all.</param>
     /// <param name="follow">"yes" keeps showing new events until the client disconnects.</param>
     /// <param name="progress">Receives the lines that precede the final result.</param>
-    public Task<CommandResult> EventsAsync(
+    public Task<CommandResult> ShowEventsAsync(
         string last, string subject, string follow, string output, Action<string> progress, CancellationToken stop) =>
             ExecuteAsync(output, async format =>
         {
@@ -320,19 +321,19 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             while (true)
             {
                 foreach (var row in events.Rows)
-                    progress(Rows.Line(row, format));
+                    progress(Rows.FormatRow(row, format));
                 await Task.Delay(FollowInterval, stop);
-                events = await NextEventsAsync(subject, events.Cursor);
+                events = await GetNextEventsAsync(subject, events.Cursor);
             }
         });
 
     /// <summary>Reads the events after the cursor. Tolerates a cluster rejoin, after which the event log restarts its numbering.</summary>
-    private async Task<EventMessages.EventTable> NextEventsAsync(string subject, long cursor)
+    private async Task<EventMessages.EventTable> GetNextEventsAsync(string subject, long cursor)
     {
         try
         {
             var events = await Ask<EventMessages.EventTable>(new EventMessages.GetEvents(MaxEvents, subject, cursor));
-            return events.Cursor < cursor ? await NextEventsAsync(subject, 0) : events;
+            return events.Cursor < cursor ? await GetNextEventsAsync(subject, 0) : events;
         }
         catch (RejoiningException)
         {
@@ -349,16 +350,16 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <summary>Executes a command and records it, with its issuer, in the cluster's events.</summary>
     /// <param name="subject">The subject of the event.</param>
     /// <param name="eventText">Replaces the reply as the event text. Read-only users see events but must not see client addresses.</param>
-    public Task<CommandResult> ChangeAsync(string subject, INodeQuery command, string? eventText = null) => ExecuteAsync(async () =>
+    public Task<CommandResult> ApplyChangeAsync(string subject, INodeQuery command, string? eventText = null) => ExecuteAsync(async () =>
     {
         var result = await Ask<AdminMessages.ChangeResult>(command);
         if (result.Accepted)
-            Record(subject, eventText ?? result.Text);
+            RecordEvent(subject, eventText ?? result.Text);
         return new CommandResult(result.Accepted, result.Text) { Changed = result.IsRedundant ? false : null };
     });
 
     /// <summary>Records a change, with its issuer, in the cluster's events.</summary>
-    public void Record(string subject, string text)
+    public void RecordEvent(string subject, string text)
     {
         text = text.Replace("\n", "; ", StringComparison.Ordinal);
         if (text.Length > MaxCommandTextLength)

@@ -19,7 +19,7 @@ internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSetti
 /// </summary>
 internal sealed partial class Reloader
 {
-    private static readonly CommandResult Rejoining = Rejected([RejoiningException.Unavailable]) with { IsTransient = true };
+    private static readonly CommandResult Rejoining = CreateRejection([RejoiningException.Unavailable]) with { IsTransient = true };
 
     private readonly ILogger _logger;
     private readonly Func<Interfaces> _interfaces;
@@ -68,7 +68,7 @@ internal sealed partial class Reloader
     public Func<AdminSettings, string?> ConfigureAdmin { private get; set; } = _ => null;
 
     /// <summary>Clears the callback of a terminated actor system, unless a newer one has replaced it.</summary>
-    public void ClearApply(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
+    public void ClearApplyCallback(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
 
     /// <summary>Shows the values set explicitly in the active configuration, with secrets hidden.</summary>
     public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_loaded.Written).ToArray(), format));
@@ -77,7 +77,7 @@ internal sealed partial class Reloader
     /// Like <see cref="ReloadAsync"/>, but retries after a cluster rejoin, because the sender of a signal sees no error and would not
     /// retry.
     /// </summary>
-    public async Task<CommandResult> ReloadEventuallyAsync()
+    public async Task<CommandResult> ReloadWithRetryAsync()
     {
         while (true)
         {
@@ -102,7 +102,7 @@ internal sealed partial class Reloader
             // stored copies.
             var files = source is null ? _loaded.Overlay?.Files ?? [] : [];
             var edited = files.Where(file => file.IsOutdated()).Select(file => file.Original);
-            if (ConfigOverlay.HiddenEdits(before, _loaded).Union(edited).ToList() is [_, ..] hidden)
+            if (ConfigOverlay.FindIgnoredEdits(before, _loaded).Union(edited).ToList() is [_, ..] hidden)
             {
                 var refusal = $"Not applied: {string.Join(", ", hidden)}. Change shared keys and their files with pbm config apply.";
                 result = new CommandResult(false, result is { Ok: true, Changed: false } ? refusal : $"{result.Text}\n{refusal}");
@@ -142,7 +142,7 @@ internal sealed partial class Reloader
     {
         var (read, errors) = Validate(source);
         if (errors.Count > 0 || read.Settings is not { } next)
-            return Rejected(errors);
+            return CreateRejection(errors);
         var (revision, changes) = (next.Services.Revision, ChangesTo(read));
         // A new revision may store its files in another folder even if no setting has changed.
         var haveFilesMoved = read.Overlay?.Id != _loaded.Overlay?.Id && !read.Files.SequenceEqual(_loaded.Files);
@@ -170,11 +170,11 @@ internal sealed partial class Reloader
         }
         catch (RejoiningException)
         {
-            return ConfigureAdmin(_current.Admin) is { } error ? Rejected([RejoiningException.Unavailable, error]) : Rejoining;
+            return ConfigureAdmin(_current.Admin) is { } error ? CreateRejection([RejoiningException.Unavailable, error]) : Rejoining;
         }
 
         if (outcome.IsRefused)
-            return Rejected(new[] { outcome.Failure, ConfigureAdmin(_current.Admin) }.OfType<string>());
+            return CreateRejection(new[] { outcome.Failure, ConfigureAdmin(_current.Admin) }.OfType<string>());
 
         // Cluster settings change only on restart, even if a key file has appeared next to the configuration. Otherwise this node could no
         // longer communicate with its peers.
@@ -194,7 +194,7 @@ internal sealed partial class Reloader
             // Backends that notify on the first check result always count as changed, so that their programs run after each reload.
             : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
-    private static CommandResult Rejected(IEnumerable<string> reasons) =>
+    private static CommandResult CreateRejection(IEnumerable<string> reasons) =>
         new(false, "nothing was changed:\n" + string.Join('\n', reasons));
 
     [LoggerMessage(LogLevel.Information, "the reload will be repeated as soon as this node's actors have restarted")]

@@ -43,14 +43,15 @@ internal sealed class RouteConsole(NodeConsole console)
             }
 
             var destination = new IPEndPoint(address ?? bind.Address, uri.Port);
-            var query = new RouteQuery(settings.Name, source, destination, isTls ? uri.IdnHost : "", FormatHead(method, uri, header));
+            var query =
+                new RouteQuery(settings.Name, source, destination, isTls ? uri.IdnHost : "", FormatRequestHead(method, uri, header));
             var route = await console.Ask<DiagnosisMessages.Route>(new DiagnosisMessages.TraceRoute(query));
             // Rules may depend on the client's address, and the caller may not know that it has a default.
             return new CommandResult(true, Rows.Render(route.Steps.Insert(0, new RouteStep("client", $"{source}")), format));
         });
 
     /// <summary>Lists the ports, host names, certificates and rules of each frontend.</summary>
-    public Task<CommandResult> FrontendsAsync(string output) => console.ExecuteAsync(output, async format =>
+    public Task<CommandResult> ShowFrontendsAsync(string output) => console.ExecuteAsync(output, async format =>
     {
         var certificates = await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance);
         var rows = from frontend in console.Settings.Frontends
@@ -80,7 +81,7 @@ internal sealed class RouteConsole(NodeConsole console)
         yield return ("backend", frontend.Backend.Length == 0 ? [] : [frontend.Backend]);
     }
 
-    private static string FormatHead(string method, Uri uri, string header)
+    private static string FormatRequestHead(string method, Uri uri, string header)
     {
         var host = (uri.HostNameType == UriHostNameType.IPv6 ? uri.Host : uri.IdnHost) + (uri.IsDefaultPort ? "" : $":{uri.Port}");
         var target = uri.PathAndQuery.StartsWith('/') ? uri.PathAndQuery : $"/{uri.PathAndQuery}";

@@ -41,7 +41,7 @@ internal static class Rows
         rows.Count == 0 ? "[]" : $"[\n{string.Join(",\n", rows.Select(r => "  " + JsonSerializer.Serialize(r, Json)))}\n]";
 
     /// <summary>Renders a single row for streaming output, as a JSON object or as cells.</summary>
-    public static string Line<T>(T row, RowFormat format) => format == RowFormat.Json
+    public static string FormatRow<T>(T row, RowFormat format) => format == RowFormat.Json
         ? JsonSerializer.Serialize(row, Json)
         : string.Join("  ", typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(c => FormatCell(c.GetValue(row))));
 
@@ -49,15 +49,15 @@ internal static class Rows
     public static string ToTable<T>(IReadOnlyCollection<T> rows)
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
-        return Aligned(
+        return AlignColumns(
             [.. columns.Select(c => JsonNamingPolicy.CamelCase.ConvertName(c.Name))],
             rows.Select(row => columns.Select(c => FormatCell(c.GetValue(row))).ToArray()));
     }
 
     /// <summary>Pads each column to the width of its widest cell.</summary>
-    public static string Aligned(string[] head, IEnumerable<string[]> rows)
+    public static string AlignColumns(string[] head, IEnumerable<string[]> rows)
     {
-        string[][] lines = [head, .. rows.Select(row => row.Select(Printable.Of).ToArray())];
+        string[][] lines = [head, .. rows.Select(row => row.Select(PrintableText.From).ToArray())];
         var widths = head.Select((_, i) => lines.Max(l => l[i].Length)).ToArray();
         return string.Join('\n', lines.Select(line => string.Join("  ", line.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd()));
     }
@@ -79,6 +79,6 @@ internal static class Rows
         true => "yes",
         false => "no",
         double number => number.ToString("0.0", CultureInfo.InvariantCulture),
-        _ => Printable.Of(Convert.ToString(value, CultureInfo.InvariantCulture)!),
+        _ => PrintableText.From(Convert.ToString(value, CultureInfo.InvariantCulture)!),
     };
 }

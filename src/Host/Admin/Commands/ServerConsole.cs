@@ -26,8 +26,9 @@ internal sealed class ServerConsole(NodeConsole console)
         try
         {
             var entry = ServerEntry.Create(server, address)
-                .With(options.Where(option => option.Value.Length > 0).Select(option => $"{option.Key}={option.Value}"));
-            return await console.ChangeAsync($"{backend}/{server}", new ServerMessages.AddServer(backend, entry, AdminStates.Parse(state)));
+                .WithOptions(options.Where(option => option.Value.Length > 0).Select(option => $"{option.Key}={option.Value}"));
+            return await console.ApplyChangeAsync(
+                $"{backend}/{server}", new ServerMessages.AddServer(backend, entry, AdminStates.Parse(state)));
         }
         catch (FormatException e)
         {
@@ -41,7 +42,7 @@ internal sealed class ServerConsole(NodeConsole console)
         try
         {
             var target = address == "configured" ? null : ServerEntry.Create(server, address);
-            return await console.ChangeAsync($"{backend}/{server}", new ServerMessages.SetAddress(backend, server, target));
+            return await console.ApplyChangeAsync($"{backend}/{server}", new ServerMessages.SetAddress(backend, server, target));
         }
         catch (FormatException e)
         {
@@ -51,7 +52,7 @@ internal sealed class ServerConsole(NodeConsole console)
 
     /// <summary>Removes a server at once. Its open sessions continue.</summary>
     public Task<CommandResult> RemoveAsync(string backend, string server) =>
-        console.ChangeAsync($"{backend}/{server}", new ServerMessages.RemoveServer(backend, server));
+        console.ApplyChangeAsync($"{backend}/{server}", new ServerMessages.RemoveServer(backend, server));
 
     /// <summary>Drains a server, waits until it has no sessions on any node, and removes it.</summary>
     /// <param name="wait">yes, or no to skip the drain.</param>
@@ -64,7 +65,7 @@ internal sealed class ServerConsole(NodeConsole console)
             if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
                 return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
 
-            var status = await StatusAsync(backend, server);
+            var status = await GetStatusAsync(backend, server);
             if (wait == "no" || !status.IsAdded)
                 return await RemoveAsync(backend, server);
             if (status.Admin == AdminState.Ready && await console.SetServerAsync(backend, server, "drain", "") is { Ok: false } refused)
@@ -76,12 +77,12 @@ internal sealed class ServerConsole(NodeConsole console)
         });
 
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
-    public Task<ServerMessages.ServerStatus> StatusAsync(string backend, string server) =>
+    public Task<ServerMessages.ServerStatus> GetStatusAsync(string backend, string server) =>
         console.Ask<ServerMessages.ServerStatus>(new ServerMessages.GetServerStatus(backend, server));
 
     /// <summary>A server's open sessions on all nodes.</summary>
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
-    public async Task<long> SessionsAsync(string backend, string server) =>
+    public async Task<long> CountSessionsAsync(string backend, string server) =>
         (await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows
             .Where(row => row.Backend == backend && row.Server == server).Sum(row => row.Sessions);
 
@@ -92,7 +93,7 @@ internal sealed class ServerConsole(NodeConsole console)
         for (var idle = 0; idle < IdlePolls; idle = last == 0 ? idle + 1 : 0)
         {
             await Task.Delay(PollInterval, stop);
-            var sessions = await SessionsAsync(backend, server);
+            var sessions = await CountSessionsAsync(backend, server);
             if (sessions != last)
                 progress($"Draining {backend}/{server}: {sessions} sessions");
             if (sessions > 0 && Stopwatch.GetElapsedTime(start) >= maxWait)

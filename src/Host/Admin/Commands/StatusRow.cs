@@ -5,5 +5,5 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="About">Names of the affected objects, separated by spaces.</param>
 internal sealed record StatusRow(string Level, string Text, string Since, string About)
 {
-    public static StatusRow Of(Finding finding) => new(finding.Level.ToDisplayName(), finding.Text, finding.Since, finding.Subjects);
+    public static StatusRow From(Finding finding) => new(finding.Level.ToDisplayName(), finding.Text, finding.Since, finding.Subjects);
 }

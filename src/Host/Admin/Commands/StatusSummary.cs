@@ -29,17 +29,17 @@ internal sealed record Finding(StatusLevel Level, string Kind, string Text, stri
 internal static class StatusSummary
 {
     /// <summary>Returns the number of VIPs served and every abnormal condition, worst first.</summary>
-    public static IReadOnlyList<Finding> Of(
+    public static IReadOnlyList<Finding> CollectFindings(
         IReadOnlyCollection<AdminMessages.VipRow> vips,
         IReadOnlyCollection<AdminMessages.NodeRow> nodes,
         IReadOnlyCollection<AdminMessages.ServerRow> servers,
         IReadOnlyCollection<AdminMessages.TrafficRow> traffic,
         IReadOnlyCollection<StatusMessages.ProblemRow> problems) =>
     [
-        .. Addresses(vips, problems)
-            .Concat(problems.Select(Of).DistinctBy(finding => finding.Text))
-            .Concat(nodes.Select(Of).OfType<Finding>())
-            .Concat(Backends(servers)).Concat(Servers(servers)).Concat(Frontends(WithoutStaleStates(traffic, nodes)))
+        .. CheckVips(vips, problems)
+            .Concat(problems.Select(ToFinding).DistinctBy(finding => finding.Text))
+            .Concat(nodes.Select(CheckNode).OfType<Finding>())
+            .Concat(CheckBackends(servers)).Concat(CheckServers(servers)).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
             .OrderByDescending(finding => finding.Level),
     ];
 
@@ -55,16 +55,16 @@ internal static class StatusSummary
     }
 
     /// <summary>Lists the discovery sources with their age. Their failures are reported as problems.</summary>
-    public static IEnumerable<Finding> Sources(IEnumerable<ServerMessages.SourceRow> sources) =>
+    public static IEnumerable<Finding> CheckSources(IEnumerable<ServerMessages.SourceRow> sources) =>
         from row in sources
         where row is { Type: not ServerMessages.SourceRow.CommandType, Age: not null }
-        let text = $"{row.Backend}: {Count(row.Servers, "server", "servers")} from {row.Source}, read by {row.Node} {row.Age} s ago"
+        let text = $"{row.Backend}: {FormatCount(row.Servers, "server", "servers")} from {row.Source}, read by {row.Node} {row.Age} s ago"
         select new Finding(row.Error.Length == 0 ? StatusLevel.Good : StatusLevel.Warning, "backend", text, row.Updated, row.Backend);
 
     /// <summary>The level's name in status output and metrics.</summary>
     public static string ToDisplayName(this StatusLevel level) => level.ToString().ToLowerInvariant();
 
-    private static IEnumerable<Finding> Addresses(
+    private static IEnumerable<Finding> CheckVips(
         IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems)
     {
         if (vips.Count == 0)
@@ -72,7 +72,7 @@ internal static class StatusSummary
         var faults = problems.SelectMany(problem => problem.Vips, (problem, vip) => (Vip: vip, Level: LevelOf(problem)))
             .Concat(vips.Where(vip => vip.Owner.Length == 0).Select(vip => (Vip: vip.Name, Level: StatusLevel.Bad))).ToList();
         var unserved = vips.Select(vip => vip.Name).Intersect(faults.Select(fault => fault.Vip)).ToArray();
-        var text = $"{vips.Count - unserved.Length} of {Count(vips.Count, "address", "addresses")} served";
+        var text = $"{vips.Count - unserved.Length} of {FormatCount(vips.Count, "address", "addresses")} served";
         yield return new Finding(
             faults.Select(fault => fault.Level).DefaultIfEmpty(StatusLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }
@@ -80,11 +80,11 @@ internal static class StatusSummary
     public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) =>
         problem.Severity == ProblemSeverity.Bad ? StatusLevel.Bad : StatusLevel.Warning;
 
-    private static Finding Of(StatusMessages.ProblemRow problem) => problem.Vips.IsEmpty
+    private static Finding ToFinding(StatusMessages.ProblemRow problem) => problem.Vips.IsEmpty
         ? new Finding(LevelOf(problem), "node", problem.Text, problem.Since, string.Join(' ', problem.Nodes))
         : new Finding(LevelOf(problem), "vip", problem.Text, problem.Since, string.Join(' ', problem.Vips));
 
-    private static Finding? Of(AdminMessages.NodeRow node)
+    private static Finding? CheckNode(AdminMessages.NodeRow node)
     {
         var (level, text) = node switch
         {
@@ -99,13 +99,13 @@ internal static class StatusSummary
     }
 
     /// <summary>Finds backends with no server available for new clients.</summary>
-    private static IEnumerable<Finding> Backends(IReadOnlyCollection<AdminMessages.ServerRow> servers) => servers
+    private static IEnumerable<Finding> CheckBackends(IReadOnlyCollection<AdminMessages.ServerRow> servers) => servers
         .GroupBy(server => server.Backend)
         .Where(backend =>
             !backend.Any(server => server is { Admin: "ready", State: not ("down" or "going-up" or "draining" or "standby") }))
         .Select(backend => new Finding(StatusLevel.Bad, "backend", $"{backend.Key} has no server", "", backend.Key));
 
-    private static IEnumerable<Finding> Servers(IReadOnlyCollection<AdminMessages.ServerRow> servers)
+    private static IEnumerable<Finding> CheckServers(IReadOnlyCollection<AdminMessages.ServerRow> servers)
     {
         (StatusLevel Level, string Text, Func<AdminMessages.ServerRow, bool> Fits)[] findings =
         [
@@ -117,19 +117,21 @@ internal static class StatusSummary
                let found = servers.Where(finding.Fits).Select(server => $"{server.Backend}/{server.Server}").ToArray()
                where found.Length > 0
                select new Finding(
-                   finding.Level, "server", $"{Count(found.Length, "server", "servers")} {finding.Text}", "", string.Join(' ', found));
+                   finding.Level, "server", $"{FormatCount(found.Length, "server", "servers")} {finding.Text}", "",
+                   string.Join(' ', found));
     }
 
     /// <summary>Finds frontends that an operator has closed.</summary>
-    private static IEnumerable<Finding> Frontends(IEnumerable<AdminMessages.TrafficRow> traffic)
+    private static IEnumerable<Finding> CheckFrontends(IEnumerable<AdminMessages.TrafficRow> traffic)
     {
         var closed = traffic.Where(row => row is { Type: "frontend", State: "closed" }).Select(row => row.Name).Distinct().ToArray();
         if (closed.Length > 0)
         {
             yield return new Finding(
-                StatusLevel.Wanted, "frontend", $"{Count(closed.Length, "frontend", "frontends")} closed", "", string.Join(' ', closed));
+                StatusLevel.Wanted, "frontend", $"{FormatCount(closed.Length, "frontend", "frontends")} closed", "",
+                string.Join(' ', closed));
         }
     }
 
-    private static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
+    private static string FormatCount(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
 }

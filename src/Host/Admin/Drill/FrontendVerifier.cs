@@ -15,8 +15,8 @@ internal sealed class FrontendVerifier(NodeConsole console)
     // The wait after a move, equal to one report interval. By then the node's reports show it as the owner, and the handover has ended.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(1);
 
-    public async Task<string> NamesAsync(VipSettings vip) =>
-        string.Join(' ', (await FrontendsAsync(vip)).Select(frontend => frontend.Name).DefaultIfEmpty("none"));
+    public async Task<string> GetFrontendNamesAsync(VipSettings vip) =>
+        string.Join(' ', (await GetFrontendsAsync(vip)).Select(frontend => frontend.Name).DefaultIfEmpty("none"));
 
     /// <summary>
     /// Looks in the node's reports for a closed frontend or a backend without servers. Returns a description of the fault, or null.
@@ -26,7 +26,7 @@ internal sealed class FrontendVerifier(NodeConsole console)
         var overview = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
         var (_, _, _, health, traffic) = overview;
         var usable = health.Where(row => row.Node == node && row.State is "up" or "going-down").Select(row => row.Backend).ToHashSet();
-        foreach (var frontend in await FrontendsAsync(vip))
+        foreach (var frontend in await GetFrontendsAsync(vip))
         {
             if (!traffic.Any(row => row is { Type: "frontend", State: "open" } && row.Node == node && row.Name == frontend.Name))
                 return $"frontend {frontend.Name} is not listening on {node}";
@@ -43,7 +43,7 @@ internal sealed class FrontendVerifier(NodeConsole console)
     {
         await Task.Delay(SettleTime);
         // Skip frontends in mode kernel: they do not forward connections that originate on a node.
-        foreach (var frontend in (await FrontendsAsync(vip)).Where(frontend => frontend.Kernel is null))
+        foreach (var frontend in (await GetFrontendsAsync(vip)).Where(frontend => frontend.Kernel is null))
         {
             foreach (var endpoint in EndpointsOf(vip, frontend.Binds).DistinctBy(endpoint => endpoint.Address))
             {
@@ -55,7 +55,7 @@ internal sealed class FrontendVerifier(NodeConsole console)
         return await FindReportedFaultAsync(vip, node);
     }
 
-    private async Task<List<FrontendSettings>> FrontendsAsync(VipSettings vip)
+    private async Task<List<FrontendSettings>> GetFrontendsAsync(VipSettings vip)
     {
         var frontends = new List<FrontendSettings>();
         foreach (var frontend in console.Settings.Frontends)

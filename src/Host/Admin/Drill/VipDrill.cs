@@ -48,9 +48,9 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
             }
         });
 
-    private async Task<List<Row>> DrillAllAsync(List<VipSettings> vips, CancellationToken stop)
+    private async Task<List<ResultRow>> DrillAllAsync(List<VipSettings> vips, CancellationToken stop)
     {
-        var (before, rows) = (await VipsAsync(), new List<Row>());
+        var (before, rows) = (await GetVipsAsync(), new List<ResultRow>());
         var unpinned = before.Values.Where(vip => vip.Pin.Length == 0 && vip.Owner.Length > 0).ToList();
         progress("Pinning the VIPs to their owners until the drill ends");
         try
@@ -66,20 +66,20 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
                 await console.ReleaseVipAsync(vip.Name);
         }
 
-        var after = await VipsAsync();
+        var after = await GetVipsAsync();
         return
         [
             .. rows,
             .. from vip in unpinned
                where after.GetValueOrDefault(vip.Name) is { Pin.Length: > 0 }
-               select new Row(vip.Name, vip.Addresses, vip.Owner, "", Failed, $"still pinned; run pbm vip release {vip.Name}"),
+               select new ResultRow(vip.Name, vip.Addresses, vip.Owner, "", Failed, $"still pinned; run pbm vip release {vip.Name}"),
         ];
     }
 
-    private async Task<Row> DrillAsync(VipSettings vip, AdminMessages.VipRow state)
+    private async Task<ResultRow> DrillAsync(VipSettings vip, AdminMessages.VipRow state)
     {
         var successor = state.Ranking.Split(' ').FirstOrDefault(node => node != state.Owner, "");
-        var row = new Row(vip.Name, state.Addresses, state.Owner, successor, Failed, "");
+        var row = new ResultRow(vip.Name, state.Addresses, state.Owner, successor, Failed, "");
         if (ReasonToSkip(vip, state) is { } reason)
             return row with { Result = Skipped, Detail = reason };
         if (state.Owner.Length == 0 || successor.Length == 0)
@@ -98,16 +98,16 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
         string? fault, returnFault;
         try
         {
-            fault = await MoveAsync(vip, successor) ?? await _verifier.VerifyAsync(vip, successor);
+            fault = await MoveVipAsync(vip, successor) ?? await _verifier.VerifyAsync(vip, successor);
         }
         finally
         {
-            returnFault = await MoveAsync(vip, state.Owner);
+            returnFault = await MoveVipAsync(vip, state.Owner);
         }
 
         returnFault ??= await _verifier.VerifyAsync(vip, state.Owner);
         return fault is null && returnFault is null
-            ? row with { Result = Passed, Detail = $"frontends: {await _verifier.NamesAsync(vip)}" }
+            ? row with { Result = Passed, Detail = $"frontends: {await _verifier.GetFrontendNamesAsync(vip)}" }
             : row with { Detail = string.Join("; ", new[] { fault, returnFault }.OfType<string>()) };
     }
 
@@ -121,12 +121,12 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
     };
 
     /// <returns>Null once the node owns the VIP; otherwise the reason why it does not.</returns>
-    private async Task<string?> MoveAsync(VipSettings vip, string node)
+    private async Task<string?> MoveVipAsync(VipSettings vip, string node)
     {
         if (await console.MoveVipAsync(vip.Name, node) is { Ok: false } refused)
             return $"cannot move to {node}: {refused.Text}";
         var (start, timeout) = (Stopwatch.GetTimestamp(), MoveTimeout + vip.PreemptDelay);
-        while ((await VipsAsync()).GetValueOrDefault(vip.Name)?.Owner != node)
+        while ((await GetVipsAsync()).GetValueOrDefault(vip.Name)?.Owner != node)
         {
             if (Stopwatch.GetElapsedTime(start) > timeout)
                 return $"{node} did not take over within {timeout.TotalSeconds:0} s";
@@ -136,10 +136,10 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
         return null;
     }
 
-    private async Task<Dictionary<string, AdminMessages.VipRow>> VipsAsync() =>
+    private async Task<Dictionary<string, AdminMessages.VipRow>> GetVipsAsync() =>
         (await console.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows.ToDictionary(row => row.Name);
 
     /// <summary>The outcome for one VIP. Its properties are JSON keys.</summary>
     /// <param name="Result">passed, failed or skipped.</param>
-    internal sealed record Row(string Vip, string Addresses, string Owner, string Successor, string Result, string Detail);
+    internal sealed record ResultRow(string Vip, string Addresses, string Owner, string Successor, string Result, string Detail);
 }

@@ -19,7 +19,7 @@ internal sealed class AccessControl(PbmSettings settings)
         // table.
         if (command.Level <= settings.Others && command.Level <= settings.Remote)
             return null;
-        var caller = Caller.Of(client);
+        var caller = Caller.Identify(client);
         var (key, level) = caller.IsLocal ? ("others", settings.Others) : ("remote", settings.Remote);
         if (command.Level <= level || IsPrivileged(caller))
             return null;
@@ -32,10 +32,10 @@ internal sealed class AccessControl(PbmSettings settings)
     /// <summary>True for root, the node's own account and members of the configured group.</summary>
     public bool IsPrivileged(Caller caller) =>
         caller.User is { } user
-        && (user == 0 || user == OwnUser || (GroupId(settings.Group) is { } group && caller.Groups.Contains(group)));
+        && (user == 0 || user == OwnUser || (FindGroupId(settings.Group) is { } group && caller.Groups.Contains(group)));
 
     /// <summary>Not cached, because the group may be created while the node runs.</summary>
-    private static uint? GroupId(string name)
+    private static uint? FindGroupId(string name)
     {
         if (name.Length == 0 || !File.Exists("/etc/group"))
             return null;

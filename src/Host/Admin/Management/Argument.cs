@@ -18,11 +18,11 @@ internal sealed record Argument(string Name, string Description, params string[]
     public string[] Values { get; init; } = [];
 
     /// <summary>An argument with the switch -NAME, which can be abbreviated to its first letter.</summary>
-    public static Argument Abbreviated(string name, string description) =>
+    public static Argument WithShortSwitch(string name, string description) =>
         new(name, description, $"-{name}", $"-{name[0]}", $"-{char.ToUpperInvariant(name[0])}");
 
-    /// <summary>A required argument with the switches of <see cref="Abbreviated"/>.</summary>
-    public static Argument Required(string name, string description) => Abbreviated(name, description) with { IsRequired = true };
+    /// <summary>A required argument with the switches of <see cref="WithShortSwitch"/>.</summary>
+    public static Argument Required(string name, string description) => WithShortSwitch(name, description) with { IsRequired = true };
 
     /// <summary>An optional argument with the single switch -NAME.</summary>
     public static Argument Optional(string name, string description, params string[] values) =>

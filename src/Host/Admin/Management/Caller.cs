@@ -18,9 +18,10 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     private const int PeerGroups = 59;              // SO_PEERGROUPS
     private const int MaxGroups = 4096;
 
-    public static Caller Of(Socket client) => client.AddressFamily == AddressFamily.Unix ? OfSocketFile(client) : OfTcp(client);
+    public static Caller Identify(Socket client) =>
+        client.AddressFamily == AddressFamily.Unix ? FromUnixSocket(client) : FromTcpSocket(client);
 
-    private static Caller OfSocketFile(Socket client)
+    private static Caller FromUnixSocket(Socket client)
     {
         // struct ucred: process, user, group.
         var credentials = new uint[3];
@@ -42,18 +43,18 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         }
     }
 
-    private static Caller OfTcp(Socket client)
+    private static Caller FromTcpSocket(Socket client)
     {
         var (clientEnd, serverEnd) = ((IPEndPoint)client.RemoteEndPoint!, (IPEndPoint)client.LocalEndPoint!);
-        var user = UserOf(clientEnd, serverEnd);
-        return new Caller(user != null || IsOfThisMachine(clientEnd.Address), user, []);
+        var user = FindSocketOwner(clientEnd, serverEnd);
+        return new Caller(user != null || IsLocalAddress(clientEnd.Address), user, []);
     }
 
     /// <summary>
     /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). An orphaned socket is listed as root's, without an inode, and
     /// must be ignored.
     /// </summary>
-    private static uint? UserOf(IPEndPoint clientEnd, IPEndPoint serverEnd)
+    private static uint? FindSocketOwner(IPEndPoint clientEnd, IPEndPoint serverEnd)
     {
         const string established = "01";
         // A dual-stack socket is in the second table, with IPv4-mapped addresses.
@@ -61,7 +62,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         {
             if (!File.Exists(file))
                 continue;
-            var (local, remote) = (prefix + Hexadecimal(clientEnd), prefix + Hexadecimal(serverEnd));
+            var (local, remote) = (prefix + FormatAsHex(clientEnd), prefix + FormatAsHex(serverEnd));
             foreach (var line in File.ReadLines(file))
             {
                 // sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …
@@ -79,7 +80,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     /// <summary>::ffff:0:0/96 as the kernel writes it: words in the machine's byte order.</summary>
     private static readonly string Mapped = BitConverter.IsLittleEndian ? "0000000000000000FFFF0000" : "00000000000000000000FFFF";
 
-    private static string Hexadecimal(IPEndPoint end)
+    private static string FormatAsHex(IPEndPoint end)
     {
         var address = end.Address.MapToIPv4().GetAddressBytes();
         var word = BitConverter.IsLittleEndian
@@ -88,7 +89,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         return $"{word:X8}:{end.Port:X4}";
     }
 
-    private static bool IsOfThisMachine(IPAddress address) => IPAddress.IsLoopback(address) || NetworkInterface.GetAllNetworkInterfaces()
+    private static bool IsLocalAddress(IPAddress address) => IPAddress.IsLoopback(address) || NetworkInterface.GetAllNetworkInterfaces()
         .SelectMany(link => link.GetIPProperties().UnicastAddresses)
         .Any(own => own.Address.Equals(address));
 }

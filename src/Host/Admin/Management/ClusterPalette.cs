@@ -29,8 +29,8 @@ internal static class ClusterPalette
     private static CommandResult Show(Cluster cluster, string output) => output switch
     {
         _ when cluster.IsTerminated => new CommandResult(false, RejoiningException.Unavailable) { IsTransient = true },
-        "table" => new CommandResult(true, MemberRow.Table(MemberRow.Read(cluster.State))),
-        "json" => new CommandResult(true, MemberRow.Json(MemberRow.Read(cluster.State))),
+        "table" => new CommandResult(true, MemberRow.ToTable(MemberRow.Read(cluster.State))),
+        "json" => new CommandResult(true, MemberRow.ToJson(MemberRow.Read(cluster.State))),
         _ => new CommandResult(false, $"-o {output}: must be table or json"),
     };
 
@@ -60,7 +60,7 @@ internal static class ClusterPalette
         {
             var result = handler(cluster, text.Length == 0 ? cluster.SelfAddress : Address.Parse(text));
             if (result.Ok)
-                run.Console.Record("cluster", result.Text);
+                run.Console.RecordEvent("cluster", result.Text);
             return Task.FromResult(result);
         }
         catch (FormatException)

@@ -14,7 +14,8 @@ internal static class ConfigPalette
     // Limits a revision's comment, so that a history of 50 revisions fits into a cluster message.
     private const int MaxCommentLength = 200;
 
-    private static readonly Argument File = Abbreviated("file", "The configuration, as a file on this node.") with { IsPositional = true };
+    private static readonly Argument File =
+        WithShortSwitch("file", "The configuration, as a file on this node.") with { IsPositional = true };
     private static readonly Argument Content = Optional("content", "The configuration as text without includes, instead of a file.");
     private static readonly Argument DryRun = Optional("dry-run", "yes: only validate and show the differences.", "no", "yes");
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
@@ -23,13 +24,13 @@ internal static class ConfigPalette
     public static readonly PbmCommand[] Commands =
     [
         new("config", "reload", PbmLevel.Admin, "Reloads the configuration file. If it has an error, nothing is changed.",
-            [Abbreviated("node", "Another node, or all: validate on all nodes, then reload each."), DryRun],
+            [WithShortSwitch("node", "Another node, or all: validate on all nodes, then reload each."), DryRun],
             run => run["node"].Length == 0 && !IsYes(run, DryRun.Name)
                 ? run.Console.ReloadAsync()
-                : Coordinator(run).ReloadAsync(run["node"], Options(run) with { IsDryRun = IsYes(run, DryRun.Name) })),
+                : CreateCoordinator(run).ReloadAsync(run["node"], ReadOptions(run) with { IsDryRun = IsYes(run, DryRun.Name) })),
         new("config", "diff", PbmLevel.Admin, "Validates a configuration on all nodes, and shows the differences and the address moves.",
             [File, Content],
-            run => Coordinator(run).ApplyAsync(() => Load(run), Options(run) with { IsDryRun = true }))
+            run => CreateCoordinator(run).ApplyAsync(() => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true }))
         {
             NeedsAuthentication = true,
         },
@@ -43,35 +44,36 @@ internal static class ConfigPalette
                 Optional("allow-removal", "yes: the change may remove addresses and frontends.", "no", "yes"),
                 Optional("comment", "Shown in the history."),
             ],
-            run => Coordinator(run).ApplyAsync(
-                () => Load(run), ChangeOptions(run) with { AllowsRemoval = IsYes(run, "allow-removal"), Comment = CommentOf(run) }))
+            run => CreateCoordinator(run).ApplyAsync(
+                () => LoadConfigText(run),
+                ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, "allow-removal"), Comment = CommentOf(run) }))
         {
             NeedsAuthentication = true,
         },
         new("config", "rollback", PbmLevel.Admin, "Applies an earlier revision to all nodes.",
             [Optional("to", "The revision; 0 for each node's own file. Default: the previous one."), DryRun, Watch, IfRevision],
-            run => Coordinator(run).RollBackAsync(RevisionOf(run, "to"), ChangeOptions(run)))
+            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run)))
         {
             NeedsAuthentication = true,
         },
         new("config", "history", PbmLevel.Operator, "Shows the revisions that were applied, oldest first.",
             [Output],
-            run => Task.FromResult(new CommandResult(true, Rows.Render(Coordinator(run).History(), FormatOf(run))))),
+            run => Task.FromResult(new CommandResult(true, Rows.Render(CreateCoordinator(run).GetHistory(), FormatOf(run))))),
     ];
 
-    private static RolloutCoordinator Coordinator(Invocation run) =>
+    private static RolloutCoordinator CreateCoordinator(Invocation run) =>
         run.Node.Rollouts ?? throw new RevisionException("this node is not in service yet");
 
-    private static RolloutOptions Options(Invocation run) => new(run.Node.Origin.Issuer, run.Progress);
+    private static RolloutOptions ReadOptions(Invocation run) => new(run.Node.Origin.Issuer, run.Progress);
 
-    private static RolloutOptions ChangeOptions(Invocation run) => Options(run) with
+    private static RolloutOptions ReadChangeOptions(Invocation run) => ReadOptions(run) with
     {
         IsDryRun = IsYes(run, DryRun.Name),
         Watches = IsYes(run, Watch.Name),
         IfRevision = RevisionOf(run, IfRevision.Name),
     };
 
-    private static ConfigText Load(Invocation run) => (run[File.Name], run[Content.Name]) switch
+    private static ConfigText LoadConfigText(Invocation run) => (run[File.Name], run[Content.Name]) switch
     {
         ({ Length: > 0 } file, "") => ConfigLoader.Load(Path.Combine(run.Node.Origin.WorkingDirectory, file)),
         ("", { Length: > 0 } content) => ConfigLoader.FromText(Content.Name, content),
@@ -83,7 +85,7 @@ internal static class ConfigPalette
         : throw new RevisionException($"-{argument} {run[argument]}: must be yes or no");
 
     private static int? RevisionOf(Invocation run, string argument) => run[argument].Length == 0 ? null
-        : Endpoints.TryNumber(run[argument], 0, int.MaxValue, out var number) ? number
+        : Endpoints.TryParseNumber(run[argument], 0, int.MaxValue, out var number) ? number
         : throw new RevisionException($"-{argument} {run[argument]}: must be the number of a revision");
 
     private static string CommentOf(Invocation run) => run["comment"] is { Length: <= MaxCommentLength } comment

@@ -11,8 +11,8 @@ internal static class DiagnosisPalette
     [
         new("lb", "errors", PbmLevel.Operator, "Shows the recent errors of all nodes by status, cause and server.",
             [
-                Abbreviated("frontend", "Filter by frontend."),
-                Abbreviated("backend", "Filter by backend."),
+                WithShortSwitch("frontend", "Filter by frontend."),
+                WithShortSwitch("backend", "Filter by backend."),
                 Optional("view", "summary, or requests for the latest failed requests with their IDs.", "summary", "requests"),
                 Output,
             ],
@@ -20,7 +20,7 @@ internal static class DiagnosisPalette
         new("lb", "route", PbmLevel.Operator, "Shows the rules that a request would match and its backend, without sending it.",
             [
                 Required("url", "An http or https URL."),
-                Abbreviated("frontend", "The frontend, if several listen on the URL's port."),
+                WithShortSwitch("frontend", "The frontend, if several listen on the URL's port."),
                 Optional("method", "The request method.", "GET"),
                 Optional("client", "The client's IP address.", RouteConsole.DefaultClient),
                 Optional("header", "An additional header, such as 'Cookie: beta=1'."),
@@ -30,6 +30,6 @@ internal static class DiagnosisPalette
                 run["url"], run["frontend"], run["method"], run["client"], run["header"], run.Output)),
         new("lb", "frontends", PbmLevel.Operator, "Shows the ports, host names, certificates and rules of each frontend.",
             [Output],
-            run => new RouteConsole(run.Console).FrontendsAsync(run.Output)),
+            run => new RouteConsole(run.Console).ShowFrontendsAsync(run.Output)),
     ];
 }

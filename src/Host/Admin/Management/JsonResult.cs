@@ -21,7 +21,7 @@ internal sealed record JsonResult(bool Ok, string Message)
         // first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
         // Send the JSON as a progress line, so that pbm writes it to standard output even if the command failed.
-        run.Progress(Rows.Line(new JsonResult(result.Ok, result.Text), RowFormat.Json));
+        run.Progress(Rows.FormatRow(new JsonResult(result.Ok, result.Text), RowFormat.Json));
         return result.Ok ? result with { Text = "" } : result;
     }
 }

@@ -16,11 +16,11 @@ internal sealed record MemberRow(string Address, string Roles, string Status, bo
         .OrderBy(row => row.Address, StringComparer.Ordinal)
         .ToList();
 
-    public static string Json(IEnumerable<MemberRow> rows) => JsonSerializer.Serialize(
+    public static string ToJson(IEnumerable<MemberRow> rows) => JsonSerializer.Serialize(
         rows.Select(row =>
             new { address = row.Address, roles = row.Roles, status = row.Status, reachable = row.Reachable, version = row.Version }));
 
-    public static string Table(IReadOnlyCollection<MemberRow> rows)
+    public static string ToTable(IReadOnlyCollection<MemberRow> rows)
     {
         var cells = rows.Select(row => new[] { row.Address, row.Roles, row.Status, row.Reachable ? "yes" : "no", row.Version })
             .Prepend(["address", "roles", "status", "reachable", "version"]).ToList();

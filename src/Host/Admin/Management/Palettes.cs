@@ -19,9 +19,9 @@ internal static class Palettes
 
         new("status", "show", PbmLevel.User, "Shows how many addresses are served and lists problems, most severe first.",
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
-            run => run.Console.StatusAsync(run["check"], run.Output)),
+            run => run.Console.ShowStatusAsync(run["check"], run.Output)),
 
-        Show("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),
+        CreateShowCommand("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),
         new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
             [Vip, Node],
             run => run.Console.MoveVipAsync(run["vip"], run["node"])),
@@ -29,12 +29,12 @@ internal static class Palettes
             [Vip],
             run => run.Console.ReleaseVipAsync(run["vip"])),
         new("vip", "drill", PbmLevel.Admin, "Tests failover: moves each VIP to its successor, verifies its frontends and moves it back.",
-            [Abbreviated("vip", "Only this VIP.") with { IsPositional = true }, Output],
+            [WithShortSwitch("vip", "Only this VIP.") with { IsPositional = true }, Output],
             run => VipDrill.RunAsync(run.Console, run["vip"], run.Output, run.Progress, run.Disconnected)),
         new("vip", "explain", PbmLevel.User,
             "Explains the placement of a VIP: the deciding rule, why each other node was not chosen, and recent events.",
             [Vip, Output],
-            run => run.Console.ExplainAsync(run["vip"], run.Output)),
+            run => run.Console.ExplainVipAsync(run["vip"], run.Output)),
         new("vip", "plan", PbmLevel.User, "Previews which VIPs would move, now or after a change to a node. Changes nothing.",
             [
                 Optional("lose", "Simulate the failure of this node."),
@@ -42,9 +42,9 @@ internal static class Palettes
                 Optional("join", "Simulate this node joining or being undrained."),
                 Output,
             ],
-            run => run.Console.PlanAsync(run["lose"], run["drain"], run["join"], run.Output)),
+            run => run.Console.SimulateMovesAsync(run["lose"], run["drain"], run["join"], run.Output)),
 
-        Show("node", PbmLevel.User, "Shows the nodes of the cluster."),
+        CreateShowCommand("node", PbmLevel.User, "Shows the nodes of the cluster."),
         new("node", "drain", PbmLevel.Admin, "Moves every VIP off a node and keeps it empty until undrain; existing connections continue.",
             [
                 Node,
@@ -57,16 +57,16 @@ internal static class Palettes
             run => run.Console.UndrainAsync(run["node"])),
         new("node", "forget", PbmLevel.Admin, "Removes a node that is permanently down from the node list of the whole cluster.",
             [Node],
-            run => run.Console.ForgetAsync(run["node"])),
+            run => run.Console.ForgetNodeAsync(run["node"])),
 
-        Show("lb", PbmLevel.User, "Shows the servers as this node sees them, with the sessions of all nodes."),
+        CreateShowCommand("lb", PbmLevel.User, "Shows the servers as this node sees them, with the sessions of all nodes."),
         new("lb", "set-server", PbmLevel.Admin,
             "Sets the admin state or the weight of a server on all nodes, until it is set again.",
             [
                 Required("backend", "Name of the backend."),
-                Abbreviated("server", "Name of the server; without it, every server of the backend.") with { IsPositional = true },
+                WithShortSwitch("server", "Name of the server; without it, every server of the backend.") with { IsPositional = true },
                 Optional("state", "ready, drain (accepts only sticky sessions) or maint (accepts no sessions)."),
-                Abbreviated("weight", "0-256, or 'configured' to restore the weight from the configuration."),
+                WithShortSwitch("weight", "0-256, or 'configured' to restore the weight from the configuration."),
             ],
             run => run.Console.SetServerAsync(run["backend"], run["server"], run["state"], run["weight"])),
         .. ServerPalette.Commands,
@@ -76,34 +76,35 @@ internal static class Palettes
             run => run.Console.SetFrontendAsync(run["frontend"], run["state"])),
         new("lb", "sessions", PbmLevel.Operator, "Shows the open sessions of this node.",
             [
-                Abbreviated("frontend", "Filter by frontend."),
-                Abbreviated("backend", "Filter by backend."),
-                Abbreviated("server", "Filter by server."),
+                WithShortSwitch("frontend", "Filter by frontend."),
+                WithShortSwitch("backend", "Filter by backend."),
+                WithShortSwitch("server", "Filter by server."),
                 Output,
             ],
-            run => run.Console.SessionsAsync(run["frontend"], run["backend"], run["server"], run.Output)),
+            run => run.Console.ShowSessionsAsync(run["frontend"], run["backend"], run["server"], run.Output)),
         new("lb", "table", PbmLevel.Operator, "Lists the stick tables, or the entries of one. The tables are replicated to all nodes.",
             [
-                Abbreviated("backend", "Show the entries of this backend's table."),
-                Abbreviated("key", "Show only the entry with this key."),
-                Abbreviated("server", "Filter by server."),
+                WithShortSwitch("backend", "Show the entries of this backend's table."),
+                WithShortSwitch("key", "Show only the entry with this key."),
+                WithShortSwitch("server", "Filter by server."),
                 Output,
             ],
-            run => run.Console.StickTableAsync(run["backend"], run["key"], run["server"], run.Output)),
+            run => run.Console.ShowStickTableAsync(run["backend"], run["key"], run["server"], run.Output)),
         new("lb", "kill", PbmLevel.Admin, "Closes sessions on this node immediately.",
             [
-                Abbreviated("id", "Session ID, from lb sessions."),
-                Abbreviated("frontend", "Close all sessions of this frontend."),
-                Abbreviated("backend", "Close all sessions of this backend."),
-                Abbreviated("server", "Close all sessions of this server."),
+                WithShortSwitch("id", "Session ID, from lb sessions."),
+                WithShortSwitch("frontend", "Close all sessions of this frontend."),
+                WithShortSwitch("backend", "Close all sessions of this backend."),
+                WithShortSwitch("server", "Close all sessions of this server."),
             ],
-            run => run.Console.KillAsync(run["id"], run["frontend"], run["backend"], run["server"])),
+            run => run.Console.KillSessionsAsync(run["id"], run["frontend"], run["backend"], run["server"])),
 
-        Show("discovery", PbmLevel.User, "Shows each discovery source with its age, and the servers that commands have added or changed."),
+        CreateShowCommand(
+            "discovery", PbmLevel.User, "Shows each discovery source with its age, and the servers that commands have added or changed."),
 
-        Show("traffic", PbmLevel.User, "Shows the traffic of each node, by frontend, server and backend."),
+        CreateShowCommand("traffic", PbmLevel.User, "Shows the traffic of each node, by frontend, server and backend."),
 
-        Show("config", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration."),
+        CreateShowCommand("config", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration."),
         .. ConfigPalette.Commands,
 
         new("events", "tail", PbmLevel.User, "Shows recent cluster events, oldest first.",
@@ -113,15 +114,15 @@ internal static class Palettes
                 Optional("follow", "yes: keep printing new events.", "no", "yes"),
                 Output,
             ],
-            run => run.Console.EventsAsync(run["last"], run["about"], run["follow"], run.Output, run.Progress, run.Disconnected)),
+            run => run.Console.ShowEventsAsync(run["last"], run["about"], run["follow"], run.Output, run.Progress, run.Disconnected)),
 
-        Show("counters", PbmLevel.User,
+        CreateShowCommand("counters", PbmLevel.User,
             "Shows this node's counters since it started: adverts, and drops and rejections by cause."),
-        Show("track", PbmLevel.User, "Shows the state of the tracks that this node's VIPs depend on."),
-        Show("certificate", PbmLevel.User, "Shows when this node's certificates expire."),
-        Show("limit", PbmLevel.User, "Shows the client limits of this node's frontends and how often they were exceeded."),
+        CreateShowCommand("track", PbmLevel.User, "Shows the state of the tracks that this node's VIPs depend on."),
+        CreateShowCommand("certificate", PbmLevel.User, "Shows when this node's certificates expire."),
+        CreateShowCommand("limit", PbmLevel.User, "Shows the client limits of this node's frontends and how often they were exceeded."),
 
-        Show("ban", PbmLevel.Operator, "Lists the banned addresses and networks, with expiry time and reason."),
+        CreateShowCommand("ban", PbmLevel.Operator, "Lists the banned addresses and networks, with expiry time and reason."),
         new("ban", "add", PbmLevel.Admin, "Bans an address or a network on all nodes and frontends.",
             [
                 Required("network", "An address, or a network such as 192.0.2.0/24."),
@@ -133,9 +134,9 @@ internal static class Palettes
             [Required("network", "The address or network, as listed by ban show.")],
             run => run.Console.RemoveBanAsync(run["network"])),
 
-        Show("health", PbmLevel.User, "Shows each node's health check result for each server."),
+        CreateShowCommand("health", PbmLevel.User, "Shows each node's health check result for each server."),
     ];
 
-    private static PbmCommand Show(string palette, PbmLevel level, string description) =>
+    private static PbmCommand CreateShowCommand(string palette, PbmLevel level, string description) =>
         new(palette, "show", level, description, [Output], run => run.Console.ShowAsync(palette, run.Output));
 }

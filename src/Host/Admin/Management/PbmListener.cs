@@ -22,7 +22,7 @@ internal sealed record PbmListener(Socket Socket, IDisposable? Lock) : IDisposab
     /// <exception cref="IOException">A running process owns the file, or the folder cannot be created.</exception>
     /// <exception cref="UnauthorizedAccessException">This process may not write there.</exception>
     /// <exception cref="SocketException">The path cannot be used.</exception>
-    public static PbmListener OpenFile(string path)
+    public static PbmListener OpenUnixSocket(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         var lockFile = new FileStream($"{path}.lock", FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);

@@ -23,7 +23,7 @@ internal sealed partial class PbmServer : IDisposable
     private IPEndPoint? _endpoint;
     private string _path;
 
-    /// <summary>Opens the listeners. Clients wait in the backlog until the first call of <see cref="Serve"/>.</summary>
+    /// <summary>Opens the listeners. Clients wait in the backlog until the first call of <see cref="AttachNode"/>.</summary>
     /// <exception cref="IOException">The port is not available. The message is for the operator.</exception>
     public PbmServer(PbmSettings settings, IReadOnlyList<PbmCommand> commands, ILogger? logger = null)
     {
@@ -32,9 +32,9 @@ internal sealed partial class PbmServer : IDisposable
         Commands = [.. commands.Select(JsonResult.AddTo)];
         Help = HelpOf(commands);
         _path = settings.Socket;
-        MovePort(settings.Endpoint);
+        RebindTcp(settings.Endpoint);
         if (settings.Socket.Length > 0)
-            TryOpenFile(settings.Socket);
+            TryOpenUnixSocket(settings.Socket);
     }
 
     public AccessControl Access { get; private set; }
@@ -50,7 +50,7 @@ internal sealed partial class PbmServer : IDisposable
         [.. commands.GroupBy(c => c.Palette, c => JsonResult.AddTo(c).ToHelp(), (name, group) => new PaletteHelp(name, [.. group]))];
 
     /// <summary>Directs all later commands to this actor system.</summary>
-    public void Serve(ManagedNode node)
+    public void AttachNode(ManagedNode node)
     {
         if (Interlocked.Exchange(ref _node, node) is not null)
             return;
@@ -64,9 +64,9 @@ internal sealed partial class PbmServer : IDisposable
     {
         Access = new AccessControl(settings);
         if (!Equals(settings.Endpoint, _endpoint))
-            MovePort(settings.Endpoint);
+            RebindTcp(settings.Endpoint);
         if (settings.Socket != _path)
-            MoveFile(settings.Socket);
+            RebindUnixSocket(settings.Socket);
     }
 
     public void Dispose()
@@ -76,7 +76,7 @@ internal sealed partial class PbmServer : IDisposable
         _file?.Dispose();
     }
 
-    private void MovePort(IPEndPoint? endpoint)
+    private void RebindTcp(IPEndPoint? endpoint)
     {
         // Close the old listener first, because the new address may overlap the old one.
         Interlocked.Exchange(ref _port, null)?.Dispose();
@@ -92,11 +92,11 @@ internal sealed partial class PbmServer : IDisposable
         }
     }
 
-    private void MoveFile(string path)
+    private void RebindUnixSocket(string path)
     {
         try
         {
-            Interlocked.Exchange(ref _file, path.Length == 0 ? null : PbmListener.OpenFile(path))?.Dispose();
+            Interlocked.Exchange(ref _file, path.Length == 0 ? null : PbmListener.OpenUnixSocket(path))?.Dispose();
             _path = path;
             StartAccepting(_file);
         }
@@ -117,11 +117,11 @@ internal sealed partial class PbmServer : IDisposable
     /// <summary>
     /// A failure is not fatal, because several nodes on one machine have the same default socket path and only one can use it.
     /// </summary>
-    private void TryOpenFile(string path)
+    private void TryOpenUnixSocket(string path)
     {
         try
         {
-            _file = PbmListener.OpenFile(path);
+            _file = PbmListener.OpenUnixSocket(path);
         }
         catch (IOException e) when (File.Exists(path))
         {
@@ -142,7 +142,7 @@ internal sealed partial class PbmServer : IDisposable
             try
             {
                 var client = await listener.AcceptAsync(_stopped.Token);
-                var isGuest = client.AddressFamily == AddressFamily.Unix && !Access.IsPrivileged(Caller.Of(client));
+                var isGuest = client.AddressFamily == AddressFamily.Unix && !Access.IsPrivileged(Caller.Identify(client));
                 var connection = new PbmConnection(client, this, isGuest);
                 if (slots.TryAdd(connection))
                 {

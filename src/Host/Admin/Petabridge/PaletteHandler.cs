@@ -15,12 +15,12 @@ internal sealed class PaletteHandler(CommandPalette palette, Props props) : Comm
 
     public static PaletteHandler Create(string name, PbmCommand[] commands, ManagedNode node, PbmLevel level)
     {
-        var palette = new CommandPalette(name, commands.Select(Define).ToArray());
+        var palette = new CommandPalette(name, commands.Select(ToDefinition).ToArray());
         return new PaletteHandler(palette, Props.Create(() => new PaletteActor(palette, commands, node, level)));
     }
 
     // Petabridge.Cmd does not document the type of its argument builder, so this code relies on type inference and never names it.
-    private static CommandDefinition Define(PbmCommand command) => command.Arguments.Aggregate(
+    private static CommandDefinition ToDefinition(PbmCommand command) => command.Arguments.Aggregate(
         new CommandDefinitionBuilder().WithName(command.Name).WithDescription(command.Description),
         (definition, argument) => definition.WithArgument(builder => argument.Switches.Aggregate(
             builder.WithName(argument.Name).WithDescription(argument.Description).IsMandatory(argument.IsRequired),

@@ -29,7 +29,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     }
 
     /// <summary>Passes the requests that an actor system receives to the agent.</summary>
-    public static void Listen(ActorSystem system, RolloutAgent agent) => system.ActorOf(Props.Create<Endpoint>(agent), ActorName);
+    public static void Listen(ActorSystem system, RolloutAgent agent) => system.ActorOf(Props.Create<RequestReceiver>(agent), ActorName);
 
     public async Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request)
     {
@@ -74,8 +74,8 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
         }
     }
 
-    private sealed class Endpoint : ReceiveActor
+    private sealed class RequestReceiver : ReceiveActor
     {
-        public Endpoint(RolloutAgent agent) => Receive<byte[]>(request => Task.Run(() => agent.HandleAsync(request)).PipeTo(Sender));
+        public RequestReceiver(RolloutAgent agent) => Receive<byte[]>(request => Task.Run(() => agent.HandleAsync(request)).PipeTo(Sender));
     }
 }

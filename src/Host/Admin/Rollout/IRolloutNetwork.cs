@@ -19,19 +19,19 @@ internal interface IRolloutNetwork
 internal interface IRolloutNode
 {
     /// <summary>The names of all nodes that belong to the cluster, including those that are down.</summary>
-    Task<IReadOnlyList<string>> KnownNodesAsync();
+    Task<IReadOnlyList<string>> GetKnownNodesAsync();
 
     /// <summary>The addresses of the seeds that are neither members nor listed as down.</summary>
-    Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings);
+    Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings);
 
     /// <summary>The state of each address, frontend and backend, by a name such as "backend app".</summary>
-    Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings);
+    Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings);
 
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>
     Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next);
 
     /// <summary>Adds an event to the cluster's log.</summary>
-    void Record(string text);
+    void RecordEvent(string text);
 }
 
 /// <summary>Whether clients are served, from best to worst. The numbers are sent to other nodes.</summary>

@@ -20,7 +20,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
     }
 
     /// <summary>Downloads the missing bundles of a history, then stores it.</summary>
-    public async Task AdoptAsync(RolloutPeer peer, RevisionHistory history)
+    public async Task FetchHistoryAsync(RolloutPeer peer, RevisionHistory history)
     {
         foreach (var bundle in history.Bundles)
         {
@@ -40,7 +40,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
 
     public async Task DownloadAsync(RolloutPeer peer, string bundle)
     {
-        if (bundle.Length == 0 || store.Has(bundle))
+        if (bundle.Length == 0 || store.HasBundle(bundle))
             return;
 
         using var content = new MemoryStream();
@@ -55,6 +55,6 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
         var bytes = content.ToArray();
         if (ConfigBundle.IdOf(bytes) != bundle)
             throw new RevisionException($"cannot download the configuration from {peer.Name}: {response.Error ?? "its copy is damaged"}");
-        store.Add(bytes);
+        store.AddBundle(bytes);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class RolloutAgent(
     private const string ProblemKind = "revision";
 
     private readonly SemaphoreSlim _changeLock = new(1, 1);
-    private volatile Trial? _trial;
+    private volatile PendingRollout? _trial;
 
     /// <summary>Configuration bundles that this node has built as a rollout's coordinator and that no node has stored yet, by id.</summary>
     public ConcurrentDictionary<string, byte[]> Offers { get; } = [];
@@ -89,16 +89,16 @@ internal sealed class RolloutAgent(
 
     private async Task<RolloutResponse> HandleAsync(RolloutRequest request) => request switch
     {
-        Reload { IsDryRun: true } => new() { Text = DifferencesTo(Validate(reloader.Source)) },
-        Reload => new() { Text = Require(await reloader.ReloadAsync()) },
+        Reload { IsDryRun: true } => new() { Text = FormatDiff(Validate(reloader.Source)) },
+        Reload => new() { Text = EnsureSuccess(await reloader.ReloadAsync()) },
         GetHistory get => new() { History = Store.History is var history && history.Head.Supersedes(get.Known) ? history : null },
         GetChunk get => new() { Chunk = ReadChunk(Store, get) },
-        Prepare prepare => await ExclusiveAsync(() => PrepareAsync(prepare)) with { Text = Renewed(prepare.Rollout).Differences },
-        Renew renew => new() { Text = Renewed(renew.Rollout).Bundle },
-        Activate activate => await ExclusiveAsync(() => ActivateAsync(Renewed(activate.Rollout))),
-        Observe observe => await ObserveAsync(Renewed(observe.Rollout)),
-        Commit commit => await ExclusiveAsync(() => Fetcher.AdoptAsync(Renewed(commit.Rollout).Coordinator, commit.History)),
-        End end => await ExclusiveAsync(() => _trial?.Id == end.Rollout ? SettleAsync() : Task.CompletedTask),
+        Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with { Text = RenewLease(prepare.Rollout).Differences },
+        Renew renew => new() { Text = RenewLease(renew.Rollout).Bundle },
+        Activate activate => await RunExclusiveAsync(() => ActivateAsync(RenewLease(activate.Rollout))),
+        Observe observe => await ObserveAsync(RenewLease(observe.Rollout)),
+        Commit commit => await RunExclusiveAsync(() => Fetcher.FetchHistoryAsync(RenewLease(commit.Rollout).Coordinator, commit.History)),
+        End end => await RunExclusiveAsync(() => _trial?.Id == end.Rollout ? ActivateHeadRevisionAsync() : Task.CompletedTask),
         _ => RolloutResponse.Done,
     };
 
@@ -106,22 +106,22 @@ internal sealed class RolloutAgent(
     {
         // Query the peers before ending an expired trial, because its coordinator may have committed it on another node.
         var newer = await Fetcher.FindNewerAsync(network.Members, Store.History.Head);
-        await ExclusiveAsync(async () =>
+        await RunExclusiveAsync(async () =>
         {
             if (_trial is not null && !HasExpiredTrial)
                 return;
             try
             {
                 if (newer is var (peer, history) && history.Head.Supersedes(Store.History.Head))
-                    await Fetcher.AdoptAsync(peer, history);
+                    await Fetcher.FetchHistoryAsync(peer, history);
             }
             finally
             {
                 if (_trial is not null || Running != Store.History.Head.Bundle)
                 {
                     var cause = _trial is { } trial ? $"{trial.Coordinator.Name} did not finish its rollout" : "caught up";
-                    await SettleAsync();
-                    node.Record($"{cause}; running cluster revision {Store.History.Head.Number}");
+                    await ActivateHeadRevisionAsync();
+                    node.RecordEvent($"{cause}; running cluster revision {Store.History.Head.Number}");
                 }
             }
         });
@@ -134,31 +134,32 @@ internal sealed class RolloutAgent(
         if (Store.History.Head.Supersedes(request.Base))
             throw new RevisionException($"cluster revision {Store.History.Head.Number} was applied meanwhile; review it and try again");
 
-        var trial = _trial = new Trial(request.Rollout, request.Coordinator, request.Bundle) { RenewedAt = time.GetTimestamp() };
+        var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle) { RenewedAt = time.GetTimestamp() };
         await Fetcher.DownloadAsync(request.Coordinator, request.Bundle);
         var next = Validate(SourceOf(request.Bundle));
         var current = reloader.Current.Services;
-        RevisionException.ThrowIfAny(MissingPrograms.Warnings(next.Settings!.Services).Except(MissingPrograms.Warnings(current)));
-        trial.Differences = DifferencesTo(next);
-        trial.Served = [.. (await node.ServicesAsync(current)).Where(each => each.Value == ServiceState.Served).Select(each => each.Key)];
+        RevisionException.ThrowIfAny(MissingPrograms.FindWarnings(next.Settings!.Services).Except(MissingPrograms.FindWarnings(current)));
+        trial.Differences = FormatDiff(next);
+        trial.Served =
+            [.. (await node.GetServiceStatesAsync(current)).Where(each => each.Value == ServiceState.Served).Select(each => each.Key)];
     }
 
-    private async Task ActivateAsync(Trial trial)
+    private async Task ActivateAsync(PendingRollout trial)
     {
         trial.Before = reloader.Loaded;
-        Require(await reloader.ReloadAsync(SourceOf(trial.Bundle)));
+        EnsureSuccess(await reloader.ReloadAsync(SourceOf(trial.Bundle)));
     }
 
-    private async Task<RolloutResponse> ObserveAsync(Trial trial)
+    private async Task<RolloutResponse> ObserveAsync(PendingRollout trial)
     {
-        var lost = (await node.ServicesAsync(reloader.Current.Services))
+        var lost = (await node.GetServiceStatesAsync(reloader.Current.Services))
             .Where(service => service.Value != ServiceState.Served && trial.Served.Contains(service.Key)).ToList();
         var worst = lost.Select(service => service.Value).DefaultIfEmpty(ServiceState.Served).Max();
         return new() { State = worst, Text = string.Join(", ", lost.Where(each => each.Value == worst).Select(each => each.Key)) };
     }
 
     /// <summary>Ends any trial of an uncommitted configuration and runs the latest committed revision.</summary>
-    private async Task SettleAsync()
+    private async Task ActivateHeadRevisionAsync()
     {
         var before = _trial?.Before;
         _trial = null;
@@ -167,7 +168,7 @@ internal sealed class RolloutAgent(
         {
             // Restores the earlier settings without reading any files, because list files may have been edited for this rollout.
             var canRestore = head.Length == 0 && before is { Overlay: null } && ReferenceEquals(before.Own, reloader.Loaded.Own);
-            Require(await reloader.ReloadAsync(canRestore ? ConfigSource.Restoring(before!) : SourceOf(head)));
+            EnsureSuccess(await reloader.ReloadAsync(canRestore ? ConfigSource.FromPrevious(before!) : SourceOf(head)));
         }
 
         Store.Prune(Running);
@@ -180,7 +181,7 @@ internal sealed class RolloutAgent(
         return read;
     }
 
-    private string DifferencesTo(ConfigResult next) => string.Join('\n', ConfigDiff.Between(reloader.Loaded, next));
+    private string FormatDiff(ConfigResult next) => string.Join('\n', ConfigDiff.Between(reloader.Loaded, next));
 
     private byte[] ReadChunk(RevisionStore from, GetChunk request)
     {
@@ -190,7 +191,7 @@ internal sealed class RolloutAgent(
         return chunk[..bundle.ReadAtLeast(chunk, chunk.Length, throwOnEndOfStream: false)];
     }
 
-    private Trial Renewed(Guid rollout)
+    private PendingRollout RenewLease(Guid rollout)
     {
         if (_trial is not { } trial || trial.Id != rollout)
             throw new RevisionException("the node has left the rollout, because it restarted or lost contact with the coordinator");
@@ -198,7 +199,7 @@ internal sealed class RolloutAgent(
         return trial;
     }
 
-    private async Task<RolloutResponse> ExclusiveAsync(Func<Task> change)
+    private async Task<RolloutResponse> RunExclusiveAsync(Func<Task> change)
     {
         await _changeLock.WaitAsync();
         try
@@ -212,10 +213,10 @@ internal sealed class RolloutAgent(
         }
     }
 
-    private static string Require(CommandResult result) => result.Ok ? result.Text : throw new RevisionException(result.Text);
+    private static string EnsureSuccess(CommandResult result) => result.Ok ? result.Text : throw new RevisionException(result.Text);
 
     /// <summary>This node's part in one rollout.</summary>
-    private sealed record Trial(Guid Id, RolloutPeer Coordinator, string Bundle)
+    private sealed record PendingRollout(Guid Id, RolloutPeer Coordinator, string Bundle)
     {
         public long RenewedAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

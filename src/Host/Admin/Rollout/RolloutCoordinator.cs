@@ -45,7 +45,7 @@ internal sealed class RolloutCoordinator(
     /// <summary>The latest committed revision.</summary>
     public Revision Head => reloader.Current.Admin.Apply is null ? Revision.OwnFiles : agent.Store.History.Head;
 
-    public IReadOnlyList<RevisionRow> History()
+    public IReadOnlyList<RevisionRow> GetHistory()
     {
         var revisions = agent.Store.History.Revisions;
         var running = revisions.LastOrDefault(revision => revision.Bundle == agent.Running);
@@ -60,13 +60,13 @@ internal sealed class RolloutCoordinator(
     /// <param name="load">Called only if this node accepts <c>config apply</c>.</param>
     public async Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options)
     {
-        var history = await LatestHistoryAsync();
+        var history = await GetLatestHistoryAsync();
         var text = load();
         var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader());
         foreach (var warning in ConfigTree.Parse(text, []) is { } root ? ReplacedRules.FindWarnings(text, root) : [])
             options.Progress($"note: {warning}");
         if (bundle.FileSets.Count > 0)
-            options.Progress(Listing("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
+            options.Progress(FormatList("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
 
         var encoded = RevisionJson.Encode(bundle);
         var id = ConfigBundle.IdOf(encoded);
@@ -86,7 +86,7 @@ internal sealed class RolloutCoordinator(
     /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
     public async Task<CommandResult> RollBackAsync(int? number, RolloutOptions options)
     {
-        var history = await LatestHistoryAsync();
+        var history = await GetLatestHistoryAsync();
         var target = history.Find(number ?? history.Head.Number - 1)
             ?? throw new RevisionException(
                 $"there is no {(number is null ? "previous revision" : $"revision {number}")}; see config history");
@@ -101,7 +101,7 @@ internal sealed class RolloutCoordinator(
         var nodes = network.Members.Where(member => target == "all" || member.Name == target).ToList();
         if (nodes.Count == 0)
             throw new RevisionException($"-node {target}: matches no reachable member of the cluster; see node show");
-        var absent = target == "all" ? await AbsentAsync(nodes) : [];
+        var absent = target == "all" ? await FindAbsentNodesAsync(nodes) : [];
         if (target == "all")
             await ReportStoppedSeedsAsync("Stopped, will read their files when they start", options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
@@ -114,7 +114,7 @@ internal sealed class RolloutCoordinator(
                 await run.ReloadAsync();
                 outcome = $"Reloaded {NamesOf(nodes)}.";
                 if (differs)
-                    node.Record($"reloaded {NamesOf(nodes)}, by {options.Issuer}");
+                    node.RecordEvent($"reloaded {NamesOf(nodes)}, by {options.Issuer}");
             }
 
             return absent.Count > 0
@@ -127,7 +127,7 @@ internal sealed class RolloutCoordinator(
         }
     }
 
-    private async Task<RevisionHistory> LatestHistoryAsync()
+    private async Task<RevisionHistory> GetLatestHistoryAsync()
     {
         await agent.SynchronizeAsync();
         return agent.Store.History;
@@ -140,7 +140,7 @@ internal sealed class RolloutCoordinator(
             throw new RevisionException($"-if-revision {expected}: the cluster has revision {head.Number}");
         var (self, nodes) = await ParticipantsAsync(options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
-        using var reserved = run.KeepReserved();
+        using var reserved = run.StartLeaseRenewal();
         CommandResult result;
         try
         {
@@ -151,12 +151,12 @@ internal sealed class RolloutCoordinator(
             var outcome = run.HasActivated ? $"Rolled back to cluster revision {head.Number}." : Unchanged;
             result = new CommandResult(false, $"{e.Message}\n{outcome}");
             if (run.HasActivated)
-                node.Record($"a change by {options.Issuer} failed and was rolled back to cluster revision {head.Number}");
+                node.RecordEvent($"a change by {options.Issuer} failed and was rolled back to cluster revision {head.Number}");
         }
 
         var unconfirmed = await run.EndAsync();
         return run.HasActivated && unconfirmed.Count > 0
-            ? result with { Text = $"{result.Text}\n{Listing("These nodes have not confirmed and keep trying; see status", unconfirmed)}" }
+            ? result with { Text = $"{result.Text}\n{FormatList("These nodes have not confirmed and keep trying; see status", unconfirmed)}" }
             : result;
     }
 
@@ -171,10 +171,10 @@ internal sealed class RolloutCoordinator(
         var (read, errors) = reloader.Validate(agent.SourceOf(bundle));
         RevisionException.ThrowIfAny(errors);
         var next = read.Settings!.Services;
-        options.Progress(Listing("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
+        options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
         var removed = EntryPointsOf(reloader.Current.Services).Except(EntryPointsOf(next)).ToList();
         if (removed.Count > 0)
-            options.Progress(Listing("Removed", removed));
+            options.Progress(FormatList("Removed", removed));
         if (options.IsDryRun)
             return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false };
         if (removed.Count > 0 && !options.AllowsRemoval)
@@ -182,10 +182,10 @@ internal sealed class RolloutCoordinator(
 
         var stamp = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), head.Stamp + 1);
         var revision = new Revision(head.Number + 1, stamp, bundle, self.Name, options.Issuer, options.Comment);
-        await run.ActivateAsync(options.Watches ? WatchTime(settings, read) : null);
-        if (await run.CommitAsync(history.With(revision, settings.History), self) is { Count: > 0 } behind)
-            options.Progress(Listing("These nodes have not stored the revision and will catch up", behind));
-        node.Record($"applied cluster revision {revision.Number}, by {options.Issuer}");
+        await run.ActivateAsync(options.Watches ? GetWatchDuration(settings, read) : null);
+        if (await run.CommitAsync(history.WithRevision(revision, settings.History), self) is { Count: > 0 } behind)
+            options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
+        node.RecordEvent($"applied cluster revision {revision.Number}, by {options.Issuer}");
         return new CommandResult(true, $"Applied cluster revision {revision.Number}.") { Changed = true };
     }
 
@@ -194,7 +194,7 @@ internal sealed class RolloutCoordinator(
         var nodes = network.Members;
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
             ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
-        var absent = await AbsentAsync(nodes);
+        var absent = await FindAbsentNodesAsync(nodes);
         // A change needs a majority, except that the survivor of a pair may continue alone, as it does for planning.
         if (absent.Count > 1 && absent.Count >= nodes.Count)
         {
@@ -204,23 +204,23 @@ internal sealed class RolloutCoordinator(
         }
 
         if (absent.Count > 0)
-            options.Progress(Listing("Not reachable, will catch up later", absent));
+            options.Progress(FormatList("Not reachable, will catch up later", absent));
         await ReportStoppedSeedsAsync("Stopped, will catch up when they start", options);
         return (self, nodes);
     }
 
-    private async Task<List<string>> AbsentAsync(IEnumerable<RolloutPeer> present) =>
-        [.. (await node.KnownNodesAsync()).Except(present.Select(member => member.Name))];
+    private async Task<List<string>> FindAbsentNodesAsync(IEnumerable<RolloutPeer> present) =>
+        [.. (await node.GetKnownNodesAsync()).Except(present.Select(member => member.Name))];
 
     /// <summary>A node that was stopped cleanly has left the cluster, so it does not count as absent.</summary>
     private async Task ReportStoppedSeedsAsync(string title, RolloutOptions options)
     {
-        if (await node.StoppedSeedsAsync(reloader.Current.Services) is { Count: > 0 } stopped)
-            options.Progress(Listing(title, stopped));
+        if (await node.GetStoppedSeedsAsync(reloader.Current.Services) is { Count: > 0 } stopped)
+            options.Progress(FormatList(title, stopped));
     }
 
     /// <summary>A server keeps its state across a reload, so a broken check shows only after its next probe.</summary>
-    private TimeSpan WatchTime(RolloutSettings settings, ConfigResult next)
+    private TimeSpan GetWatchDuration(RolloutSettings settings, ConfigResult next)
     {
         var changed = ConfigChanges.Between(reloader.Loaded.Written, next.Written).BackendsOnly;
         return next.Settings!.Services.Backends.Where(backend => changed?.Contains(backend.Name) != false)
@@ -236,5 +236,5 @@ internal sealed class RolloutCoordinator(
 
     private static string NamesOf(IEnumerable<RolloutPeer> nodes) => string.Join(", ", nodes.Select(member => member.Name));
 
-    private static string Listing(string title, IEnumerable<string> lines) => string.Join("\n  ", lines.Prepend($"{title}:"));
+    private static string FormatList(string title, IEnumerable<string> lines) => string.Join("\n  ", lines.Prepend($"{title}:"));
 }

@@ -9,12 +9,12 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public async Task<IReadOnlyList<string>> KnownNodesAsync() => [.. (await NodesAsync()).Rows.Select(row => row.Name)];
+    public async Task<IReadOnlyList<string>> GetKnownNodesAsync() => [.. (await GetNodesAsync()).Rows.Select(row => row.Name)];
 
-    public async Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings) =>
-        [.. settings.Seeds.Except((await NodesAsync()).Rows.Select(row => row.Address))];
+    public async Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings) =>
+        [.. settings.Seeds.Except((await GetNodesAsync()).Rows.Select(row => row.Address))];
 
-    public async Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings) => StatesOf(
+    public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) => StatesOf(
         settings,
         (await guardian.AskAsync<AdminMessages.VipTable>(AdminMessages.GetVips.Instance, Timeout)).Rows,
         (await guardian.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance, Timeout)).Rows);
@@ -27,7 +27,7 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
             : moves.Rows.Select(move => $"{move.Vip}: {(move.From.Length == 0 ? "(new)" : move.From)} -> {move.To} ({move.Reason})");
     }
 
-    public void Record(string text) => guardian.Tell(new EventMessages.CommandExecuted("config", text));
+    public void RecordEvent(string text) => guardian.Tell(new EventMessages.CommandExecuted("config", text));
 
     internal static Dictionary<string, ServiceState> StatesOf(
         ServiceSettings settings, IEnumerable<AdminMessages.VipRow> vips, IEnumerable<AdminMessages.ServerRow> servers)
@@ -47,7 +47,7 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
         return states;
     }
 
-    private Task<AdminMessages.NodeTable> NodesAsync() =>
+    private Task<AdminMessages.NodeTable> GetNodesAsync() =>
         guardian.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance, Timeout);
 
     private static ServiceState StateOf(AdminMessages.ServerRow server) => server switch

@@ -18,7 +18,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     public bool HasActivated { get; private set; }
 
     /// <summary>Renews the reservations until the result is disposed.</summary>
-    public ITimer KeepReserved() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
+    public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
     /// <summary>Has every node validate the change and reports the differences. Returns whether there are any.</summary>
     public async Task<bool> ValidateAsync(RolloutRequest request)
@@ -53,7 +53,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
             await RequireAsync([node], new Activate(Id));
             progress($"{node.Name}: activated ({index + 1} of {nodes.Count})");
             if (watch is { } duration)
-                await WatchAsync(duration);
+                await WatchServicesAsync(duration);
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     /// <returns>The nodes that did not confirm.</returns>
     public async Task<IReadOnlyList<string>> EndAsync() => [.. ErrorsOf(await SendAsync(nodes, new End(Id)))];
 
-    private async Task WatchAsync(TimeSpan duration)
+    private async Task WatchServicesAsync(TimeSpan duration)
     {
         var start = time.GetTimestamp();
         while (true)

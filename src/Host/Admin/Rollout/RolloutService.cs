@@ -24,7 +24,7 @@ internal sealed class RolloutService
 
     public RolloutService(Reloader reloader, GuardianLink guardian, NodeProblems problems)
     {
-        var (node, store) = (new RolloutNode(guardian), RevisionStore.InStateFolder(reloader.Current.Cluster.Name));
+        var (node, store) = (new RolloutNode(guardian), RevisionStore.OpenInStateFolder(reloader.Current.Cluster.Name));
         _reloader = reloader;
         _network = new AkkaRolloutNetwork(() => _system!);
         _agent = new RolloutAgent(reloader, store, _network, node, problems, TimeProvider.System);

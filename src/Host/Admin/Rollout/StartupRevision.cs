@@ -18,8 +18,8 @@ internal static class StartupRevision
             if (store is null)
                 throw new RevisionException($"needs a state folder; set {StateFolder.Variable}, as systemd does");
             var fetcher = new RevisionFetcher(store, network);
-            if (await fetcher.FindNewerAsync(peers, IntactHeadOf(store)) is var (peer, history))
-                await fetcher.AdoptAsync(peer, history);
+            if (await fetcher.FindNewerAsync(peers, GetIntactHeadRevision(store)) is var (peer, history))
+                await fetcher.FetchHistoryAsync(peer, history);
 
             return store.Unpack(store.History.Head.Bundle) is { } overlay ? reader.ReadDocument(own.Own!, overlay, revision: 1) : own;
         }
@@ -32,11 +32,11 @@ internal static class StartupRevision
     }
 
     /// <summary>A damaged store counts as empty, so that a peer's copy repairs it.</summary>
-    private static Revision IntactHeadOf(RevisionStore store)
+    private static Revision GetIntactHeadRevision(RevisionStore store)
     {
         try
         {
-            return store.History.Head is var head && (head.Bundle.Length == 0 || store.Has(head.Bundle)) ? head : Revision.OwnFiles;
+            return store.History.Head is var head && (head.Bundle.Length == 0 || store.HasBundle(head.Bundle)) ? head : Revision.OwnFiles;
         }
         catch (RevisionException)
         {

@@ -20,11 +20,11 @@ internal static class HaproxyFields
         columns.Select((column, i) => (i, column, values[i])).Where(field => field.Item3.Length > 0 && field.column.Name != "-");
 
     /// <param name="prefix">Identifies the field's object and ends with a dot. Empty for the process.</param>
-    public static string Typed(string prefix, (int Place, HaproxyColumn Column, string Value) field) =>
+    public static string FormatTyped(string prefix, (int Place, HaproxyColumn Column, string Value) field) =>
         $"{prefix}{field.Place}.{field.Column.Name}.1:{field.Column.Tag}:{field.Column.Type}:{field.Value}\n";
 
     /// <param name="owner">Ordered properties that identify the field's object. Empty for the process.</param>
-    public static Dictionary<string, object> Json(
+    public static Dictionary<string, object> ToJson(
         (int Place, HaproxyColumn Column, string Value) field, params (string Key, object Value)[] owner)
     {
         var (place, column, value) = field;

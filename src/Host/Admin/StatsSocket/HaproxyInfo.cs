@@ -16,11 +16,11 @@ internal sealed class HaproxyInfo(StatsSocketContext source)
 
     public async Task<string> ShowAsync(string[] words, StatsSocketSessionState session)
     {
-        var fields = Fields(await source.ReadAsync());
+        var fields = Fields(await source.ReadStatsAsync());
         return words.FirstOrDefault() switch
         {
-            "typed" => string.Concat(fields.Select(field => HaproxyFields.Typed("", field))),
-            "json" => $"{JsonSerializer.Serialize(fields.Select(field => HaproxyFields.Json(field)))}\n",
+            "typed" => string.Concat(fields.Select(field => HaproxyFields.FormatTyped("", field))),
+            "json" => $"{JsonSerializer.Serialize(fields.Select(field => HaproxyFields.ToJson(field)))}\n",
             _ => string.Concat(fields.Select(field => $"{field.Column.Name}: {field.Value}\n")),
         };
     }
@@ -29,8 +29,8 @@ internal sealed class HaproxyInfo(StatsSocketContext source)
     {
         var (frontends, up) = (read.Counters.Frontends, DateTime.Now - Started);
         yield return Of(0, "Name", "POS", "HaActors");
-        yield return Of(1, "Version", "POS", VersionLines.Product);
-        yield return Of(2, "Release_date", "POS", VersionLines.Built.ToString("yyyy/MM/dd", CultureInfo.InvariantCulture));
+        yield return Of(1, "Version", "POS", VersionInfo.Product);
+        yield return Of(2, "Release_date", "POS", VersionInfo.Built.ToString("yyyy/MM/dd", CultureInfo.InvariantCulture));
         yield return Of(3, "Nbthread", "CGS", Environment.ProcessorCount);
         yield return Of(4, "Nbproc", "CGS", 1);
         yield return Of(5, "Process_num", "KGP", 1);

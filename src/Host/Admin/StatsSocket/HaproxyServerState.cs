@@ -17,16 +17,16 @@ internal static class HaproxyServerState
 
     private const int FirstCode = 5;
 
-    public static string Of(ImmutableArray<string> line, HaproxyServerDetails details)
+    public static string FormatLine(ImmutableArray<string> line, HaproxyServerDetails details)
     {
-        var (host, port) = Split(line.Of("addr"));
+        var (host, port) = Split(line.GetValue("addr"));
         var isAddress = IPAddress.TryParse(host, out _);
-        var (status, check) = (line.Of("status"), Codes.IndexOf(line.Of("check_status")));
+        var (status, check) = (line.GetValue("status"), Codes.IndexOf(line.GetValue("check_status")));
         // 0 stopped, 2 running, 3 stopping.
         var operational = status switch { "DOWN" or "MAINT" => 0, "NOLB" => 3, _ => 2 };
-        var isChecked = line.Of("check_status").Length > 0;
+        var isChecked = line.GetValue("check_status").Length > 0;
         // 0 unknown, 2 failed, 3 passed, 4 conditionally passed.
-        var result = line.Of("check_status") switch
+        var result = line.GetValue("check_status") switch
         {
             "" or "INI" or "SOCKERR" => 0,
             "L7OKC" => 4,
@@ -35,9 +35,13 @@ internal static class HaproxyServerState
         };
         object[] values =
         [
-            line.Of("iid"), line.Of("pxname"), line.Of("sid"), line.Of("svname"), isAddress ? host : "-", operational, details.AdminFlags,
-            line.Of("uweight"), details.InitialWeight, OrZero(line.Of("lastchg")), check < 0 ? 0 : check + FirstCode, result,
-            OrZero(line.Of("check_health")),
+            line.GetValue("iid"), line.GetValue("pxname"), line.GetValue("sid"), line.GetValue("svname"), isAddress
+                ? host
+                : "-", operational, details.AdminFlags,
+            line.GetValue("uweight"), details.InitialWeight, ZeroIfEmpty(line.GetValue("lastchg")), check < 0
+                ? 0
+                : check + FirstCode, result,
+            ZeroIfEmpty(line.GetValue("check_health")),
             // srv_check_state: 6 means that the check is configured and enabled.
             isChecked ? 6 : 0, 0, 0, 0, isAddress ? "-" : host, port, "-", 0, 0, "-", "-", 0,
         ];
@@ -48,5 +52,5 @@ internal static class HaproxyServerState
     public static (string Host, string Port) Split(string address) =>
         address.LastIndexOf(':') is var colon and >= 0 ? (address[..colon].Trim('[', ']'), address[(colon + 1)..]) : (address, "0");
 
-    private static string OrZero(string value) => value.Length == 0 ? "0" : value;
+    private static string ZeroIfEmpty(string value) => value.Length == 0 ? "0" : value;
 }

@@ -20,10 +20,10 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
         return words.ElementAtOrDefault(1) switch
         {
             "state" => words.ElementAtOrDefault(2) is "ready" or "drain" or "maint"
-                ? await SetAsync(server, words[2], "")
+                ? await UpdateServerAsync(server, words[2], "")
                 : throw new StatsSocketCommandException("'set server <srv> state' expects 'ready', 'drain' and 'maint'."),
             "addr" => await new StatsSocketServerCommands(source).SetAddressAsync(server.Backend, server.Name, words[2..]),
-            "weight" => await SetAsync(server, "", WeightOf(words.ElementAtOrDefault(2), server)),
+            "weight" => await UpdateServerAsync(server, "", ParseWeight(words.ElementAtOrDefault(2), server)),
             "health" or "agent" => throw new StatsSocketCommandException(
                 $"The {words[1]} state of a server is set by its checks; use 'state' instead."),
             _ => throw new StatsSocketCommandException("usage: set server <backend>/<server> state | weight | addr"),
@@ -31,12 +31,13 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     }
 
     /// <param name="state">ready or maint.</param>
-    public async Task<string> SetStateAsync(string[] words, string state) => await SetAsync(await FindServerAsync(words), state, "");
+    public async Task<string> SetStateAsync(string[] words, string state) =>
+        await UpdateServerAsync(await FindServerAsync(words), state, "");
 
     public async Task<string> SetWeightAsync(string[] words, StatsSocketSessionState session)
     {
         var server = await FindServerAsync(words);
-        return await SetAsync(server, "", WeightOf(words.ElementAtOrDefault(1), server));
+        return await UpdateServerAsync(server, "", ParseWeight(words.ElementAtOrDefault(1), server));
     }
 
     public async Task<string> GetWeightAsync(string[] words, StatsSocketSessionState session)
@@ -49,8 +50,11 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     {
         if (words.Length == 0)
             throw new StatsSocketCommandException("A frontend name is expected.");
-        if (!(await source.ReadAsync()).Lines.Any(line => line.Of("svname") == "FRONTEND" && line.Of("pxname") == words[0]))
+        if (!(await source.ReadStatsAsync())
+            .Lines.Any(line => line.GetValue("svname") == "FRONTEND" && line.GetValue("pxname") == words[0]))
+        {
             throw new StatsSocketCommandException("No such frontend.");
+        }
         // Query the frontend's admin state directly, because the status in the statistics may be a second old.
         var last = await source.RequiredConsole.Ask<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState(words[0]));
         if (enable == (last.State == AdminState.Ready))
@@ -63,7 +67,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
         if (words.Length == 0)
             throw new StatsSocketCommandException("Session pointer expected (use 'show sess').");
         var killed = StatsSocketShowCommands.ParseSessionId(words[0]) is { } id
-            ? await source.RequiredConsole.KillAsync(id.ToString(CultureInfo.InvariantCulture), "", "", "")
+            ? await source.RequiredConsole.KillSessionsAsync(id.ToString(CultureInfo.InvariantCulture), "", "", "")
             : null;
         return killed is { Ok: true } ? "" : throw new StatsSocketCommandException("No such session (use 'show sess').");
     }
@@ -72,7 +76,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     {
         var server = await FindServerAsync(words);
         // Having no sessions to kill is not an error here.
-        await source.RequiredConsole.KillAsync("", "", server.Backend, server.Name);
+        await source.RequiredConsole.KillSessionsAsync("", "", server.Backend, server.Name);
         return "";
     }
 
@@ -83,7 +87,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
             throw new StatsSocketCommandException("Permission denied");
         await source.RequiredConsole.Ask<AdminMessages.ChangeResult>(AdminMessages.ResetPeaks.Instance);
         if (all)
-            await source.ClearAsync();
+            await source.ClearCountersAsync();
         return "";
     }
 
@@ -92,25 +96,25 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     {
         if (words.FirstOrDefault("").Split('/') is not [var backend, var server])
             throw new StatsSocketCommandException("Require 'backend/server'.");
-        var read = await source.ReadAsync();
-        var lines = read.Lines.Where(line => line.Of("svname") != "FRONTEND" && IsNamed(line, backend, "pxname", "iid")).ToList();
+        var read = await source.ReadStatsAsync();
+        var lines = read.Lines.Where(line => line.GetValue("svname") != "FRONTEND" && IsNamed(line, backend, "pxname", "iid")).ToList();
         if (lines.Count == 0)
             throw new StatsSocketCommandException("No such backend.");
-        var found = lines.FirstOrDefault(line => line.Of("svname") != "BACKEND" && IsNamed(line, server, "svname", "sid"));
+        var found = lines.FirstOrDefault(line => line.GetValue("svname") != "BACKEND" && IsNamed(line, server, "svname", "sid"));
         if (found.IsDefault)
             throw new StatsSocketCommandException(NoServer);
-        var name = new ServerName(found.Of("pxname"), found.Of("svname"));
-        return new Server(name.Backend, name.Server, found.Of("uweight"), read.Servers[name].InitialWeight);
+        var name = new ServerName(found.GetValue("pxname"), found.GetValue("svname"));
+        return new Server(name.Backend, name.Server, found.GetValue("uweight"), read.Servers[name].InitialWeight);
     }
 
     private static bool IsNamed(ImmutableArray<string> line, string name, string nameColumn, string idColumn) =>
-        name.StartsWith('#') ? line.Of(idColumn) == name[1..] : line.Of(nameColumn) == name;
+        name.StartsWith('#') ? line.GetValue(idColumn) == name[1..] : line.GetValue(nameColumn) == name;
 
-    private async Task<string> SetAsync(Server server, string state, string weight) =>
+    private async Task<string> UpdateServerAsync(Server server, string state, string weight) =>
         ThrowIfFailed(await source.RequiredConsole.SetServerAsync(server.Backend, server.Name, state, weight));
 
     /// <summary>Parses an absolute weight, or a percentage of the configured weight.</summary>
-    private static string WeightOf(string? given, Server server)
+    private static string ParseWeight(string? given, Server server)
     {
         if (string.IsNullOrEmpty(given))
             throw new StatsSocketCommandException("Require <weight> or <weight%>.");

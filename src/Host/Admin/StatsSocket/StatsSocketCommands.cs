@@ -58,7 +58,7 @@ internal sealed class StatsSocketCommands
                 admin.SetServerAsync),
             new("set timeout cli <delay>", "set the idle timeout of this session", PbmLevel.User, SetTimeout),
             new("set weight <bk>/<srv> <weight>", "change a server's weight", PbmLevel.Admin, admin.SetWeightAsync),
-            new("show backend", "list the backends", PbmLevel.User, tables.BackendsAsync),
+            new("show backend", "list the backends", PbmLevel.User, tables.ShowBackendsAsync),
             new(
                 "show cli level",
                 "show the access level of this session",
@@ -67,15 +67,15 @@ internal sealed class StatsSocketCommands
             new("show errors", "explain where invalid requests are logged", PbmLevel.Operator, (_, _) => Task.FromResult(
                 "Invalid requests are not captured; the session log has a line for each.\n")),
             new("show info [typed|json]", "show information about the node and its process", PbmLevel.User, info.ShowAsync),
-            new("show servers conn [<backend>]", "show the connection counts of servers", PbmLevel.User, tables.ConnectionsAsync),
-            new("show servers state [<backend>]", "show the state and weight of servers", PbmLevel.User, tables.StatesAsync),
-            new("show sess [<id>]", "list the open sessions of this node", PbmLevel.Operator, tables.SessionsAsync),
+            new("show servers conn [<backend>]", "show the connection counts of servers", PbmLevel.User, tables.ShowConnectionsAsync),
+            new("show servers state [<backend>]", "show the state and weight of servers", PbmLevel.User, tables.ShowServersStateAsync),
+            new("show sess [<id>]", "list the open sessions of this node", PbmLevel.Operator, tables.ShowSessionsAsync),
             new(
                 "show stat [<iid>|<proxy> <type> <sid>] [typed|json|no-maint|up]",
                 "show the counters of frontends, backends and servers",
                 PbmLevel.User,
-                tables.StatisticsAsync),
-            new("show table [<backend>]", "list the stick tables, or the entries of one", PbmLevel.Operator, tables.StickTablesAsync),
+                tables.ShowStatAsync),
+            new("show table [<backend>]", "list the stick tables, or the entries of one", PbmLevel.Operator, tables.ShowStickTablesAsync),
             new("shutdown session <id>", "end a session", PbmLevel.Admin, admin.KillSessionAsync),
             new(
                 "shutdown sessions server <bk>/<srv>",
@@ -87,8 +87,8 @@ internal sealed class StatsSocketCommands
                 "help [<command>]",
                 "list all commands, or those with this prefix",
                 PbmLevel.User,
-                (words, session) => Task.FromResult(Help(words, session.Level))),
-            new("prompt", "toggle interactive mode", PbmLevel.User, Prompt),
+                (words, session) => Task.FromResult(FormatHelp(words, session.Level))),
+            new("prompt", "toggle interactive mode", PbmLevel.User, TogglePrompt),
             new("quit", "close the connection", PbmLevel.User, Quit),
         ];
         _all = [.. all];
@@ -98,7 +98,7 @@ internal sealed class StatsSocketCommands
     public async Task<string> RunAsync(string[] words, StatsSocketSessionState session)
     {
         if (_all.FirstOrDefault(command => command.Matches(words)) is not { } found)
-            return Unknown(words, session.Level);
+            return FormatUnknownCommand(words, session.Level);
         if (found.Level > session.Level)
             return "Permission denied\n";
         try
@@ -125,7 +125,7 @@ internal sealed class StatsSocketCommands
         return Task.FromResult("");
     }
 
-    private static Task<string> Prompt(string[] words, StatsSocketSessionState session)
+    private static Task<string> TogglePrompt(string[] words, StatsSocketSessionState session)
     {
         session.Prompts = !session.Prompts;
         return Task.FromResult("");
@@ -152,7 +152,7 @@ internal sealed class StatsSocketCommands
         return Task.FromResult("");
     }
 
-    private string Unknown(string[] words, PbmLevel level)
+    private string FormatUnknownCommand(string[] words, PbmLevel level)
     {
         var near = _all.Where(command => words.Length > 0 && command.Name[0] == words[0]).ToList();
         return near.Count > 0
@@ -160,7 +160,7 @@ internal sealed class StatsSocketCommands
             : $"Unknown command. Please enter one of the following commands only:\n{FormatList(_all, level)}";
     }
 
-    private string Help(string[] words, PbmLevel level)
+    private string FormatHelp(string[] words, PbmLevel level)
     {
         var prefix = string.Join(' ', words);
         return "The following commands are valid at this level:\n"

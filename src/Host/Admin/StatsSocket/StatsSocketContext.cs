@@ -30,25 +30,26 @@ internal sealed class StatsSocketContext(string node)
     /// <exception cref="StatsSocketCommandException">The node is not in service yet.</exception>
     public NodeConsole RequiredConsole => _console ?? throw new StatsSocketCommandException("This node is not in service yet.");
 
-    /// <summary>Reads the statistics, with counters relative to the last <see cref="ClearAsync"/>.</summary>
-    public async Task<AdminMessages.TrafficCsv> ReadAsync()
+    /// <summary>Reads the statistics, with counters relative to the last <see cref="ClearCountersAsync"/>.</summary>
+    public async Task<AdminMessages.TrafficCsv> ReadStatsAsync()
     {
-        var read = await ReadAllAsync();
+        var read = await ReadRawStatsAsync();
         var baseline = _baseline;
         return baseline.IsEmpty
             ? read
-            : read with { Lines = [.. read.Lines.Select(line => Since(baseline.GetValueOrDefault(KeyOf(line)), line))] };
+            : read with { Lines = [.. read.Lines.Select(line => SubtractBaseline(baseline.GetValueOrDefault(KeyOf(line)), line))] };
     }
 
     /// <summary>Resets the counters for this socket only. Counters on the status pages are unaffected.</summary>
-    public async Task ClearAsync() => _baseline = (await ReadAllAsync()).Lines.ToImmutableDictionary(KeyOf);
+    public async Task ClearCountersAsync() => _baseline = (await ReadRawStatsAsync()).Lines.ToImmutableDictionary(KeyOf);
 
-    private Task<AdminMessages.TrafficCsv> ReadAllAsync() =>
+    private Task<AdminMessages.TrafficCsv> ReadRawStatsAsync() =>
         RequiredConsole.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance);
 
-    private static string KeyOf(ImmutableArray<string> line) => $"{line.Of("type")} {line.Of("pxname")}/{line.Of("svname")}";
+    private static string KeyOf(ImmutableArray<string> line) =>
+        $"{line.GetValue("type")} {line.GetValue("pxname")}/{line.GetValue("svname")}";
 
-    private static ImmutableArray<string> Since(ImmutableArray<string> before, ImmutableArray<string> line)
+    private static ImmutableArray<string> SubtractBaseline(ImmutableArray<string> before, ImmutableArray<string> line)
     {
         if (before.IsDefault)
             return line;

@@ -17,7 +17,7 @@ internal sealed record StatsSocketListener(Socket Socket, IDisposable? Lock) : I
         try
         {
             return settings.Endpoint is UnixDomainSocketEndPoint file
-                ? OpenFile(file, settings)
+                ? OpenUnixSocket(file, settings)
                 : new StatsSocketListener(Listen(settings.Endpoint, ProtocolType.Tcp), null);
         }
         catch (Exception e) when (e is SocketException or UnauthorizedAccessException or LinuxException)
@@ -34,7 +34,7 @@ internal sealed record StatsSocketListener(Socket Socket, IDisposable? Lock) : I
     }
 
     /// <summary>Replaces a socket file left by a dead process. Listens only after the mode and group are set.</summary>
-    private static StatsSocketListener OpenFile(UnixDomainSocketEndPoint endpoint, HaproxySocketSettings settings)
+    private static StatsSocketListener OpenUnixSocket(UnixDomainSocketEndPoint endpoint, HaproxySocketSettings settings)
     {
         var path = endpoint.ToString();
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

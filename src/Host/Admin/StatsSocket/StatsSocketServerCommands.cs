@@ -32,17 +32,17 @@ internal sealed class StatsSocketServerCommands(StatsSocketContext source)
                 throw new StatsSocketCommandException($"Unsupported keyword '{words[i]}'. Use weight N, maxconn N, backup or check.");
         }
 
-        return Reply(await Servers.AddAsync(backend.Name, name, words[1], "maint", options), "New server registered.\n");
+        return ReplyOrThrow(await Servers.AddAsync(backend.Name, name, words[1], "maint", options), "New server registered.\n");
     }
 
     public async Task<string> DeleteAsync(string[] words, StatsSocketSessionState session)
     {
         var (backend, server) = FindExisting(words);
-        if ((await Servers.StatusAsync(backend.Name, server.Name)).Admin != AdminState.Maint)
+        if ((await Servers.GetStatusAsync(backend.Name, server.Name)).Admin != AdminState.Maint)
             throw new StatsSocketCommandException("Only servers in maintenance mode can be deleted.");
-        if (await Servers.SessionsAsync(backend.Name, server.Name) > 0)
+        if (await Servers.CountSessionsAsync(backend.Name, server.Name) > 0)
             throw new StatsSocketCommandException("Server still has connections attached to it, cannot remove it.");
-        return Reply(await Servers.RemoveAsync(backend.Name, server.Name), "Server deleted.\n");
+        return ReplyOrThrow(await Servers.RemoveAsync(backend.Name, server.Name), "Server deleted.\n");
     }
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class StatsSocketServerCommands(StatsSocketContext source)
         if (words.Length > 1)
             reply += port == $"{server.Port}" ? ", no need to change the port" : $", port changed from '{server.Port}' to '{port}'";
         var result = await Servers.SetAddressAsync(backend, name, host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}");
-        return Reply(result, $"{reply} by 'stats socket command'\n");
+        return ReplyOrThrow(result, $"{reply} by 'stats socket command'\n");
     }
 
     private (BackendSettings Backend, string Name, ServerSettings? Server) Find(string[] words)
@@ -93,5 +93,6 @@ internal sealed class StatsSocketServerCommands(StatsSocketContext source)
             throw new StatsSocketCommandException("The backend has no health check. Add a check block to its configuration.");
     }
 
-    private static string Reply(CommandResult result, string text) => result.Ok ? text : throw new StatsSocketCommandException(result.Text);
+    private static string ReplyOrThrow(CommandResult result, string text) =>
+        result.Ok ? text : throw new StatsSocketCommandException(result.Text);
 }

@@ -21,40 +21,42 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
         ? long.TryParse(id.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number) ? number : null
         : null;
 
-    public async Task<string> StatisticsAsync(string[] words, StatsSocketSessionState session)
+    public async Task<string> ShowStatAsync(string[] words, StatsSocketSessionState session)
     {
-        var lines = Filtered((await source.ReadAsync()).Lines, words).ToList();
+        var lines = FilterLines((await source.ReadStatsAsync()).Lines, words).ToList();
         if (words.Contains("typed"))
         {
             return string.Concat(lines.Select(line => string.Concat(HaproxyFields.NonEmpty(HaproxyColumns.All, line).Select(
-                field => HaproxyFields.Typed($"{Types[line.Of("type")].Word[0]}.{line.Of("iid")}.{line.Of("sid")}.", field)))));
+                field => HaproxyFields.FormatTyped(
+                    $"{Types[line.GetValue("type")].Word[0]}.{line.GetValue("iid")}.{line.GetValue("sid")}.", field)))));
         }
 
         if (words.Contains("json"))
         {
             return JsonSerializer.Serialize(
-                lines.Select(line => HaproxyFields.NonEmpty(HaproxyColumns.All, line).Select(field => HaproxyFields.Json(
+                lines.Select(line => HaproxyFields.NonEmpty(HaproxyColumns.All, line).Select(field => HaproxyFields.ToJson(
                     field,
-                    ("objType", Types[line.Of("type")].Word),
-                    ("proxyId", Number(line, "iid")),
-                    ("id", Number(line, "sid")))))) + "\n";
+                    ("objType", Types[line.GetValue("type")].Word),
+                    ("proxyId", ParseColumn(line, "iid")),
+                    ("id", ParseColumn(line, "sid")))))) + "\n";
         }
 
         return HaproxyCsv.Render(lines);
     }
 
-    public async Task<string> BackendsAsync(string[] words, StatsSocketSessionState session) =>
+    public async Task<string> ShowBackendsAsync(string[] words, StatsSocketSessionState session) =>
         "# name\n"
-        + string.Concat((await source.ReadAsync()).Lines
-            .Where(line => line.Of("svname") == "BACKEND")
-            .Select(line => $"{line.Of("pxname")}\n"));
+        + string.Concat((await source.ReadStatsAsync()).Lines
+            .Where(line => line.GetValue("svname") == "BACKEND")
+            .Select(line => $"{line.GetValue("pxname")}\n"));
 
     /// <summary>Writes version 1 of HAProxy's server state format.</summary>
-    public async Task<string> StatesAsync(string[] words, StatsSocketSessionState session)
+    public async Task<string> ShowServersStateAsync(string[] words, StatsSocketSessionState session)
     {
-        var read = await source.ReadAsync();
+        var read = await source.ReadStatsAsync();
         var states =
-            Servers(read.Lines, words).Select(line => HaproxyServerState.Of(line, read.Servers[new(line.Of("pxname"), line.Of("svname"))]));
+            SelectServers(read.Lines, words)
+                .Select(line => HaproxyServerState.FormatLine(line, read.Servers[new(line.GetValue("pxname"), line.GetValue("svname"))]));
         return "1\n# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight "
             + "srv_time_since_last_change srv_check_status "
             + "srv_check_result srv_check_health srv_check_state srv_agent_state bk_f_forced_id srv_f_forced_id srv_fqdn srv_port "
@@ -63,16 +65,16 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
     }
 
     /// <summary>Columns without an equivalent are shown as a dash.</summary>
-    public async Task<string> ConnectionsAsync(string[] words, StatsSocketSessionState session) =>
+    public async Task<string> ShowConnectionsAsync(string[] words, StatsSocketSessionState session) =>
         "# bkname/svname bkid/svid addr port - purge_delay used_cur used_max need_est unsafe_nb safe_nb idle_lim idle_cur idle_per_thr\n"
-        + string.Concat(Servers((await source.ReadAsync()).Lines, words).Select(line =>
+        + string.Concat(SelectServers((await source.ReadStatsAsync()).Lines, words).Select(line =>
         {
-            var (host, port) = HaproxyServerState.Split(line.Of("addr"));
-            return $"{line.Of("pxname")}/{line.Of("svname")} {line.Of("iid")}/{line.Of("sid")} {host} {port} - - {line.Of("scur")} "
-                + $"{line.Of("smax")} - - - - - -\n";
+            var (host, port) = HaproxyServerState.Split(line.GetValue("addr"));
+            return $"{line.GetValue("pxname")}/{line.GetValue("svname")} {line.GetValue("iid")}/{line.GetValue("sid")} {host} {port} - - {line.GetValue("scur")} "
+                + $"{line.GetValue("smax")} - - - - - -\n";
         }));
 
-    public async Task<string> SessionsAsync(string[] words, StatsSocketSessionState session)
+    public async Task<string> ShowSessionsAsync(string[] words, StatsSocketSessionState session)
     {
         var filter = words.FirstOrDefault() is { } word
             ? new SessionFilter(ParseSessionId(word) ?? throw new StatsSocketCommandException("Session not found."))
@@ -82,61 +84,63 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
             throw new StatsSocketCommandException("Session not found.");
         return string.Concat(sessions.Rows.Select(row =>
             $"0x{row.Id:x}: proto={(row.Client.StartsWith('[') ? "tcpv6" : "tcpv4")} src={row.Client} fe={row.Frontend} "
-            + $"be={Or(row.Backend, "<NONE>")} srv={Or(row.Server, "<none>")} "
-            + $"age={(long)row.Age}s phase={row.Phase} in={row.BytesIn} out={row.BytesOut}\n")) + Footer(sessions);
+            + $"be={DefaultIfEmpty(row.Backend, "<NONE>")} srv={DefaultIfEmpty(row.Server, "<none>")} "
+            + $"age={(long)row.Age}s phase={row.Phase} in={row.BytesIn} out={row.BytesOut}\n")) + FormatFooter(sessions);
     }
 
-    public async Task<string> StickTablesAsync(string[] words, StatsSocketSessionState session)
+    public async Task<string> ShowStickTablesAsync(string[] words, StatsSocketSessionState session)
     {
         var tables = (await source.RequiredConsole.Ask<AdminMessages.StickTables>(AdminMessages.GetStickTables.Instance)).Rows;
         if (words.Length == 0)
-            return string.Concat(tables.Select(TableHeader));
+            return string.Concat(tables.Select(FormatTableHeader));
         if (tables.FirstOrDefault(table => table.Backend == words[0]) is not { } wanted)
             throw new StatsSocketCommandException("No such table");
         var entries = await source.RequiredConsole.Ask<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries(words[0], null, null));
-        var numbers = (await source.ReadAsync()).Lines.Where(line => line.Of("pxname") == words[0])
-            .ToLookup(line => line.Of("svname"), line => line.Of("sid"));
-        return TableHeader(wanted) + string.Concat(entries.Rows.Select((row, i) =>
+        var numbers = (await source.ReadStatsAsync()).Lines.Where(line => line.GetValue("pxname") == words[0])
+            .ToLookup(line => line.GetValue("svname"), line => line.GetValue("sid"));
+        return FormatTableHeader(wanted) + string.Concat(entries.Rows.Select((row, i) =>
             $"0x{i + 1:x}: key={row.Key} use=0 exp={(long)(row.Expires * 1000)} server_id={numbers[row.Server].FirstOrDefault("0")} "
             + $"server_key={row.Server}\n"))
-            + Footer(entries);
+            + FormatFooter(entries);
     }
 
-    private static string Footer(Listing listing) => listing.Warning is { } warning ? $"# {warning}\n" : "";
+    private static string FormatFooter(RowLimitedReply listing) => listing.Warning is { } warning ? $"# {warning}\n" : "";
 
-    private static string TableHeader(AdminMessages.StickTableRow table) =>
+    private static string FormatTableHeader(AdminMessages.StickTableRow table) =>
         $"# table: {table.Backend}, type: {table.Type}, size:{table.Size}, used:{table.Used}\n";
 
-    private static string Or(string text, string none) => text.Length == 0 ? none : text;
+    private static string DefaultIfEmpty(string text, string none) => text.Length == 0 ? none : text;
 
-    private static long Number(ImmutableArray<string> line, string column) => long.Parse(line.Of(column), CultureInfo.InvariantCulture);
+    private static long ParseColumn(ImmutableArray<string> line, string column) =>
+        long.Parse(line.GetValue(column), CultureInfo.InvariantCulture);
 
-    private static List<ImmutableArray<string>> Servers(ImmutableArray<ImmutableArray<string>> lines, string[] words)
+    private static List<ImmutableArray<string>> SelectServers(ImmutableArray<ImmutableArray<string>> lines, string[] words)
     {
-        if (words.Length > 0 && !lines.Any(line => line.Of("svname") == "BACKEND" && line.Of("pxname") == words[0]))
+        if (words.Length > 0 && !lines.Any(line => line.GetValue("svname") == "BACKEND" && line.GetValue("pxname") == words[0]))
             throw new StatsSocketCommandException(NoBackend);
-        return [.. lines.Where(line => line.Of("type") == "2" && (words.Length == 0 || line.Of("pxname") == words[0]))];
+        return [.. lines.Where(line => line.GetValue("type") == "2" && (words.Length == 0 || line.GetValue("pxname") == words[0]))];
     }
 
     /// <summary>Filters by proxy, type and server; -1 matches all. <c>up</c> and <c>no-maint</c> exclude servers by state.</summary>
-    private static IEnumerable<ImmutableArray<string>> Filtered(ImmutableArray<ImmutableArray<string>> lines, string[] words)
+    private static IEnumerable<ImmutableArray<string>> FilterLines(ImmutableArray<ImmutableArray<string>> lines, string[] words)
     {
         IEnumerable<ImmutableArray<string>> left = lines;
         if (words.Length >= 3
             && int.TryParse(words[1], CultureInfo.InvariantCulture, out var kinds)
             && int.TryParse(words[2], CultureInfo.InvariantCulture, out var server))
         {
-            left = left.Where(line => words[0] == "-1" || words[0] == line.Of("iid") || words[0] == line.Of("pxname"))
-                .Where(line => kinds < 0 || (kinds & Types[line.Of("type")].Bit) != 0)
-                .Where(line => server < 0 || line.Of("type") != "2" || Number(line, "sid") == server);
+            left = left.Where(line => words[0] == "-1" || words[0] == line.GetValue("iid") || words[0] == line.GetValue("pxname"))
+                .Where(line => kinds < 0 || (kinds & Types[line.GetValue("type")].Bit) != 0)
+                .Where(line => server < 0 || line.GetValue("type") != "2" || ParseColumn(line, "sid") == server);
         }
 
         if (words.Contains("up"))
         {
             left = left.Where(line =>
-                line.Of("type") != "2" || !line.Of("status").StartsWith("DOWN", StringComparison.Ordinal) && line.Of("status") != "MAINT");
+                line.GetValue("type") != "2"
+                || !line.GetValue("status").StartsWith("DOWN", StringComparison.Ordinal) && line.GetValue("status") != "MAINT");
         }
 
-        return words.Contains("no-maint") ? left.Where(line => line.Of("status") != "MAINT") : left;
+        return words.Contains("no-maint") ? left.Where(line => line.GetValue("status") != "MAINT") : left;
     }
 }

@@ -17,13 +17,13 @@ internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named
     private readonly HashSet<string> _names = new([.. named, node, Environment.MachineName, "localhost"], StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The machine's fully qualified name, resolved lazily because that may need DNS.</summary>
-    private readonly Lazy<Task<string>> _fullName = new(LookUpAsync);
+    private readonly Lazy<Task<string>> _fullName = new(ResolveFqdnAsync);
 
     /// <summary>Responds with 403 if a browser used an unknown name.</summary>
     public async Task CheckAsync(HttpContext context, RequestDelegate next)
     {
         var host = context.Request.Host.Host;
-        if (!IsBrowser(context.Request.Headers) || _names.Contains("*") || await IsOwnAsync(host))
+        if (!IsBrowser(context.Request.Headers) || _names.Contains("*") || await IsAllowedHostAsync(host))
         {
             await next(context);
             return;
@@ -51,7 +51,7 @@ internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named
     }
 
     /// <summary>IP addresses are always allowed, because they cannot be the origin of an attacker's page.</summary>
-    private async Task<bool> IsOwnAsync(string host)
+    private async Task<bool> IsAllowedHostAsync(string host)
     {
         var name = host.TrimEnd('.');
         return name.Length == 0
@@ -69,7 +69,7 @@ internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named
     }
 
     /// <summary>Resolves the name like hostname --fqdn. Returns empty on failure.</summary>
-    private static async Task<string> LookUpAsync()
+    private static async Task<string> ResolveFqdnAsync()
     {
         try
         {

@@ -30,7 +30,7 @@ internal sealed partial class PageAuthentication(
     private readonly LoginThrottle _throttle = new(time);
 
     /// <summary>Responds with 401 unless the request has valid credentials.</summary>
-    public async Task CheckAsync(HttpContext context, RequestDelegate next)
+    public async Task AuthenticateAsync(HttpContext context, RequestDelegate next)
     {
         // A browser's first request has no credentials.
         if (context.Request.Headers.Authorization.ToString() is { Length: > 0 } authorization)

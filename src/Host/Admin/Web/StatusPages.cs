@@ -87,7 +87,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         if (!ListenerOf(next).Equals(ListenerOf(_bound)))
             return false;
         _aliases = [.. next.Aliases];
-        if (!_access!.IsFor(next))
+        if (!_access!.HasSameAccessRules(next))
             Interlocked.Exchange(ref _access, new WebAccess(next, _node, _tally, _logger)).Revoke();
         return true;
 
@@ -95,7 +95,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
     }
 
     /// <summary>Frees the port at once, and lets running requests finish in the background.</summary>
-    public void Retire()
+    public void StopInBackground()
     {
         _ = StopAsync(RetireTimeout);
         _port?.Dispose();
@@ -166,55 +166,59 @@ internal sealed partial class StatusPages : IAsyncDisposable
         builder.WebHost.UseKestrelHttpsConfiguration();
         var app = builder.Build();
         if (_api is not null)
-            app.MapWhen(context => context.Request.Path.StartsWithSegments(ApiOperation.Root), api => api.Run(c => ApiAsync(c, limiter)));
-        app.UseWhen(context => context.Request.Path != AlivePath, pages => pages.Use(CheckPageAsync));
+        {
+            app.MapWhen(
+                context => context.Request.Path.StartsWithSegments(ApiOperation.Root), api => api.Run(c => ServeApiAsync(c, limiter)));
+        }
+        app.UseWhen(context => context.Request.Path != AlivePath, pages => pages.Use(CheckPageAccessAsync));
         app.Use(limiter.TrackRequestAsync);
         app.MapGet(AlivePath, () => Results.Text("alive\n"));
-        app.MapGet("/tables", PageAsync);
+        app.MapGet("/tables", ServePageAsync);
         MapLivePage(app, history);
         // The statistics at HAProxy's usual CSV URLs. /haproxy without the CSV query redirects to the live page.
-        app.MapGet("/;csv", CsvAsync);
-        app.MapGet("/stats;csv", CsvAsync);
+        app.MapGet("/;csv", ServeCsvAsync);
+        app.MapGet("/stats;csv", ServeCsvAsync);
         app.MapGet(
             "/haproxy",
-            context => context.Request.QueryString.Value == "?stats;csv" ? CsvAsync(context) : Results.Redirect("/").ExecuteAsync(context));
-        app.MapGet("/metrics", MetricsAsync);
+            context =>
+                context.Request.QueryString.Value == "?stats;csv" ? ServeCsvAsync(context) : Results.Redirect("/").ExecuteAsync(context));
+        app.MapGet("/metrics", ServeMetricsAsync);
         foreach (var subject in NodeConsole.Subjects)
-            app.MapGet($"/{subject}.json", (RequestDelegate)(context => TableAsync(context, subject)));
-        app.Use(AliasAsync);
+            app.MapGet($"/{subject}.json", (RequestDelegate)(context => ServeTableAsync(context, subject)));
+        app.Use(ServeAliasAsync);
         return app;
     }
 
-    private Task CheckPageAsync(HttpContext context, RequestDelegate next)
+    private Task CheckPageAccessAsync(HttpContext context, RequestDelegate next)
     {
         var access = _access!;
         context.Features.Set(access);
         return access.CheckPageAsync(context, next);
     }
 
-    private async Task ApiAsync(HttpContext context, PageConnectionLimiter limiter)
+    private async Task ServeApiAsync(HttpContext context, PageConnectionLimiter limiter)
     {
         var access = _access!;
         if (await access.AuthenticateAsync(context) is { } token)
             await limiter.TrackRequestAsync(context, _ => _api!.HandleAsync(context, token, access.Revoked));
     }
 
-    private Task AliasAsync(HttpContext context, RequestDelegate next)
+    private Task ServeAliasAsync(HttpContext context, RequestDelegate next)
     {
         var target = context.Request.Path.Value + context.Request.QueryString.Value;
         var isAlias = _aliases.Any(alias => target.StartsWith(alias, StringComparison.Ordinal));
         if (!isAlias || context.GetEndpoint() is not null || !HttpMethods.IsGet(context.Request.Method))
             return next(context);
-        return target.Contains(";csv", StringComparison.Ordinal) ? CsvAsync(context) : PageAsync(context);
+        return target.Contains(";csv", StringComparison.Ordinal) ? ServeCsvAsync(context) : ServePageAsync(context);
     }
 
     private void MapLivePage(WebApplication app, TrafficHistory history)
     {
         var guard = new CsrfGuard(_node);
         var stream = new LiveStream(_node, new LiveFeed(() => _console, history, TimeProvider.System), guard, _tally);
-        PageFiles.Map(app, () => _console is not null, PageAsync);
+        PageFiles.MapEndpoints(app, () => _console is not null, ServePageAsync);
         app.MapGet("/live", context => stream.SendAsync(context, context.Features.Get<WebAccess>()!.Revoked));
-        new PageCommands(() => _console, guard, _tally).Map(app);
+        new PageCommands(() => _console, guard, _tally).MapEndpoints(app);
     }
 
     private static void ConfigureTls(ListenOptions listener, TlsCertificate? files)
@@ -225,7 +229,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
     }
 
-    private async Task TableAsync(HttpContext context, string subject)
+    private async Task ServeTableAsync(HttpContext context, string subject)
     {
         var result = await ShowAsync(subject, RowFormat.Json);
         context.Response.StatusCode = result.Ok ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
@@ -233,32 +237,33 @@ internal sealed partial class StatusPages : IAsyncDisposable
         await context.Response.WriteAsync(result.Text + "\n");
     }
 
-    private async Task CsvAsync(HttpContext context) =>
-        await TextAsync(context, _console is { } console ? await console.CsvAsync() : NotInService, "text/plain; charset=utf-8");
+    private async Task ServeCsvAsync(HttpContext context) =>
+        await WriteResultAsync(
+            context, _console is { } console ? await console.GetStatsCsvAsync() : NotInService, "text/plain; charset=utf-8");
 
-    private async Task MetricsAsync(HttpContext context)
+    private async Task ServeMetricsAsync(HttpContext context)
     {
         var text = new PrometheusText();
-        var result = _console is { } console ? await console.MetricsAsync(text) : NotInService;
+        var result = _console is { } console ? await console.CollectMetricsAsync(text) : NotInService;
         if (!result.Ok)
         {
-            await TextAsync(context, result, PrometheusText.ContentType);
+            await WriteResultAsync(context, result, PrometheusText.ContentType);
             return;
         }
 
         context.Response.ContentType = PrometheusText.ContentType;
-        foreach (var chunk in text.Chunks().TakeWhile(_ => !context.RequestAborted.IsCancellationRequested))
+        foreach (var chunk in text.RenderChunks().TakeWhile(_ => !context.RequestAborted.IsCancellationRequested))
             await context.Response.Body.WriteAsync(chunk);
     }
 
-    private static async Task TextAsync(HttpContext context, CommandResult result, string contentType)
+    private static async Task WriteResultAsync(HttpContext context, CommandResult result, string contentType)
     {
         context.Response.StatusCode = result.Ok ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = result.Ok ? contentType : "text/plain; charset=utf-8";
         await context.Response.WriteAsync(result.Text);
     }
 
-    private async Task PageAsync(HttpContext context)
+    private async Task ServePageAsync(HttpContext context)
     {
         var tables = await Task.WhenAll(NodeConsole.Subjects.Select(subject => ShowAsync(subject, RowFormat.Html)));
         context.Response.StatusCode = tables.All(table => table.Ok) ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;

@@ -27,14 +27,14 @@ internal sealed class WebAccess(StatusPageSettings settings, string node, EventT
     /// </summary>
     public Func<HttpContext, RequestDelegate, Task> CheckPageAsync { get; } = settings.Logins.IsEmpty && settings.Viewers.IsEmpty
         ? new HostHeaderFilter(node, settings.Hosts, tally).CheckAsync
-        : new PageAuthentication(settings.Logins, settings.Viewers, tally, TimeProvider.System, logger).CheckAsync;
+        : new PageAuthentication(settings.Logins, settings.Viewers, tally, TimeProvider.System, logger).AuthenticateAsync;
 
     /// <summary>Ends the streams that were opened with these credentials.</summary>
     public CancellationToken Revoked => _revoked.Token;
 
     public void Revoke() => _ = _revoked.CancelAsync();
 
-    public bool IsFor(StatusPageSettings other) => settings.Logins.SequenceEqual(other.Logins)
+    public bool HasSameAccessRules(StatusPageSettings other) => settings.Logins.SequenceEqual(other.Logins)
         && settings.Viewers.SequenceEqual(other.Viewers) && settings.Hosts.SequenceEqual(other.Hosts)
         && settings.Tokens.SequenceEqual(other.Tokens);
 

@@ -12,7 +12,7 @@ internal sealed class ConfigWriter
     private readonly List<(string Text, string Source)> _lines = [];
 
     /// <param name="source">The switch that the line comes from, or empty.</param>
-    public ConfigWriter Line(string line = "", string source = "")
+    public ConfigWriter AddLine(string line = "", string source = "")
     {
         _lines.Add((line, source));
         return this;

@@ -12,15 +12,15 @@ internal sealed record DomainSwitches(IReadOnlyList<string> Domains, string Emai
     /// <returns>A function that adds the parsed values, and the defaults that they imply, to those switches.</returns>
     public static Func<ParseResult, ServiceSwitches, ServiceSwitches> AddTo(Command command)
     {
-        var domain = ServiceSwitches.List(
+        var domain = ServiceSwitches.CreateListOption(
             "--domain",
             "NAME",
             "Serves HTTPS with a certificate from Let's Encrypt, whose terms you accept, and redirects port 80. "
             + "Changes the defaults to --from :443 --mode http. Can be repeated.",
             isRequired: false);
-        var email = ServiceSwitches.SingleValue("--email", "ADDRESS", "Contact address for the certificate authority.", "");
-        var directory = ServiceSwitches.SingleValue("--acme-directory", "URL", "Directory of another ACME certificate authority.", "");
-        var caFile = ServiceSwitches.SingleValue("--acme-ca-file", "FILE", "Roots to trust when connecting to that directory.", "");
+        var email = ServiceSwitches.CreateOption("--email", "ADDRESS", "Contact address for the certificate authority.", "");
+        var directory = ServiceSwitches.CreateOption("--acme-directory", "URL", "Directory of another ACME certificate authority.", "");
+        var caFile = ServiceSwitches.CreateOption("--acme-ca-file", "FILE", "Roots to trust when connecting to that directory.", "");
         var (from, mode) = (command.Options.First(each => each.Name == "--from"), command.Options.First(each => each.Name == "--mode"));
         Option[] dependent = [email, directory, caFile];
         foreach (var option in dependent.Prepend(domain))
@@ -45,26 +45,26 @@ internal sealed record DomainSwitches(IReadOnlyList<string> Domains, string Emai
     /// <summary>Adds a frontend on port 80 of the addresses that serve port 443.</summary>
     public static void AddRedirect(ConfigWriter text, IEnumerable<string> binds)
     {
-        var plain = ServiceBlocks.List(
+        var plain = ServiceBlocks.FormatList(
             binds.Where(bind => bind.EndsWith(HttpsPort, StringComparison.Ordinal)).Select(bind => $"{bind[..^HttpsPort.Length]}:80"));
         if (plain.Length > 0)
-            text.Line($"    redirect {{ bind = [{plain}], mode = http, rules = [\"redirect scheme https code 308\"] }}", "--domain");
+            text.AddLine($"    redirect {{ bind = [{plain}], mode = http, rules = [\"redirect scheme https code 308\"] }}", "--domain");
     }
 
     /// <summary>Adds the <c>tls.acme</c> block to the frontend that is being written.</summary>
     public void AddAcme(ConfigWriter text)
     {
         var source = string.Join(' ', Domains.Select(name => $"--domain {name}"));
-        text.Line("      tls.acme {", source).Line($"        names = [{ServiceBlocks.List(Domains)}]", source);
+        text.AddLine("      tls.acme {", source).AddLine($"        names = [{ServiceBlocks.FormatList(Domains)}]", source);
         Add("email", "--email", Email);
         Add("directory", "--acme-directory", Directory);
         Add("ca-file", "--acme-ca-file", CaFile);
-        text.Line("      }");
+        text.AddLine("      }");
 
         void Add(string key, string option, string value)
         {
             if (value.Length > 0)
-                text.Line($"        {key} = {HoconText.Quote(value)}", $"{option} {value}");
+                text.AddLine($"        {key} = {HoconText.Quote(value)}", $"{option} {value}");
         }
     }
 }

@@ -20,14 +20,15 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
             "Writes this node's configuration: node.conf, and on the first node cluster.conf and cluster.key, which all nodes share. "
                 + "Prompts for missing values.");
         var switches = ServiceSwitches.AddTo(command, needsServers: false);
-        var nodes = ServiceSwitches.List("--node", "ADDRESS", "The address of another node. Can be repeated.", isRequired: false);
-        var interfaceName = ServiceSwitches.SingleValue("--interface", "NAME",
+        var nodes =
+            ServiceSwitches.CreateListOption("--node", "ADDRESS", "The address of another node. Can be repeated.", isRequired: false);
+        var interfaceName = ServiceSwitches.CreateOption("--interface", "NAME",
             "The interface for this node's address and the VIPs. Default: the interface in their subnet.", "");
-        var folder = ServiceSwitches.SingleValue("--folder", "FOLDER", "Folder to write the files to.", DefaultFolder);
+        var folder = ServiceSwitches.CreateOption("--folder", "FOLDER", "Folder to write the files to.", DefaultFolder);
         command.Add(nodes);
         command.Add(interfaceName);
         command.Add(folder);
-        command.SetAction(parsed => new InitCommand(Interfaces.OfThisMachine(), input ?? TextReader.Null, output, errors)
+        command.SetAction(parsed => new InitCommand(Interfaces.ReadLocal(), input ?? TextReader.Null, output, errors)
             .Run(parsed.GetValue(folder)!, parsed.GetValue(interfaceName)!, parsed.GetValue(nodes) ?? [], switches(parsed)));
         return command;
     }
@@ -52,15 +53,15 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
             (nodes, switches) = answers;
         }
 
-        interfaceName = InterfaceFor(interfaceName, nodes, switches);
-        if (OwnAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) is not { } own)
+        interfaceName = SelectInterface(interfaceName, nodes, switches);
+        if (FindLocalAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) is not { } own)
         {
             errors.WriteLine(
                 $"haactors: --interface {interfaceName}: must be an interface with an address; this machine has {interfaces.NameList}");
             return ExitStatus.BadConfiguration;
         }
 
-        var common = ClusterText(own, nodes, switches);
+        var common = WriteClusterConfig(own, nodes, switches);
         if (isFirst && FindErrors(interfaceName, nodes, switches) is { IsEmpty: false } found)
         {
             errors.WriteLine(string.Join('\n', found));
@@ -96,43 +97,44 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
         return ExitStatus.Success;
     }
 
-    private string? OwnAddress(string interfaceName, bool prefersV6) => interfaces.AddressesOf(interfaceName)
+    private string? FindLocalAddress(string interfaceName, bool prefersV6) => interfaces.AddressesOf(interfaceName)
         .Select(prefix => prefix.Address).Where(address => !address.IsIPv6LinkLocal)
         .MinBy(address => Subnets.IsV6(address) != prefersV6)?.ToString();
 
     private static string AsHocon(string address) => Endpoints.IsV6(address) ? HoconText.Quote(address) : address;
 
-    private static ConfigWriter ClusterText(string own, IReadOnlyList<string> nodes, ServiceSwitches switches)
+    private static ConfigWriter WriteClusterConfig(string own, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
         var text = new ConfigWriter()
-            .Line("# The same on every node. Change it on one, copy it to the others, then run `pbm config reload -node all`.")
-            .Line("ha {")
-            .Line("  # The nodes, in the same order on every node.")
-            .Line(
-                $"  cluster {{ seeds = [{ServiceBlocks.List(nodes.Prepend(own).Select(address => $"{new HostPort(address, 4053)}"))}] }}",
+            .AddLine("# The same on every node. Change it on one, copy it to the others, then run `pbm config reload -node all`.")
+            .AddLine("ha {")
+            .AddLine("  # The nodes, in the same order on every node.")
+            .AddLine(
+                $"  cluster {{ seeds = [{ServiceBlocks.FormatList(nodes.Prepend(own).Select(address => $"{new HostPort(address, 4053)}"))}] }}",
                 string.Join(' ', nodes.Select(address => $"--node {address}")));
         ServiceBlocks.AddVip(text, switches.Vips, switches.To.Count > 0 ? "requires = [servers], " : "");
         ServiceBlocks.AddProxy(text, switches);
-        return text.Line()
-            .Line("  # The access log. Under systemd, read it with `journalctl -u haactors`.")
-            .Line("  log { sessions { to = stdout } }")
-            .Line("  # The status page and the metrics. Set auth and certificate before you bind another address.")
-            .Line($"  admin {{ http {{ bind = \"{ProxyCommand.DefaultPageEndpoint}\" }} }}")
-            .Line("}");
+        return text.AddLine()
+            .AddLine("  # The access log. Under systemd, read it with `journalctl -u haactors`.")
+            .AddLine("  log { sessions { to = stdout } }")
+            .AddLine("  # The status page and the metrics. Set auth and certificate before you bind another address.")
+            .AddLine($"  admin {{ http {{ bind = \"{ProxyCommand.DefaultPageEndpoint}\" }} }}")
+            .AddLine("}");
     }
 
-    private string InterfaceFor(string given, IReadOnlyList<string> nodes, ServiceSwitches switches) => given.Length > 0
+    private string SelectInterface(string given, IReadOnlyList<string> nodes, ServiceSwitches switches) => given.Length > 0
         ? given
         : interfaces.FindBySubnet(switches.Vips.Concat(nodes.Select(address => $"{address}/32")).FirstOrDefault() ?? "");
 
     private ImmutableArray<ConfigError> FindErrors(string interfaceName, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
-        interfaceName = InterfaceFor(interfaceName, nodes, switches);
+        interfaceName = SelectInterface(interfaceName, nodes, switches);
         // Uses a placeholder if the address is not known yet, because a later answer in the dialog may still identify the interface.
-        var own = OwnAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) ?? "127.0.0.1";
+        var own = FindLocalAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) ?? "127.0.0.1";
         // The node's own settings come last, as in the files.
-        var whole = ClusterText(own, nodes, switches)
-            .Line($"ha.node {{ interface = {HoconText.Quote(interfaceName)}, address = {AsHocon(own)} }}", $"--interface {interfaceName}");
+        var whole = WriteClusterConfig(own, nodes, switches)
+            .AddLine(
+                $"ha.node {{ interface = {HoconText.Quote(interfaceName)}, address = {AsHocon(own)} }}", $"--interface {interfaceName}");
         return new HaConfigReader(interfaces, Environment.MachineName).ReadText(whole.ToText(), revision: 1).Errors;
     }
 

@@ -15,14 +15,14 @@ internal sealed class InitDialog(
     /// <summary>Returns null if the input ends before the last answer.</summary>
     public InitAnswers? Run(InitAnswers given)
     {
-        var answers = Ask(given, "--vip", "Virtual addresses, such as 10.0.0.100/24");
+        var answers = Prompt(given, "--vip", "Virtual addresses, such as 10.0.0.100/24");
         if (given.Nodes.Count == 0)
-            answers = Ask(answers, "--node", "Addresses of the other nodes");
-        answers = Ask(answers, "--from", "Listen addresses, such as :80");
-        return answers?.Switches.From.Count > 0 ? Ask(answers, "--to", "Servers, such as 10.0.0.21:8080", isRequired: true) : answers;
+            answers = Prompt(answers, "--node", "Addresses of the other nodes");
+        answers = Prompt(answers, "--from", "Listen addresses, such as :80");
+        return answers?.Switches.From.Count > 0 ? Prompt(answers, "--to", "Servers, such as 10.0.0.21:8080", isRequired: true) : answers;
     }
 
-    private static InitAnswers With(InitAnswers answers, string option, string[] values) => option switch
+    private static InitAnswers WithAnswer(InitAnswers answers, string option, string[] values) => option switch
     {
         "--node" => answers with { Nodes = values },
         "--vip" => answers with { Switches = answers.Switches with { Vips = values } },
@@ -31,7 +31,7 @@ internal sealed class InitDialog(
     };
 
     /// <param name="option">The switch that the question stands for. Errors name it as their source.</param>
-    private InitAnswers? Ask(InitAnswers? before, string option, string question, bool isRequired = false)
+    private InitAnswers? Prompt(InitAnswers? before, string option, string question, bool isRequired = false)
     {
         while (before is not null)
         {
@@ -42,10 +42,10 @@ internal sealed class InitDialog(
                 break;
             }
 
-            var answers = With(before, option, values);
+            var answers = WithAnswer(before, option, values);
             var own = findErrors(answers).Where(error => error.Source.StartsWith($"{option} ", StringComparison.Ordinal)).ToList();
             foreach (var error in own)
-                errors.WriteLine(Printable.Of($"  {error.Value ?? error.Path}: {error.Rule.Replace(", in quotes", "")}"));
+                errors.WriteLine(PrintableText.From($"  {error.Value ?? error.Path}: {error.Rule.Replace(", in quotes", "")}"));
             if (own.Count == 0 && (values.Length > 0 || !isRequired))
                 return answers;
         }

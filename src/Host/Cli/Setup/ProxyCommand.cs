@@ -18,7 +18,7 @@ internal static class ProxyCommand
             "Runs a load balancer without a configuration file: haactors proxy --from :80 --to 10.0.0.21:8080");
         var switches = ServiceSwitches.AddTo(command, needsServers: true);
         var withDomain = DomainSwitches.AddTo(command);
-        var page = ServiceSwitches.SingleValue("--page", "ADDRESS:PORT",
+        var page = ServiceSwitches.CreateOption("--page", "ADDRESS:PORT",
             "Listen address of the status page, or none to disable it.", DefaultPageEndpoint);
         var print = new Option<bool>("--print") { Description = "Writes the configuration on stdout instead of running it." };
         command.Add(page);
@@ -26,16 +26,16 @@ internal static class ProxyCommand
         command.SetAction(parsed =>
         {
             var service = withDomain(parsed, switches(parsed));
-            var text = ProxyConfigTemplate.Of(service, parsed.GetValue(page)!, Interfaces.OfThisMachine(), FreePort());
+            var text = ProxyConfigTemplate.Render(service, parsed.GetValue(page)!, Interfaces.ReadLocal(), FindFreePort());
             if (!parsed.GetValue(print))
-                return NodeCommand.Run(ConfigSource.Text("haactors proxy", text), errors);
+                return NodeCommand.Run(ConfigSource.FromText("haactors proxy", text), errors);
             output.Write(text.Text);
             return ExitStatus.Success;
         });
         return command;
     }
 
-    private static int FreePort()
+    private static int FindFreePort()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));

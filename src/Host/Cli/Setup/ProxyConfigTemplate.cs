@@ -8,20 +8,20 @@ internal static class ProxyConfigTemplate
 {
     /// <param name="page">The endpoint of the status pages, or <c>none</c>.</param>
     /// <param name="clusterPort">A free TCP port. The node runs alone, and its cluster port listens only on the loopback interface.</param>
-    public static ConfigText Of(ServiceSwitches switches, string page, Interfaces interfaces, int clusterPort)
+    public static ConfigText Render(ServiceSwitches switches, string page, Interfaces interfaces, int clusterPort)
     {
         var text = new ConfigWriter()
-            .Line("ha {")
-            .Line("  node { interface = lo }")
-            .Line($"  cluster {{ port = {clusterPort} }}")
-            .Line("  admin {")
-            .Line("    pbm { host = \"\" }");
+            .AddLine("ha {")
+            .AddLine("  node { interface = lo }")
+            .AddLine($"  cluster {{ port = {clusterPort} }}")
+            .AddLine("  admin {")
+            .AddLine("    pbm { host = \"\" }");
         if (page != "none")
-            text.Line($"    http {{ bind = {HoconText.Quote(page)} }}", $"--page {page}");
-        text.Line("  }");
+            text.AddLine($"    http {{ bind = {HoconText.Quote(page)} }}", $"--page {page}");
+        text.AddLine("  }");
         ServiceBlocks.AddVip(
             text, switches.Vips, $"interface = {HoconText.Quote(interfaces.FindBySubnet(switches.Vips.FirstOrDefault() ?? ""))}, ");
         ServiceBlocks.AddProxy(text, switches);
-        return text.Line("}").ToText();
+        return text.AddLine("}").ToText();
     }
 }

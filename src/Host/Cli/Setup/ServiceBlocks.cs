@@ -15,13 +15,14 @@ internal static class ServiceBlocks
     {
         if (addresses.Count == 0)
             return;
-        var source = Source("--vip", addresses);
-        var id = Endpoints.TryPrefix(addresses[0], out var prefix) && prefix.Address.GetAddressBytes()[^1] is > 0 and var last ? last : 1;
-        text.Line()
-            .Line("  # The id (1-255) must not be used by any other VRRP router on the network.")
-            .Line("  vips {")
-            .Line($"    main {{ id = {id}, {extraKeys}addresses = [{List(addresses)}] }}", source)
-            .Line("  }");
+        var source = FormatSwitches("--vip", addresses);
+        var id = Endpoints.TryParsePrefix(addresses[0], out var prefix)
+            && prefix.Address.GetAddressBytes()[^1] is > 0 and var last ? last : 1;
+        text.AddLine()
+            .AddLine("  # The id (1-255) must not be used by any other VRRP router on the network.")
+            .AddLine("  vips {")
+            .AddLine($"    main {{ id = {id}, {extraKeys}addresses = [{FormatList(addresses)}] }}", source)
+            .AddLine("  }");
     }
 
     /// <summary>A frontend and its backend.</summary>
@@ -30,35 +31,36 @@ internal static class ServiceBlocks
         if (switches.From.Count == 0 && switches.To.Count == 0)
             return;
         var from = switches.From.Select(bind => bind.StartsWith(':') ? $"*{bind}" : bind);
-        text.Line()
-            .Line("  # Frontends accept clients. mode = http balances each request; mode = tcp forwards each connection unchanged.")
-            .Line("  frontends {")
-            .Line("    main {")
-            .Line($"      bind = [{List(from)}]", Source("--from", switches.From))
-            .Line($"      mode = {HoconText.Quote(switches.Mode)}", $"--mode {switches.Mode}")
-            .Line("      backend = servers");
+        text.AddLine()
+            .AddLine("  # Frontends accept clients. mode = http balances each request; mode = tcp forwards each connection unchanged.")
+            .AddLine("  frontends {")
+            .AddLine("    main {")
+            .AddLine($"      bind = [{FormatList(from)}]", FormatSwitches("--from", switches.From))
+            .AddLine($"      mode = {HoconText.Quote(switches.Mode)}", $"--mode {switches.Mode}")
+            .AddLine("      backend = servers");
         switches.Domain?.AddAcme(text);
-        text.Line("    }");
+        text.AddLine("    }");
         if (switches is { Domain: not null, Mode: "http" })
             DomainSwitches.AddRedirect(text, from);
-        text.Line("  }")
-            .Line()
-            .Line("  # Backends group the servers. A server receives traffic while its health check passes.")
-            .Line("  backends {")
-            .Line("    servers {")
-            .Line(
+        text.AddLine("  }")
+            .AddLine()
+            .AddLine("  # Backends group the servers. A server receives traffic while its health check passes.")
+            .AddLine("  backends {")
+            .AddLine("    servers {")
+            .AddLine(
                 switches.Health.Length == 0
                     ? "      check { type = tcp }"
                     : $"      check {{ type = http, uri = {HoconText.Quote(switches.Health)} }}", $"--health {switches.Health}")
-            .Line("      servers {");
+            .AddLine("      servers {");
         for (var i = 0; i < switches.To.Count; i++)
-            text.Line($"        s{i + 1} {{ address = {HoconText.Quote(switches.To[i])} }}", $"--to {switches.To[i]}");
-        text.Line("      }")
-            .Line("    }")
-            .Line("  }");
+            text.AddLine($"        s{i + 1} {{ address = {HoconText.Quote(switches.To[i])} }}", $"--to {switches.To[i]}");
+        text.AddLine("      }")
+            .AddLine("    }")
+            .AddLine("  }");
     }
 
-    public static string List(IEnumerable<string> values) => string.Join(", ", values.Select(HoconText.Quote));
+    public static string FormatList(IEnumerable<string> values) => string.Join(", ", values.Select(HoconText.Quote));
 
-    private static string Source(string name, IEnumerable<string> values) => string.Join(' ', values.Select(value => $"{name} {value}"));
+    private static string FormatSwitches(string name, IEnumerable<string> values) =>
+        string.Join(' ', values.Select(value => $"{name} {value}"));
 }

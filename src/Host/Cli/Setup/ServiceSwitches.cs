@@ -27,12 +27,12 @@ internal sealed record ServiceSwitches
     /// <returns>A function that reads the parsed values.</returns>
     public static Func<ParseResult, ServiceSwitches> AddTo(Command command, bool needsServers)
     {
-        var from = List("--from", "PORT", "Listen address, such as :80 or 10.0.0.5:80. Can be repeated.", isRequired: false);
-        var to = List("--to", "HOST:PORT", "Address of a backend server. Can be repeated.", needsServers);
-        var vip = List("--vip", "ADDRESS/LENGTH", "A virtual address. Can be repeated.", isRequired: false);
-        var mode = SingleValue("--mode", "tcp|http",
+        var from = CreateListOption("--from", "PORT", "Listen address, such as :80 or 10.0.0.5:80. Can be repeated.", isRequired: false);
+        var to = CreateListOption("--to", "HOST:PORT", "Address of a backend server. Can be repeated.", needsServers);
+        var vip = CreateListOption("--vip", "ADDRESS/LENGTH", "A virtual address. Can be repeated.", isRequired: false);
+        var mode = CreateOption("--mode", "tcp|http",
             "http balances each request separately and sends the client's address in X-Forwarded-For.", "tcp");
-        var health = SingleValue("--health", "PATH",
+        var health = CreateOption("--health", "PATH",
             "Path for HTTP health checks, which expect status 200-399. Default: a TCP connect check.", "");
         Option[] all = [from, to, vip, mode, health];
         foreach (var option in all)
@@ -48,10 +48,10 @@ internal sealed record ServiceSwitches
     }
 
     /// <summary>A switch with one value. An empty default means none.</summary>
-    public static Option<string> SingleValue(string name, string value, string description, string defaultValue) =>
+    public static Option<string> CreateOption(string name, string value, string description, string defaultValue) =>
         new(name) { Description = description, HelpName = value, DefaultValueFactory = _ => defaultValue };
 
     /// <summary>A switch that can be given several times.</summary>
-    public static Option<string[]> List(string name, string value, string description, bool isRequired) =>
+    public static Option<string[]> CreateListOption(string name, string value, string description, bool isRequired) =>
         new(name) { Description = description, HelpName = value, Required = isRequired };
 }

@@ -45,44 +45,44 @@ internal static class CheckReader
     public static CheckSettings Read(Section section, bool areDefaults = false)
     {
         var probe = ProbeReader.Read(section, areDefaults);
-        var inter = section.Duration("inter", MinDuration, MaxDuration);
+        var inter = section.GetDuration("inter", MinDuration, MaxDuration);
         return new CheckSettings(
             probe,
             inter,
-            ReadOrDefaultToInter(section, "fastinter", inter),
-            ReadOrDefaultToInter(section, "downinter", inter),
-            section.Duration("timeout", MinDuration, MaxDuration),
-            section.Integer("rise", 1, 100),
-            section.Integer("fall", 1, 100))
+            ReadIntervalOrDefault(section, "fastinter", inter),
+            ReadIntervalOrDefault(section, "downinter", inter),
+            section.GetDuration("timeout", MinDuration, MaxDuration),
+            section.GetInt("rise", 1, 100),
+            section.GetInt("fall", 1, 100))
         {
-            Host = CheckHost(section),
-            Port = section.Integer("port", 0, 65535),
-            SendProxy = section.Choice("send-proxy", ProxyHeaders).Header,
-            MayExceedInter = section.Flag("outlast-inter"),
-            StartDelay = section.Duration("start-delay", TimeSpan.Zero, MaxDuration),
-            Runs = section.Integer("runs", 0, 65535),
-            Status = section.Choice("status", Statuses),
-            SpreadPercent = section.Integer("spread-checks", 0, 50),
-            ProbedBy = section.Integer("probed-by", 0, 100),
-            Observe = section.Choice("observe", Layers),
-            ErrorLimit = section.Integer("error-limit", 1, 1000),
-            OnError = section.Choice("on-error", Effects),
+            Host = ReadHost(section),
+            Port = section.GetInt("port", 0, 65535),
+            SendProxy = section.GetChoice("send-proxy", ProxyHeaders).Header,
+            MayExceedInter = section.GetBool("outlast-inter"),
+            StartDelay = section.GetDuration("start-delay", TimeSpan.Zero, MaxDuration),
+            Runs = section.GetInt("runs", 0, 65535),
+            Status = section.GetChoice("status", Statuses),
+            SpreadPercent = section.GetInt("spread-checks", 0, 50),
+            ProbedBy = section.GetInt("probed-by", 0, 100),
+            Observe = section.GetChoice("observe", Layers),
+            ErrorLimit = section.GetInt("error-limit", 1, 1000),
+            OnError = section.GetChoice("on-error", Effects),
         };
     }
 
-    private static string? CheckHost(Section section)
+    private static string? ReadHost(Section section)
     {
-        if (section.Scalar("addr") is not { Text.Length: > 0 } text)
+        if (section.GetScalar("addr") is not { Text.Length: > 0 } text)
             return null;
-        if (!Endpoints.TryAddress(text.Text, out _) && !Endpoints.TryAddressV6(text.Text, out _) && !Names.IsHostName(text.Text))
+        if (!Endpoints.TryParseIPv4(text.Text, out _) && !Endpoints.TryParseIPv6(text.Text, out _) && !Names.IsHostName(text.Text))
             section.Reading.Fail(text, "must be an address or a host name");
         return text.Text;
     }
 
     /// <summary>The value <c>inter</c> selects that key's interval, which is also HAProxy's default for fastinter and downinter.</summary>
-    private static TimeSpan ReadOrDefaultToInter(Section section, string key, TimeSpan inter) => section.Scalar(key) switch
+    private static TimeSpan ReadIntervalOrDefault(Section section, string key, TimeSpan inter) => section.GetScalar(key) switch
     {
         null or { Text: "inter" } => inter,
-        var scalar => section.Duration(scalar, MinDuration, MaxDuration, ", or the word inter"),
+        var scalar => section.GetDuration(scalar, MinDuration, MaxDuration, ", or the word inter"),
     };
 }

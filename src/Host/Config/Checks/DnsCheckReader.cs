@@ -20,19 +20,20 @@ internal static partial class DnsCheckReader
 
     public static DnsProbeSettings Read(Section section)
     {
-        var query = section.Matching("query", Name(),
+        var query = section.GetMatchingText("query", DnsNamePattern(),
             "must be a domain name: labels of 1-63 characters, 253 in total; \".\" is the root").TrimEnd('.');
-        if (query.Length > MaxNameLength && section.Scalar("query") is { } scalar)
+        if (query.Length > MaxNameLength && section.GetScalar("query") is { } scalar)
             section.Reading.Fail(scalar, "must have at most 253 characters");
-        var type = section.Choice("query-type", Types);
-        var rcodes = section.List("expect-rcode");
+        var type = section.GetChoice("query-type", Types);
+        var rcodes = section.GetList("expect-rcode");
         if (rcodes.IsEmpty && section.Find("expect-rcode") is ConfigList empty)
             section.Reading.Fail(empty, "must name at least one response code");
         return new DnsProbeSettings(
-            query, type, [.. rcodes.Select(text => Rcode(section, text))], Answer(section, type), section.Choice("transport", Transports));
+            query, type, [.. rcodes.Select(text => ParseRcode(section, text))], ReadExpectedAnswer(section, type),
+            section.GetChoice("transport", Transports));
     }
 
-    private static DnsRcode Rcode(Section section, ConfigScalar text)
+    private static DnsRcode ParseRcode(Section section, ConfigScalar text)
     {
         if (Rcodes.TryGetValue(text.Text, out var rcode))
             return rcode;
@@ -40,9 +41,9 @@ internal static partial class DnsCheckReader
         return default;
     }
 
-    private static string Answer(Section section, DnsType type)
+    private static string ReadExpectedAnswer(Section section, DnsType type)
     {
-        if (section.Scalar("expect-answer") is not { Text.Length: > 0 } text)
+        if (section.GetScalar("expect-answer") is not { Text.Length: > 0 } text)
             return "";
         if (type is not (DnsType.A or DnsType.AAAA))
             return type == DnsType.TXT ? text.Text : text.Text.TrimEnd('.');
@@ -53,5 +54,5 @@ internal static partial class DnsCheckReader
     }
 
     [GeneratedRegex(@"^(\.|([A-Za-z0-9_-]{1,63}\.)*[A-Za-z0-9_-]{1,63}\.?)\z")]
-    private static partial Regex Name();
+    private static partial Regex DnsNamePattern();
 }

@@ -14,27 +14,28 @@ internal static partial class HttpCheckReader
 
     public static HttpProbeSettings Read(Section section)
     {
-        var method = section.Matching("method", Token(), "must be an HTTP method, such as GET");
-        var uri = section.Matching("uri", Target(), "must start with '/' and contain no spaces");
-        var host = section.Matching("host", Host(), "must be a host name or address");
-        var statuses = section.List("expect-status");
+        var method = section.GetMatchingText("method", TokenPattern(), "must be an HTTP method, such as GET");
+        var uri = section.GetMatchingText("uri", RequestTargetPattern(), "must start with '/' and contain no spaces");
+        var host = section.GetMatchingText("host", HostPattern(), "must be a host name or address");
+        var statuses = section.GetList("expect-status");
         if (statuses.IsEmpty && section.Find("expect-status") is ConfigList empty)
             section.Reading.Fail(empty, "must name at least one status");
-        return new HttpProbeSettings(method, uri, host.Length == 0 ? null : host, [.. statuses.SelectMany(text => Statuses(section, text))])
+        return new HttpProbeSettings(
+            method, uri, host.Length == 0 ? null : host, [.. statuses.SelectMany(text => ParseStatusRanges(section, text))])
         {
-            Headers = [.. section.List("headers").Select(text => Header(section, text))],
-            Body = section.Text("body"),
-            ExpectedText = section.Text("expect-string"),
-            ExpectedPattern = Pattern(section),
-            BodyTests = [.. section.List("expect-body").Select(text => ReadBodyTest(section, text)).OfType<BodyTest>()],
-            DrainsOn404 = section.Flag("disable-on-404"),
-            AcceptsInvalidResponse = section.Flag("accept-invalid-response"),
+            Headers = [.. section.GetList("headers").Select(text => ParseHeader(section, text))],
+            Body = section.GetText("body"),
+            ExpectedText = section.GetText("expect-string"),
+            ExpectedPattern = ReadBodyRegex(section),
+            BodyTests = [.. section.GetList("expect-body").Select(text => ReadBodyTest(section, text)).OfType<BodyTest>()],
+            DrainsOn404 = section.GetBool("disable-on-404"),
+            AcceptsInvalidResponse = section.GetBool("accept-invalid-response"),
         };
     }
 
-    private static string Header(Section section, ConfigScalar text)
+    private static string ParseHeader(Section section, ConfigScalar text)
     {
-        if (!HeaderLine().IsMatch(text.Text))
+        if (!HeaderLinePattern().IsMatch(text.Text))
             section.Reading.Fail(text.Path, null, "must be \"Name: value\" (hidden, as it may hold a password)", text.Source);
         else if (GeneratedHeaders.Contains(text.Text[..text.Text.IndexOf(':')].ToLowerInvariant()))
             section.Reading.Fail(text, "must not set Host (use the host key), Connection, Content-Length or Transfer-Encoding");
@@ -53,9 +54,9 @@ internal static partial class HttpCheckReader
         return null;
     }
 
-    private static Regex? Pattern(Section section)
+    private static Regex? ReadBodyRegex(Section section)
     {
-        if (section.Scalar("expect-regex") is not { Text.Length: > 0 } text)
+        if (section.GetScalar("expect-regex") is not { Text.Length: > 0 } text)
             return null;
         var pattern = CheckPatterns.Parse(text.Text);
         if (pattern is null)
@@ -63,12 +64,12 @@ internal static partial class HttpCheckReader
         return pattern;
     }
 
-    private static ImmutableArray<StatusRange> Statuses(Section section, ConfigScalar text)
+    private static ImmutableArray<StatusRange> ParseStatusRanges(Section section, ConfigScalar text)
     {
         var ranges = ImmutableArray.CreateBuilder<StatusRange>();
         foreach (var part in text.Text.Split(','))
         {
-            if (TryRange(part.Trim(), out var range))
+            if (TryParseRange(part.Trim(), out var range))
                 ranges.Add(range);
             else
                 section.Reading.Fail(text, "must be status codes or ranges within 100-599, such as 200 or \"200-299,404\"");
@@ -77,12 +78,12 @@ internal static partial class HttpCheckReader
         return ranges.ToImmutable();
     }
 
-    private static bool TryRange(string text, out StatusRange range)
+    private static bool TryParseRange(string text, out StatusRange range)
     {
         var parts = text.Split('-');
         var max = 0;
-        var isValid = Endpoints.TryNumber(parts[0], 100, 599, out var min)
-            && Endpoints.TryNumber(parts[^1], min, 599, out max)
+        var isValid = Endpoints.TryParseNumber(parts[0], 100, 599, out var min)
+            && Endpoints.TryParseNumber(parts[^1], min, 599, out max)
             && parts.Length <= 2;
         range = new StatusRange(min, max);
         return isValid;
@@ -90,14 +91,14 @@ internal static partial class HttpCheckReader
 
     /// <summary>RFC 9110 section 5.6.2: a method is a token.</summary>
     [GeneratedRegex(@"^[A-Za-z0-9!#$%&'*+.^_`|~-]+\z")]
-    private static partial Regex Token();
+    private static partial Regex TokenPattern();
 
     [GeneratedRegex(@"^/[!-~]*\z")]
-    private static partial Regex Target();
+    private static partial Regex RequestTargetPattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9._:\[\]-]*\z")]
-    private static partial Regex Host();
+    private static partial Regex HostPattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9!#$%&'*+.^_`|~-]+: ?\P{Cc}*\z")]
-    private static partial Regex HeaderLine();
+    private static partial Regex HeaderLinePattern();
 }

@@ -105,23 +105,23 @@ internal static partial class ProbeReader
 
     public static ProbeSettings Read(Section section, bool areDefaults)
     {
-        var type = section.Choice("type", Types);
-        var use = TlsUseOf(section, type);
+        var type = section.GetChoice("type", Types);
+        var use = ReadTlsUse(section, type);
         var tls = TlsReader.Read(section);
         var tlsIfUsed = use == TlsUse.None ? null : tls;
         var http = HttpCheckReader.Read(section);
         var dns = DnsCheckReader.Read(section);
-        var service = section.Matching("service", ServiceName(), "must have up to 200 characters, and no control characters");
-        var helo = section.Matching("helo", Name(), "must be a host name");
-        var user = section.Matching("user", Printable(), "must have no control characters");
-        var password = section.Matching("password", Printable(), "must have no control characters");
+        var service = section.GetMatchingText("service", ServiceNamePattern(), "must have up to 200 characters, and no control characters");
+        var helo = section.GetMatchingText("helo", HostPattern(), "must be a host name");
+        var user = section.GetMatchingText("user", PrintablePattern(), "must have no control characters");
+        var password = section.GetMatchingText("password", PrintablePattern(), "must have no control characters");
         var script = ScriptReader.Read(section, type == CheckType.SendExpect);
         var program = ReadProgram(section, type == CheckType.Program);
         var role = RoleReader.Read(section, Databases.Contains(type));
-        var database = section.Matching("database", Printable(), "must not contain control characters");
+        var database = section.GetMatchingText("database", PrintablePattern(), "must not contain control characters");
         foreach (var (key, types) in KeyTypes)
         {
-            if (!areDefaults && section.Own(key) is { } own && !types.Contains(type))
+            if (!areDefaults && section.FindOwn(key) is { } own && !types.Contains(type))
             {
                 section.Reading.Fail(own,
                     $"must not be given for type {KeywordOf(type)}; it applies only to {string.Join(", ", types.Select(KeywordOf))}");
@@ -140,14 +140,15 @@ internal static partial class ProbeReader
             CheckType.Lmtp => MailProbe(MailProtocol.Lmtp),
             CheckType.Pop3 => MailProbe(MailProtocol.Pop3),
             CheckType.Imap => MailProbe(MailProtocol.Imap),
-            CheckType.Redis => new RedisProbeSettings(OrNull(user), OrNull(password), tlsIfUsed) { Role = role },
-            CheckType.Postgresql => new PostgresqlProbeSettings(OrNull(user) ?? DefaultUser, tlsIfUsed)
+            CheckType.Redis => new RedisProbeSettings(NullIfEmpty(user), NullIfEmpty(password), tlsIfUsed) { Role = role },
+            CheckType.Postgresql => new PostgresqlProbeSettings(NullIfEmpty(user) ?? DefaultUser, tlsIfUsed)
             {
-                Password = OrNull(password),
-                Database = OrNull(database),
+                Password = NullIfEmpty(password),
+                Database = NullIfEmpty(database),
                 Role = role,
             },
-            CheckType.Mysql => new MysqlProbeSettings(OrNull(user) ?? DefaultUser, tlsIfUsed) { Password = OrNull(password), Role = role },
+            CheckType.Mysql =>
+                new MysqlProbeSettings(NullIfEmpty(user) ?? DefaultUser, tlsIfUsed) { Password = NullIfEmpty(password), Role = role },
             CheckType.Ldap => new LdapProbeSettings(user, password, use, tlsIfUsed),
             CheckType.Dns => dns,
             CheckType.Icmp => new IcmpProbeSettings(),
@@ -160,16 +161,16 @@ internal static partial class ProbeReader
             new(protocol, helo, use, tlsIfUsed, user.Length == 0 ? null : new Login(user, password));
     }
 
-    private static TlsUse TlsUseOf(Section section, CheckType type)
+    private static TlsUse ReadTlsUse(Section section, CheckType type)
     {
-        var use = section.Choice("tls", TlsUses);
+        var use = section.GetChoice("tls", TlsUses);
         var isSupported = type switch
         {
             CheckType.Grpc or CheckType.Redis or CheckType.SendExpect => use != TlsUse.StartTls,
             CheckType.Postgresql or CheckType.Mysql => use != TlsUse.Implicit,
             _ => true,
         };
-        if (!isSupported && section.Scalar("tls") is { } scalar)
+        if (!isSupported && section.GetScalar("tls") is { } scalar)
         {
             section.Reading.Fail(
                 scalar,
@@ -182,15 +183,15 @@ internal static partial class ProbeReader
 
     private static ProgramProbeSettings ReadProgram(Section section, bool isRequired)
     {
-        var command = section.Scalar("command");
+        var command = section.GetScalar("command");
         if (command is { Text.Length: > 0 } && !command.Text.StartsWith('/'))
             section.Reading.Fail(command, CommandRule);
         else if (isRequired && command is not { Text.Length: > 0 })
             section.Reading.Fail($"{section.Path}.command", null, CommandRule, section.Source);
         return new ProgramProbeSettings(
             command?.Text ?? "",
-            [.. section.List("arguments").Select(argument => argument.Text)],
-            section.Duration("kill-after", MinKillAfter, MaxKillAfter))
+            [.. section.GetList("arguments").Select(argument => argument.Text)],
+            section.GetDuration("kill-after", MinKillAfter, MaxKillAfter))
         {
             User = ScriptUserReader.Read(section),
         };
@@ -198,15 +199,15 @@ internal static partial class ProbeReader
 
     private static string KeywordOf(CheckType type) => type == CheckType.SendExpect ? "send-expect" : type.ToString().ToLowerInvariant();
 
-    private static string? OrNull(string text) => text.Length == 0 ? null : text;
+    private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 
     [GeneratedRegex(@"^[A-Za-z0-9._:\[\]-]+\z")]
-    private static partial Regex Name();
+    private static partial Regex HostPattern();
 
     [GeneratedRegex(@"^\P{Cc}{0,200}\z")]
-    private static partial Regex ServiceName();
+    private static partial Regex ServiceNamePattern();
 
     // A line break in a name or password would allow command injection.
     [GeneratedRegex(@"^\P{Cc}*\z")]
-    private static partial Regex Printable();
+    private static partial Regex PrintablePattern();
 }

@@ -15,13 +15,13 @@ internal static class RoleReader
     /// <returns>Null if the check does not query the replication state.</returns>
     public static RoleSettings? Read(Section check, bool isDatabase)
     {
-        var role = new RoleSettings(check.Choice("role", Roles), check.Duration("max-lag", TimeSpan.Zero, TimeSpan.FromHours(24)));
+        var role = new RoleSettings(check.GetChoice("role", Roles), check.GetDuration("max-lag", TimeSpan.Zero, TimeSpan.FromHours(24)));
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0 })
             return null;
 
-        if (check.Scalar("probed-by") is { Text: not "0" } probedBy)
+        if (check.GetScalar("probed-by") is { Text: not "0" } probedBy)
             check.Reading.Fail(probedBy, "must be 0 with role or max-lag, so that no node relies on another node's outdated result");
-        if (role is { Required: DatabaseRole.Primary, MaxLag.Ticks: > 0 } && check.Own("max-lag") is { } maxLag)
+        if (role is { Required: DatabaseRole.Primary, MaxLag.Ticks: > 0 } && check.FindOwn("max-lag") is { } maxLag)
             check.Reading.Fail(maxLag, "requires role = replica or any, because a primary has no lag");
         return role.Required == DatabaseRole.Primary ? role with { MaxLag = TimeSpan.Zero } : role;
     }

@@ -14,13 +14,13 @@ internal static class ScriptReader
 
     public static ImmutableArray<ScriptStep> Read(Section section, bool isRequired)
     {
-        var steps = section.List("script");
+        var steps = section.GetList("script");
         if (isRequired && steps.IsEmpty)
             section.Reading.Fail($"{section.Path}.script", null, "must have at least one step", section.Source);
-        return [.. steps.Select(step => Step(section, step)).OfType<ScriptStep>()];
+        return [.. steps.Select(step => ReadStep(section, step)).OfType<ScriptStep>()];
     }
 
-    private static ScriptStep? Step(Section section, ConfigScalar scalar)
+    private static ScriptStep? ReadStep(Section section, ConfigScalar scalar)
     {
         var step = Parse(scalar.Text);
         if (step is null)
@@ -33,18 +33,18 @@ internal static class ScriptReader
         if (After("send ") is { } sent)
             return new SendStep([.. Encoding.UTF8.GetBytes(sent)]);
         if (After("send-binary ") is { } sentHex)
-            return Hex(sentHex) is { IsEmpty: false } bytes ? new SendStep(bytes) : null;
+            return ParseHex(sentHex) is { IsEmpty: false } bytes ? new SendStep(bytes) : null;
         if (After("expect string ") is { } expected)
             return new ExpectStep([.. Encoding.UTF8.GetBytes(expected)], expected);
         if (After("expect binary ") is { } expectedHex)
-            return Hex(expectedHex) is { IsEmpty: false } bytes ? new ExpectStep(bytes, expectedHex) : null;
+            return ParseHex(expectedHex) is { IsEmpty: false } bytes ? new ExpectStep(bytes, expectedHex) : null;
         return After("expect rstring ") is { } pattern && CheckPatterns.Parse(pattern) is { } regex ? new ExpectLineStep(regex) : null;
 
         string? After(string word) =>
             text.StartsWith(word, StringComparison.Ordinal) && text.Length > word.Length ? text[word.Length..] : null;
     }
 
-    private static ImmutableArray<byte> Hex(string text)
+    private static ImmutableArray<byte> ParseHex(string text)
     {
         try
         {

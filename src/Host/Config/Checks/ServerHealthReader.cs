@@ -24,23 +24,25 @@ internal static partial class ServerHealthReader
 
     public static ServerHealthSettings Read(Section section)
     {
-        var port = section.Integer("agent-port", 0, 65535);
-        var host = section.Matching("agent-addr", Host(), "must be an address or a host name");
+        var port = section.GetInt("agent-port", 0, 65535);
+        var host = section.GetMatchingText("agent-addr", HostPattern(), "must be an address or a host name");
         var agent = new AgentSettings(
-            host.Length == 0 ? null : host, port, section.Duration("agent-inter", MinDuration, MaxDuration), section.Text("agent-send"));
+            host.Length == 0
+                ? null
+                : host, port, section.GetDuration("agent-inter", MinDuration, MaxDuration), section.GetText("agent-send"));
         return new ServerHealthSettings(
             port == 0 ? null : agent,
-            Track(section),
-            section.Duration("slowstart", TimeSpan.Zero, MaxDuration),
-            section.Choice("on-marked-down", MarkedDown))
+            ReadTrackedServers(section),
+            section.GetDuration("slowstart", TimeSpan.Zero, MaxDuration),
+            section.GetChoice("on-marked-down", MarkedDown))
         {
-            InitState = section.Choice("init-state", InitStates),
+            InitState = section.GetChoice("init-state", InitStates),
         };
     }
 
-    private static ImmutableArray<ServerName> Track(Section section)
+    private static ImmutableArray<ServerName> ReadTrackedServers(Section section)
     {
-        if (section.Scalar("track") is not { Text.Length: > 0 } text)
+        if (section.GetScalar("track") is not { Text.Length: > 0 } text)
             return [];
         if (text.Text.Split('/') is [{ Length: > 0 } backend, { Length: > 0 } server])
             return [new ServerName(backend, server)];
@@ -49,5 +51,5 @@ internal static partial class ServerHealthReader
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9._:-]*\z")]
-    private static partial Regex Host();
+    private static partial Regex HostPattern();
 }

@@ -15,13 +15,13 @@ internal static class AdminReader
 
     public static AdminSettings Read(Section section)
     {
-        var settings = new AdminSettings(ReadPbm(section.Sub("pbm")), StatusPageReader.Read(section.Sub("http")))
+        var settings = new AdminSettings(ReadPbm(section.GetSection("pbm")), StatusPageReader.Read(section.GetSection("http")))
         {
-            HaproxySocket = HaproxySocketReader.Read(section.Sub("haproxy-socket")),
-            Petabridge = ReadPetabridge(section.Sub("petabridge")),
-            Apply = ApplyReader.Read(section.Sub("apply")),
+            HaproxySocket = HaproxySocketReader.Read(section.GetSection("haproxy-socket")),
+            Petabridge = ReadPetabridge(section.GetSection("petabridge")),
+            Apply = ApplyReader.Read(section.GetSection("apply")),
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return settings;
     }
 
@@ -32,40 +32,40 @@ internal static class AdminReader
     private static PetabridgeSettings? ReadPetabridge(Section section)
     {
         IPEndPoint? endpoint = null;
-        if (section.Scalar("bind") is { Text.Length: > 0 } bind)
+        if (section.GetScalar("bind") is { Text.Length: > 0 } bind)
         {
-            if (Endpoints.TryBind(bind.Text, out var parsed))
+            if (Endpoints.TryParseBind(bind.Text, out var parsed))
                 endpoint = parsed;
             else
                 section.Reading.Fail(bind, "must be \"ADDRESS:PORT\", \"*:PORT\", or empty");
         }
 
-        var level = section.Choice("level", Levels);
-        section.RejectUnknown();
+        var level = section.GetChoice("level", Levels);
+        section.RejectUnknownKeys();
         return endpoint is null ? null : new PetabridgeSettings(endpoint, level);
     }
 
     private static PbmSettings ReadPbm(Section section)
     {
-        var port = section.Integer("port", 1, 65535);
+        var port = section.GetInt("port", 1, 65535);
         IPEndPoint? endpoint = null;
-        if (section.Scalar("host") is { Text.Length: > 0 } host)
+        if (section.GetScalar("host") is { Text.Length: > 0 } host)
         {
-            if (Endpoints.TryAddress(host.Text, out var address))
+            if (Endpoints.TryParseIPv4(host.Text, out var address))
                 endpoint = new IPEndPoint(address, port);
             else
                 section.Reading.Fail(host, "must be an IPv4 address, or empty to disable the port");
         }
 
-        var socket = section.Scalar("socket");
+        var socket = section.GetScalar("socket");
         if (socket is { Text.Length: > 0 } && !IsSocketPath(socket.Text))
             section.Reading.Fail(socket, $"must be the absolute path of a socket file, at most {MaxSocketPathLength} bytes, or empty");
-        var group = section.Scalar("group");
+        var group = section.GetScalar("group");
         if (group is { Text.Length: > 0 } && !Names.IsAccountName(group.Text))
             section.Reading.Fail(group, Names.AccountRule);
         var settings = new PbmSettings(
-            endpoint, socket?.Text ?? "", group?.Text ?? "", section.Choice("others", Levels), section.Choice("remote", Levels));
-        section.RejectUnknown();
+            endpoint, socket?.Text ?? "", group?.Text ?? "", section.GetChoice("others", Levels), section.GetChoice("remote", Levels));
+        section.RejectUnknownKeys();
         return settings;
     }
 }

@@ -25,11 +25,11 @@ internal static partial class ApiTokenReader
     public static ImmutableArray<ApiToken> Read(Section http, bool isListening)
     {
         List<ApiToken> tokens = [];
-        foreach (var (name, block) in http.Entries("tokens"))
+        foreach (var (name, block) in http.GetEntries("tokens"))
         {
             var entry = new Section(http.Reading, block);
-            var token = new ApiToken(name, entry.Matching("secret", Secret(), SecretRule), entry.Choice("level", Levels));
-            entry.RejectUnknown();
+            var token = new ApiToken(name, entry.GetMatchingText("secret", SecretPattern(), SecretRule), entry.GetChoice("level", Levels));
+            entry.RejectUnknownKeys();
             if (!isListening)
                 http.Reading.Fail(block, "needs ha.admin.http.bind");
             if (tokens.Find(other => other.Secret == token.Secret) is { Secret.Length: > 0 } same)
@@ -42,5 +42,5 @@ internal static partial class ApiTokenReader
 
     // The characters of RFC 6750 section 2.1.
     [GeneratedRegex(@"^[A-Za-z0-9._~+/=-]{20,200}\z")]
-    private static partial Regex Secret();
+    private static partial Regex SecretPattern();
 }

@@ -13,15 +13,16 @@ internal static class ApplyReader
     /// <summary>Returns null if <c>config apply</c> is off.</summary>
     public static RolloutSettings? Read(Section section)
     {
-        var isEnabled = section.Flag("enabled");
+        var isEnabled = section.GetBool("enabled");
         var settings = new RolloutSettings(
-            section.Duration("watch", TimeSpan.Zero, TimeSpan.FromMinutes(10)), section.Integer("history", 2, 50));
-        section.RejectUnknown();
+            section.GetDuration("watch", TimeSpan.Zero, TimeSpan.FromMinutes(10)), section.GetInt("history", 2, 50));
+        section.RejectUnknownKeys();
         return isEnabled ? settings : null;
     }
 
     public static bool IsEnabledIn(ConfigObject root) =>
-        new Section(new ConfigReadContext(), root, ReferenceConf.Tree).Sub("ha").Sub("admin").Sub("apply").Flag("enabled");
+        new Section(new ConfigReadContext(), root, ReferenceConf.Tree).GetSection("ha").GetSection("admin").GetSection("apply")
+            .GetBool("enabled");
 
     public static void Validate(HostSettings settings, ConfigReadContext reading)
     {

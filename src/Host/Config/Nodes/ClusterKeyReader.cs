@@ -14,7 +14,7 @@ internal static class ClusterKeyReader
     public static ClusterKey? Read(Section section, bool hasTls)
     {
         var reading = section.Reading;
-        var written = section.Scalar("key");
+        var written = section.GetScalar("key");
         if (written is { Text.Length: > 0 } && hasTls)
         {
             reading.Fail(written, "cannot be combined with tls: nodes authenticate with either CA certificates or the cluster key");
@@ -24,7 +24,7 @@ internal static class ClusterKeyReader
         var file = written is { Text.Length: > 0 } ? written.Text : Path.Combine(reading.Folder, DefaultFileName);
         if (written is null || (written.Text.Length == 0 && (hasTls || reading.Folder.Length == 0 || !File.Exists(file))))
             return null;
-        if (PemFile.Text(reading, written with { Text = file }) is not { } text)
+        if (PemFile.ReadText(reading, written with { Text = file }) is not { } text)
             return null;
         var key = ClusterKey.Parse(file, text);
         if (key is null)

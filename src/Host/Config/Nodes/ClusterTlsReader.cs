@@ -9,9 +9,9 @@ internal static class ClusterTlsReader
     /// <summary>Returns null if the block is not configured.</summary>
     public static ClusterTls? Read(Section section)
     {
-        var files = new[] { "certificate", "key", "ca" }.Select(section.Scalar).ToArray();
-        var verifyAddress = section.Flag("verify-address");
-        section.RejectUnknown();
+        var files = new[] { "certificate", "key", "ca" }.Select(section.GetScalar).ToArray();
+        var verifyAddress = section.GetBool("verify-address");
+        section.RejectUnknownKeys();
         if (files.All(f => f is null or { Text.Length: 0 }))
         {
             if (verifyAddress)
@@ -25,15 +25,16 @@ internal static class ClusterTlsReader
         if (files is not [{ Text.Length: > 0 } certificate, { Text.Length: > 0 } key, { Text.Length: > 0 } ca])
             return null;
         var tls = new ClusterTls(certificate.Text, key.Text, ca.Text, verifyAddress);
-        Check(section.Reading, tls, certificate, key, ca);
+        ValidateFiles(section.Reading, tls, certificate, key, ca);
         return tls;
     }
 
-    private static void Check(ConfigReadContext reading, ClusterTls tls, ConfigScalar certificate, ConfigScalar key, ConfigScalar ca)
+    private static void ValidateFiles(
+        ConfigReadContext reading, ClusterTls tls, ConfigScalar certificate, ConfigScalar key, ConfigScalar ca)
     {
-        var caCertificates = PemFile.Certificates(reading, ca);
-        var chain = PemFile.Certificates(reading, certificate);
-        var keyText = PemFile.Text(reading, key);
+        var caCertificates = PemFile.ReadCertificates(reading, ca);
+        var chain = PemFile.ReadCertificates(reading, certificate);
+        var keyText = PemFile.ReadText(reading, key);
         if (keyText is not null && PemFile.ValidateKey(keyText) is { } keyError)
             reading.Fail(key, keyError);
         else if (keyText is not null && chain is not null && !tls.KeyMatchesCertificate())

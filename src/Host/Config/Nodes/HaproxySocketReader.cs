@@ -19,17 +19,17 @@ internal static partial class HaproxySocketReader
     public static HaproxySocketSettings? Read(Section section)
     {
         EndPoint? listenEndpoint = null;
-        if (section.Scalar("bind") is { Text.Length: > 0 } bind)
+        if (section.GetScalar("bind") is { Text.Length: > 0 } bind)
         {
             if (AdminReader.IsSocketPath(bind.Text))
             {
                 listenEndpoint = new UnixDomainSocketEndPoint(bind.Text);
             }
-            else if (Endpoints.TryNumber(bind.Text, 1, 65535, out var port))
+            else if (Endpoints.TryParseNumber(bind.Text, 1, 65535, out var port))
             {
                 listenEndpoint = new IPEndPoint(IPAddress.Loopback, port);
             }
-            else if (Endpoints.TryBind(bind.Text, out var endpoint))
+            else if (Endpoints.TryParseBind(bind.Text, out var endpoint))
             {
                 listenEndpoint = endpoint;
             }
@@ -40,17 +40,17 @@ internal static partial class HaproxySocketReader
             }
         }
 
-        var mode = section.Matching("mode", Octal(), "must be three octal digits, such as 660");
-        var group = section.Scalar("group");
+        var mode = section.GetMatchingText("mode", OctalModePattern(), "must be three octal digits, such as 660");
+        var group = section.GetScalar("group");
         if (group is { Text.Length: > 0 } && !Names.IsAccountName(group.Text))
             section.Reading.Fail(group, Names.AccountRule);
-        var level = section.Choice("level", Levels);
-        section.RejectUnknown();
-        return listenEndpoint is null || !Octal().IsMatch(mode)
+        var level = section.GetChoice("level", Levels);
+        section.RejectUnknownKeys();
+        return listenEndpoint is null || !OctalModePattern().IsMatch(mode)
             ? null
             : new HaproxySocketSettings(listenEndpoint, (UnixFileMode)Convert.ToInt32(mode, 8), group?.Text ?? "", level);
     }
 
     [GeneratedRegex("^[0-7]{3}$")]
-    private static partial Regex Octal();
+    private static partial Regex OctalModePattern();
 }

@@ -35,19 +35,19 @@ internal static class LogReader
 
     public static (LogLevel Level, ProcessLogFormat Format, SessionLogSettings? Sessions) Read(Section section)
     {
-        var level = section.Choice("level", Levels);
-        var format = section.Choice("format", ProcessFormats);
-        var block = section.Sub("sessions");
-        var sessions = Sessions(block);
-        block.RejectUnknown();
-        section.RejectUnknown();
+        var level = section.GetChoice("level", Levels);
+        var format = section.GetChoice("format", ProcessFormats);
+        var block = section.GetSection("sessions");
+        var sessions = ReadSessionLog(block);
+        block.RejectUnknownKeys();
+        section.RejectUnknownKeys();
         return (level, format, sessions);
     }
 
-    private static SessionLogSettings? Sessions(Section section)
+    private static SessionLogSettings? ReadSessionLog(Section section)
     {
-        var log = new SessionLogSettings("", null, section.Choice("facility", Facilities), section.Integer("sample", 1, 1_000_000));
-        if (section.Scalar("to") is not { Text: { Length: > 0 } text } to)
+        var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), section.GetInt("sample", 1, 1_000_000));
+        if (section.GetScalar("to") is not { Text: { Length: > 0 } text } to)
             return null;
         if (text == "stdout")
             return log;
@@ -64,8 +64,11 @@ internal static class LogReader
 
             if (target.StartsWith('/'))
                 return log with { Syslog = new UnixDomainSocketEndPoint(target) };
-            if (Endpoints.TryBind(target, out var endpoint) && !target.StartsWith('*') || Endpoints.TryV6(target, out endpoint))
+            if (Endpoints.TryParseBind(target, out var endpoint) && !target.StartsWith('*')
+                || Endpoints.TryParseIPv6Endpoint(target, out endpoint))
+            {
                 return log with { Syslog = endpoint };
+            }
         }
 
         section.Reading.Fail(to, "must be stdout, \"/PATH\", \"syslog:ADDRESS:PORT\", \"syslog:/PATH\", or empty");

@@ -14,46 +14,46 @@ internal static class NodeReader
     public static (NodeSettings Node, TimeSpan ShutdownTimeout) Read(
         Section section, string hostName, Interfaces interfaces, IReadOnlySet<IPAddress> vipAddresses)
     {
-        var name = section.Scalar("name");
+        var name = section.GetScalar("name");
         if (name is { Text.Length: > 0 } && !Names.IsNodeName(name.Text))
             section.Reading.Fail(name, Names.NodeRule);
-        var interfaceName = section.Scalar("interface");
+        var interfaceName = section.GetScalar("interface");
         if (interfaceName is not null && !Names.IsInterfaceName(interfaceName.Text))
             section.Reading.Fail(interfaceName, Names.InterfaceRule);
         var node = new NodeSettings(
             name is { Text.Length: > 0 } ? name.Text : hostName,
             interfaceName?.Text ?? "",
-            Address(section, interfaceName, interfaces, vipAddresses),
-            section.Integer("weight", 0, 1000))
+            ReadAddress(section, interfaceName, interfaces, vipAddresses),
+            section.GetInt("weight", 0, 1000))
         {
-            BufferSize = section.Integer("bufsize", NodeSettings.MinBufferSize, NodeSettings.MaxBufferSize),
-            TicketKeyRotation = section.Duration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
-            Http2MemoryMegabytes = section.Integer("http2-memory-mb", 0, 65536),
+            BufferSize = section.GetInt("bufsize", NodeSettings.MinBufferSize, NodeSettings.MaxBufferSize),
+            TicketKeyRotation = section.GetDuration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
+            Http2MemoryMegabytes = section.GetInt("http2-memory-mb", 0, 65536),
         };
-        var shutdownTimeout = section.Duration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);
-        section.RejectUnknown();
+        var shutdownTimeout = section.GetDuration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);
+        section.RejectUnknownKeys();
         return (node, shutdownTimeout);
     }
 
-    private static IPAddress Address(
+    private static IPAddress ReadAddress(
         Section section, ConfigScalar? interfaceName, Interfaces interfaces, IReadOnlySet<IPAddress> vipAddresses)
     {
-        var scalar = section.Scalar("address");
+        var scalar = section.GetScalar("address");
         if (scalar is null or { Text.Length: 0 })
         {
             return interfaceName is not null && Names.IsInterfaceName(interfaceName.Text)
-                ? OwnAddress(section, interfaceName, interfaces, vipAddresses)
+                ? FindInterfaceAddress(section, interfaceName, interfaces, vipAddresses)
                 : IPAddress.None;
         }
 
-        var isAddress = Endpoints.TryAddress(scalar.Text, out var address) || Endpoints.TryAddressV6(scalar.Text, out address);
+        var isAddress = Endpoints.TryParseIPv4(scalar.Text, out var address) || Endpoints.TryParseIPv6(scalar.Text, out address);
         if (isAddress && Subnets.IsNodeAddress(address))
             return address;
         section.Reading.Fail(scalar, "must be an address of this machine, such as 10.0.0.11 or \"2001:db8::11\", and not link-local");
         return IPAddress.None;
     }
 
-    private static IPAddress OwnAddress(
+    private static IPAddress FindInterfaceAddress(
         Section section, ConfigScalar interfaceName, Interfaces interfaces, IReadOnlySet<IPAddress> vipAddresses)
     {
         // Skip VIPs that a killed earlier process left on the interface.

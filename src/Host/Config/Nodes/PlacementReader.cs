@@ -9,14 +9,14 @@ internal static class PlacementReader
     {
         var settings = new PlacementSettings
         {
-            HoldDown = section.Duration("hold-down", TimeSpan.Zero, TimeSpan.FromMinutes(1)),
-            MaxMoves = section.Integer("max-moves", 1, 10_000),
-            MoveInterval = section.Duration("move-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)),
-            ReturnHome = section.Flag("return-home"),
-            FlapThreshold = section.Integer("flap-threshold", 0, 100),
-            FlapHalfLife = section.Duration("flap-half-life", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
+            HoldDown = section.GetDuration("hold-down", TimeSpan.Zero, TimeSpan.FromMinutes(1)),
+            MaxMoves = section.GetInt("max-moves", 1, 10_000),
+            MoveInterval = section.GetDuration("move-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromHours(1)),
+            ReturnHome = section.GetBool("return-home"),
+            FlapThreshold = section.GetInt("flap-threshold", 0, 100),
+            FlapHalfLife = section.GetDuration("flap-half-life", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return settings;
     }
 }

@@ -9,11 +9,11 @@ internal static class ReplicationReader
     {
         var settings = new ReplicationSettings
         {
-            MaxBans = section.Integer("max-bans", 1, 10_000_000),
-            MaxEvents = section.Integer("max-events", 100, 1_000_000),
-            MaxBacklogBytes = section.Integer("max-backlog-mb", 1, 1024) << 20,
+            MaxBans = section.GetInt("max-bans", 1, 10_000_000),
+            MaxEvents = section.GetInt("max-events", 100, 1_000_000),
+            MaxBacklogBytes = section.GetInt("max-backlog-mb", 1, 1024) << 20,
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return settings;
     }
 }

@@ -10,27 +10,30 @@ internal static class StatusPageReader
     /// <summary>Null: no pages.</summary>
     public static StatusPageSettings? Read(Section section)
     {
-        var bind = section.Scalar("bind");
+        var bind = section.GetScalar("bind");
         IPEndPoint? endpoint = null;
-        if (bind is { Text.Length: > 0 } && !Endpoints.TryBind(bind.Text, out endpoint) && !Endpoints.TryV6(bind.Text, out endpoint))
+        if (bind is { Text.Length: > 0 } && !Endpoints.TryParseBind(bind.Text, out endpoint)
+            && !Endpoints.TryParseIPv6Endpoint(bind.Text, out endpoint))
+        {
             section.Reading.Fail(bind, "must be \"ADDRESS:PORT\" or \"*:PORT\", in quotes, or empty");
-        var logins = section.List("auth");
-        var viewers = section.List("viewers");
+        }
+        var logins = section.GetList("auth");
+        var viewers = section.GetList("viewers");
         foreach (var login in logins.Concat(viewers).Where(login => !IsLogin(login.Text)))
             section.Reading.Fail(login.Path, null, "must be \"USER:PASSWORD\", both given, without control characters", login.Source);
-        var chain = section.Scalar("certificate") is { Text.Length: > 0 } file
+        var chain = section.GetScalar("certificate") is { Text.Length: > 0 } file
             ? CertificateFiles.Expand(section.Reading, file).FirstOrDefault()
             : null;
         var key = CertificateFiles.ReadKey(section, chain is null ? 0 : 1);
         var certificate = chain is null ? null : CertificateFiles.Load(section.Reading, chain, key, isPartOfConfiguration: false);
-        var hosts = section.List("hosts");
+        var hosts = section.GetList("hosts");
         foreach (var host in hosts.Where(host => host.Text != "*" && !Names.IsHostName(host.Text)))
             section.Reading.Fail(host, "must be a host name without a port, or \"*\"");
         var tokens = ApiTokenReader.Read(section, isListening: bind is { Text.Length: > 0 });
-        var aliases = section.List("aliases");
+        var aliases = section.GetList("aliases");
         foreach (var alias in aliases.Where(alias => !alias.Text.StartsWith('/')))
             section.Reading.Fail(alias, "must start with a slash");
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return endpoint is null
             ? null
             : new StatusPageSettings(endpoint, [.. logins.Select(login => login.Text)], certificate)

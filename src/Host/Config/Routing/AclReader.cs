@@ -15,7 +15,7 @@ internal sealed partial class AclReader
     public AclReader(Section section)
     {
         _section = section;
-        foreach (var (name, value) in section.Block("acls")?.Fields ?? [])
+        foreach (var (name, value) in section.GetBlock("acls")?.Fields ?? [])
         {
             if (!Names.IsEntryName(name) || name is "and" or "or" or "not" or "if")
                 section.Reading.Fail(value.Path, name, Names.EntryRule + "; and, or, not and if are reserved", value.Source);
@@ -27,7 +27,7 @@ internal sealed partial class AclReader
             };
             if (lines.IsEmpty)
                 section.Reading.Fail(value, "must be a condition, or a list of conditions of which one must match");
-            var parts = lines.Select(Acl).OfType<HttpCondition>().ToImmutableArray();
+            var parts = lines.Select(ParseAcl).OfType<HttpCondition>().ToImmutableArray();
             _acls[name] = parts.Length == 1 ? parts[0] : new HttpCondition.Any(parts);
         }
     }
@@ -35,24 +35,24 @@ internal sealed partial class AclReader
     /// <summary>Parses a <see cref="ConditionExpression"/>.</summary>
     /// <param name="at">The value that errors are reported against.</param>
     /// <returns>Null after an error.</returns>
-    public HttpCondition? Condition(string expression, ConfigScalar at) =>
+    public HttpCondition? ParseCondition(string expression, ConfigScalar at) =>
         Parse(at, onFile => ConditionExpression.Parse(expression, _acls, onFile));
 
     /// <summary>Runs a parser for a line, reports its error, and records the files that it reads for reloads.</summary>
     public T? Parse<T>(ConfigScalar line, Func<Action<string>, T?> parse)
-        where T : class => RuleErrors.Catch(_section.Reading, line, () =>
+        where T : class => RuleErrors.ParseOrReport(_section.Reading, line, () =>
         {
             if (RuleTokenizer.Split(line.Text) is null)
                 throw new FormatException("a quote is not closed");
-            foreach (Match map in MapFile().Matches(line.Text))
+            foreach (Match map in MapFilePattern().Matches(line.Text))
                 _section.Reading.RecordFile(line.Path, map.Groups[1].Value);
             return parse(file => _section.Reading.RecordFile(line.Path, file));
         });
 
-    private HttpCondition? Acl(ConfigScalar line) =>
+    private HttpCondition? ParseAcl(ConfigScalar line) =>
         Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));
 
     // Must match the map syntax of templates.
     [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]
-    private static partial Regex MapFile();
+    private static partial Regex MapFilePattern();
 }

@@ -27,13 +27,13 @@ internal static class ActionTable
             "Requires the password of a user in an htpasswd file or in ha.userlists.",
             "basic-auth /etc/haactors/users if { path-beg /admin }",
             Requests,
-            AuthActions.Basic),
+            AuthActions.ParseBasicAuth),
         new(
             "forward-auth BACKEND PATH [copy HEADER...]",
             "Asks a login service, and sends the service's response to the client unless it is 2xx.",
             "forward-auth login /api/authz/forward-auth copy Remote-User Remote-Groups",
             Requests,
-            AuthActions.Forward),
+            AuthActions.ParseForwardAuth),
         new(
             "allow",
             "Skips the later rules of this list, including authentication, except use-backend.",
@@ -45,26 +45,26 @@ internal static class ActionTable
             "Responds with an error page, 403 by default.",
             "deny 405 unless { method GET HEAD }",
             Requests,
-            ResponseActions.Deny),
+            ResponseActions.ParseDeny),
         new(
             "return STATUS [TYPE TEXT|TYPE file FILE] [hdr NAME TEXT]...",
             "Responds with a literal text, or with a file of up to 1 MB that each reload reads again.",
             "return 200 text/plain file /etc/haactors/robots.txt if { path /robots.txt }",
             Requests,
-            ResponseActions.Return),
+            ResponseActions.ParseReturn),
         new(
             "redirect location|prefix|scheme TEXT [code STATUS]",
             "Redirects to TEXT, to TEXT followed by the path and query, or to the same URL with another scheme.",
             "redirect scheme https code 301 unless { ssl-fc }",
             Requests,
-            ResponseActions.Redirect),
+            ResponseActions.ParseRedirect),
         new(
             "set-header NAME TEXT",
             "Replaces all headers of this name with one.",
             "set-header X-Real-IP %[src]",
             Messages,
             call => call.Arguments is [var name, var text]
-                ? new HttpAction.SetHeader(ActionCall.Header(name), call.Template(text))
+                ? new HttpAction.SetHeader(ActionSyntax.ValidateHeader(name), call.ValidateTemplate(text))
                 : null),
         new(
             "add-header NAME TEXT",
@@ -72,7 +72,7 @@ internal static class ActionTable
             "add-header Via '1.1 haactors'",
             Messages,
             call => call.Arguments is [var name, var text]
-                ? new HttpAction.AddHeader(ActionCall.Header(name, allowsHost: false), call.Template(text))
+                ? new HttpAction.AddHeader(ActionSyntax.ValidateHeader(name, allowsHost: false), call.ValidateTemplate(text))
                 : null),
         new(
             "replace-header NAME REGEX TEXT",
@@ -80,32 +80,34 @@ internal static class ActionTable
             "replace-header Location ^http:(.*) https:\\1",
             Messages,
             call => call.Arguments is [var name, var regex, var text]
-                ? new HttpAction.ReplaceHeader(ActionCall.Header(name), Pattern(regex), call.Template(text, hasGroups: true))
+                ? new HttpAction.ReplaceHeader(
+                    ActionSyntax.ValidateHeader(name), ValidateRegex(regex), call.ValidateTemplate(text, hasGroups: true))
                 : null),
         new(
             "del-header NAME",
             "Removes all headers of this name.",
             "del-header Server",
             Messages,
-            call => call.Arguments is [var name] ? new HttpAction.DeleteHeader(ActionCall.Header(name, allowsHost: false)) : null),
+            call =>
+                call.Arguments is [var name] ? new HttpAction.DeleteHeader(ActionSyntax.ValidateHeader(name, allowsHost: false)) : null),
         new(
             "set-path TEXT",
             "Replaces the path and keeps the query.",
             "set-path /v2%[path]",
             Requests,
-            SetPath),
+            ParseSetPath),
         new(
             "replace-path REGEX TEXT",
             "Replaces the whole path if the expression matches in it; \\1 to \\9 are the groups.",
             "replace-path ^/api/(.*) /\\1",
             Requests,
-            ReplacePath),
+            ParseReplacePath),
         new(
             "set-var NAME TEXT",
             "Stores a text for later rules and response-rules; a frontend needs rules-see-changes.",
             "set-var txn.site %[host]",
             Messages,
-            SetVariable),
+            ParseSetVariable),
         new(
             "track-src TABLE PERIOD",
             "Counts the request or connection on this node, for src-rate and src-conns.",
@@ -127,7 +129,7 @@ internal static class ActionTable
     ];
 
     /// <exception cref="FormatException">The action is invalid.</exception>
-    public static HttpAction Parse(ActionCall call)
+    public static HttpAction Parse(ActionSyntax call)
     {
         if (call.Words is not [var word, ..])
             throw new FormatException("the rule has no action");
@@ -140,7 +142,7 @@ internal static class ActionTable
         // Catch a misspelled "if" or "unless". Otherwise the condition after it could be accepted as more arguments of the action.
         if (Array.IndexOf(call.Words, "{") is > 0 and var brace && call.Words[^1] == "}")
             throw new FormatException($"{call.Words[brace - 1]} {{: expected if or unless before the condition");
-        return entry.Parse(call) ?? throw new FormatException(RuleErrors.Usage(word, entry));
+        return entry.Parse(call) ?? throw new FormatException(RuleErrors.FormatUsage(word, entry));
     }
 
     private static string NameOf(RuleKind stage) => stage switch
@@ -152,7 +154,7 @@ internal static class ActionTable
         _ => "connection-rules of mode http",
     };
 
-    private static HttpAction.SetVariable? SetVariable(ActionCall call)
+    private static HttpAction.SetVariable? ParseSetVariable(ActionSyntax call)
     {
         if (call.Arguments is not [var name, var text] || !HttpNames.IsToken(name))
             return null;
@@ -160,36 +162,37 @@ internal static class ActionTable
         // would not be recognized, so the user name must not be stored in one.
         return HttpRule.ContainsUser(text)
             ? throw new FormatException("auth_user: cannot be stored in a variable; use %[auth_user] or the condition auth-user directly")
-            : new HttpAction.SetVariable(name, call.Template(text));
+            : new HttpAction.SetVariable(name, call.ValidateTemplate(text));
     }
 
-    private static HttpAction.SetPath? SetPath(ActionCall call)
+    private static HttpAction.SetPath? ParseSetPath(ActionSyntax call)
     {
         if (call.Arguments is not [var text])
             return null;
-        return call.Template(text) is ['/' or '%', ..] && IsPathText(TextFormat.Parse(text).Literal)
+        return call.ValidateTemplate(text) is ['/' or '%', ..] && IsPathText(TextFormat.Parse(text).Literal)
             ? new HttpAction.SetPath(text)
             : throw new FormatException($"{text}: a path must start with a slash and be ASCII without spaces, ? or #");
     }
 
-    private static HttpAction.ReplacePath? ReplacePath(ActionCall call)
+    private static HttpAction.ReplacePath? ParseReplacePath(ActionSyntax call)
     {
         if (call.Arguments is not [var regex, var text])
             return null;
         return IsPathText(text)
-            ? new HttpAction.ReplacePath(Pattern(regex), call.Template(text, hasGroups: true))
+            ? new HttpAction.ReplacePath(ValidateRegex(regex), call.ValidateTemplate(text, hasGroups: true))
             : throw new FormatException($"{text}: a path must be ASCII without spaces, ? or #");
     }
 
     private static bool IsPathText(string text) => !text.Any(c => c is ' ' or '?' or '#' or > '~');
 
-    private static string Pattern(string regex)
+    private static string ValidateRegex(string regex)
     {
         _ = new CapturePattern(regex);
         return regex;
     }
 
     /// <param name="Parse">Returns null if the call does not fit the syntax.</param>
-    internal sealed record Entry(string Syntax, string Description, string Example, RuleKind[] Stages, Func<ActionCall, HttpAction?> Parse)
+    internal sealed record Entry(string Syntax, string Description, string Example, RuleKind[] Stages, Func<ActionSyntax,
+        HttpAction?> Parse)
         : SyntaxEntry(Syntax, Description, Example);
 }

@@ -50,7 +50,7 @@ internal sealed partial class ConditionExpression
 
     private void AddTokens(string word)
     {
-        foreach (Match token in Token().Matches(word))
+        foreach (Match token in TokenPattern().Matches(word))
             _tokens.Enqueue((token.Value switch { "!" => "not", "||" => "or", "&&" => "and", var other => other }, null));
     }
 
@@ -86,10 +86,10 @@ internal sealed partial class ConditionExpression
     private string DescribeUnknown(string word) =>
         word.StartsWith('{') ? $"{word}: put spaces around each brace, as in {{ path /admin }}"
         : ConditionTable.IsKeyword(word) ? $"{word}: must be the name of an acl; write an inline condition as {{ {word} ... }}"
-        : $"{word}: must be the name of an acl{RuleErrors.Suggestion(word, _acls.Keys)}";
+        : $"{word}: must be the name of an acl{RuleErrors.SuggestKeyword(word, _acls.Keys)}";
 
     private bool TrySkip(string word) => Next == word && _tokens.TryDequeue(out _);
 
     [GeneratedRegex(@"[()!]|[^()!\s]+")]
-    private static partial Regex Token();
+    private static partial Regex TokenPattern();
 }

@@ -35,72 +35,72 @@ internal static class ConditionTable
             "host[-MATCH] NAME...",
             "Compares the request's host, ignoring case and port; *.DOMAIN matches all subdomains.",
             "host example.com *.example.com",
-            HostName),
+            ParseHostName),
         new(
             "path[-MATCH] VALUE...",
             "Compares the request's path without the query.",
             "path-beg /api/",
-            call => call.Text(HttpSubject.Path)),
+            call => call.ParseText(HttpSubject.Path)),
         new(
             "url[-MATCH] VALUE...",
             "Compares the request's path and query.",
             "url-beg /search?q=",
-            call => call.Text(HttpSubject.Url)),
+            call => call.ParseText(HttpSubject.Url)),
         new(
             "query[-MATCH][(NAME)] [VALUE...]",
             "Compares each decoded query parameter of this name or, without a name, the whole query.",
             "query(lang) de fr",
-            call => call.Text(HttpSubject.Query) ?? call.NamedText(HttpSubject.QueryParameter)),
+            call => call.ParseText(HttpSubject.Query) ?? call.ParseNamedText(HttpSubject.QueryParameter)),
         new(
             "cookie[-MATCH](NAME) [VALUE...]",
             "Compares each request cookie of this name, or tests that one exists.",
             "cookie(beta) yes",
-            call => call.NamedText(HttpSubject.Cookie)),
+            call => call.ParseNamedText(HttpSubject.Cookie)),
         new(
             "method METHOD...",
             "Compares the request's method.",
             "method GET HEAD",
-            call => !call.HasTextOptions && call.Values.All(HttpNames.IsToken) ? call.Text(HttpSubject.Method) : null),
+            call => !call.HasTextOptions && call.Values.All(HttpNames.IsToken) ? call.ParseText(HttpSubject.Method) : null),
         new(
             "hdr[-MATCH](NAME) [VALUE...]",
             "Compares each header of this name and each of its comma-separated values, or tests that one exists.",
             "hdr-sub(User-Agent) -i bot",
-            call => call.NamedText(HttpSubject.Header)),
+            call => call.ParseNamedText(HttpSubject.Header)),
         new(
             "fhdr[-MATCH](NAME) [VALUE...]",
             "Like hdr, but does not split headers at commas.",
             "fhdr-beg(Accept) text/html",
-            call => call.NamedText(HttpSubject.FullHeader)),
+            call => call.ParseNamedText(HttpSubject.FullHeader)),
         new(
             "hdr-cnt(NAME) RANGE...",
             "Compares the number of comma-separated values in all headers of this name.",
             "hdr-cnt(X-Forwarded-For) gt 2",
-            call => HeaderCount(call, splitsAtCommas: true)),
+            call => ParseHeaderCount(call, splitsAtCommas: true)),
         new(
             "fhdr-cnt(NAME) RANGE...",
             "Compares the number of headers of this name.",
             "fhdr-cnt(User-Agent) 0",
-            call => HeaderCount(call, splitsAtCommas: false)),
+            call => ParseHeaderCount(call, splitsAtCommas: false)),
         new(
             "var[-MATCH](NAME) [VALUE...]",
             "Compares a value that set-var has stored, or tests that it exists.",
             "var(txn.site) shop",
-            call => call.NamedText(HttpSubject.Variable)),
+            call => call.ParseNamedText(HttpSubject.Variable)),
         new(
             "auth-user[-MATCH] NAME...",
             "Compares the user that an earlier basic-auth rule has verified.",
             "auth-user alice bob",
-            call => call.Text(HttpSubject.User)),
+            call => call.ParseText(HttpSubject.User)),
         new(
             "percent[(VARIABLE)] [FROM-]TO",
             "Selects a share of the traffic at random or, the same on every node, by the hash of a variable.",
             "percent(src) 10",
-            Percent),
+            ParsePercent),
         new(
             "src NETWORK...",
             "Tests whether the client's address is in one of the networks.",
             "src 10.0.0.0/8 2001:db8::/32",
-            call => call is { Argument: null, Values: [_, ..] } ? new HttpCondition.Source([.. call.Values.Select(Network)]) : null),
+            call => call is { Argument: null, Values: [_, ..] } ? new HttpCondition.Source([.. call.Values.Select(ParseNetwork)]) : null),
         new(
             "src-rate(TABLE,PERIOD) gt NUMBER",
             "Compares the requests or connections of the client that track-src has counted on this node.",
@@ -119,7 +119,7 @@ internal static class ConditionTable
             "dst-port RANGE...",
             "Compares the port that the client connected to.",
             "dst-port 80 8000-8099",
-            call => call.Argument is null ? call.Ranges(1, 65535, (first, last) => new HttpCondition.Port(first, last)) : null),
+            call => call.Argument is null ? call.ParseRanges(1, 65535, (first, last) => new HttpCondition.Port(first, last)) : null),
         new(
             "ssl-fc",
             "Tests whether the client uses TLS.",
@@ -129,17 +129,17 @@ internal static class ConditionTable
             "ssl-fc-sni[-MATCH] NAME...",
             "Compares the server name of a TLS connection that a frontend in mode http terminates.",
             "ssl-fc-sni www.example.com",
-            call => call.Text(HttpSubject.TerminatedServerName, ignoreCase: true)),
+            call => call.ParseText(HttpSubject.TerminatedServerName, ignoreCase: true)),
         new(
             "sni[-MATCH] NAME...",
             "Compares the server name in the ClientHello, in connection-rules of mode tcp.",
             "sni-end .example.com",
-            call => call.Text(HttpSubject.ServerName, ignoreCase: true)),
+            call => call.ParseText(HttpSubject.ServerName, ignoreCase: true)),
         new(
             "alpn[-MATCH] PROTOCOL...",
             "Compares each protocol that the ClientHello offers, in connection-rules of mode tcp.",
             "alpn acme-tls/1",
-            call => call.Text(HttpSubject.Alpn)),
+            call => call.ParseText(HttpSubject.Alpn)),
         new(
             "ssl-hello",
             "Tests whether the client starts with a TLS ClientHello, in connection-rules of mode tcp.",
@@ -166,10 +166,10 @@ internal static class ConditionTable
             "status RANGE...",
             "Compares the response's status, in response-rules.",
             "status 500-599",
-            call => call.Argument is null ? call.Ranges(100, 999, (first, last) => new HttpCondition.Status(first, last)) : null),
+            call => call.Argument is null ? call.ParseRanges(100, 999, (first, last) => new HttpCondition.Status(first, last)) : null),
     ];
 
-    public static bool IsKeyword(string word) => Spellings().Contains(word.Replace('_', '-'));
+    public static bool IsKeyword(string word) => GetKeywords().Contains(word.Replace('_', '-'));
 
     /// <param name="onFile">Called with each list file.</param>
     /// <exception cref="FormatException">The condition is invalid.</exception>
@@ -177,12 +177,12 @@ internal static class ConditionTable
     {
         if (words.Length == 0)
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
-        var call = new ConditionCall(words, onFile);
+        var call = new ConditionSyntax(words, onFile);
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {
             // The rule's stage selects the request or the response, so "hdr" is suggested for HAProxy's req.hdr and res.hdr.
-            throw RuleErrors.Suggestion(call.Word.Split('.')[^1], Spellings()) is { } suggestion
+            throw RuleErrors.SuggestKeyword(call.Word.Split('.')[^1], GetKeywords()) is { } suggestion
                 ? new FormatException($"{call.Word}: unknown condition{suggestion}")
                 : new KeywordException(call.Word, "condition", Entries);
         }
@@ -191,17 +191,17 @@ internal static class ConditionTable
         if (call is { HasFile: true, Values: [] })
             return new HttpCondition.Any([]);
         return (call.HasTextOptions && !entry.Syntax.Contains(MatchSuffix) ? null : entry.Parse(call))
-            ?? throw new FormatException(RuleErrors.Usage(call.Word, entry));
+            ?? throw new FormatException(RuleErrors.FormatUsage(call.Word, entry));
     }
 
-    private static IEnumerable<string> Spellings() =>
+    private static IEnumerable<string> GetKeywords() =>
         from entry in Entries
         from suffix in entry.Syntax.Contains(MatchSuffix) ? new[] { "", "-beg", "-end", "-sub", "-reg" } : [""]
         select entry.Name + suffix;
 
-    private static HttpCondition? HostName(ConditionCall call)
+    private static HttpCondition? ParseHostName(ConditionSyntax call)
     {
-        var test = call.Text(HttpSubject.Host, ignoreCase: true);
+        var test = call.ParseText(HttpSubject.Host, ignoreCase: true);
         if (test is not { Match: HttpMatch.Exact })
             return test;
         var names = test.Values.ToLookup(value => value.StartsWith("*.", StringComparison.Ordinal));
@@ -213,12 +213,12 @@ internal static class ConditionTable
             : new HttpCondition.Any([test with { Values = [.. names[false]] }, test with { Match = HttpMatch.End, Values = domains }]);
     }
 
-    private static HttpCondition? HeaderCount(ConditionCall call, bool splitsAtCommas) =>
+    private static HttpCondition? ParseHeaderCount(ConditionSyntax call, bool splitsAtCommas) =>
         call.Argument is { } name && HttpNames.IsToken(name)
-            ? call.Ranges(0, 1_000_000, (first, last) => new HttpCondition.HeaderCount(name, splitsAtCommas, first, last))
+            ? call.ParseRanges(0, 1_000_000, (first, last) => new HttpCondition.HeaderCount(name, splitsAtCommas, first, last))
             : null;
 
-    private static HttpCondition.Percent? Percent(ConditionCall call)
+    private static HttpCondition.Percent? ParsePercent(ConditionSyntax call)
     {
         if (call.Values is not [var range] || range.Split('-') is not { Length: <= 2 } ends)
             return null;
@@ -233,10 +233,10 @@ internal static class ConditionTable
                 : throw new FormatException($"{text}: must be a number, 0-100");
     }
 
-    private static IPNetwork Network(string text) =>
+    private static IPNetwork ParseNetwork(string text) =>
         Networks.Parse(text) ?? throw new FormatException($"{text}: must be an address, or a network without host bits such as 10.0.0.0/8");
 
     /// <param name="Parse">Returns null if the call does not fit the syntax.</param>
-    internal sealed record Entry(string Syntax, string Description, string Example, Func<ConditionCall, HttpCondition?> Parse)
+    internal sealed record Entry(string Syntax, string Description, string Example, Func<ConditionSyntax, HttpCondition?> Parse)
         : SyntaxEntry(Syntax, Description, Example);
 }

@@ -19,7 +19,7 @@ internal static class ErrorPages
     public static ImmutableDictionary<int, ImmutableArray<byte>> Read(Section section)
     {
         var pages = ImmutableDictionary.CreateBuilder<int, ImmutableArray<byte>>();
-        foreach (var (key, value) in section.Block("error-files")?.Fields ?? [])
+        foreach (var (key, value) in section.GetBlock("error-files")?.Fields ?? [])
         {
             if (!int.TryParse(key, NumberStyles.None, CultureInfo.InvariantCulture, out var status) || !Statuses.Contains(status))
                 section.Reading.Fail(value.Path, key, $"the key must be one of {string.Join(", ", Statuses)}", value.Source);

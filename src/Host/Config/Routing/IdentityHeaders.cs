@@ -8,7 +8,7 @@ namespace HaActors.Host.Config.Routing;
 /// </summary>
 internal static class IdentityHeaders
 {
-    public static ServiceSettings Share(ServiceSettings services)
+    public static ServiceSettings CopyToBackends(ServiceSettings services)
     {
         var trusted = (from frontend in services.Frontends
                        from rule in frontend.Http?.Rules ?? []

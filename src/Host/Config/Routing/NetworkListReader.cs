@@ -17,15 +17,15 @@ internal static class NetworkListReader
 
     public static ClientLists Read(Section section)
     {
-        var lists = new ClientLists(List(section, "allowed"), List(section, "banned"));
-        section.RejectUnknown();
+        var lists = new ClientLists(ReadNetworks(section, "allowed"), ReadNetworks(section, "banned"));
+        section.RejectUnknownKeys();
         return lists;
     }
 
-    private static ImmutableArray<IPNetwork> List(Section section, string key)
+    private static ImmutableArray<IPNetwork> ReadNetworks(Section section, string key)
     {
         var networks = ImmutableArray.CreateBuilder<IPNetwork>();
-        foreach (var entry in section.List(key))
+        foreach (var entry in section.GetList(key))
         {
             if (entry.Text.StartsWith('/'))
                 ReadFile(section.Reading, entry, networks);

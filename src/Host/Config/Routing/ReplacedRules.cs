@@ -17,7 +17,8 @@ internal static partial class ReplacedRules
         where statement.Key.Path is ["ha", .., "rules" or "connection-rules" or "response-rules"]
         group statement by string.Join('.', statement.Key.Path) into assignments
         from earlier in assignments.SkipLast(1)
-        let dropped = RulesIn(text.Text[earlier.Key.End..earlier.Key.ValueEnd], root).Except(TextsOf(At(root, earlier.Key.Path))).Count()
+        let dropped =
+            ParseRules(text.Text[earlier.Key.End..earlier.Key.ValueEnd], root).Except(TextsOf(FindByPath(root, earlier.Key.Path))).Count()
         where dropped > 0
         select $"{assignments.Key}: a later assignment drops {dropped} of the rules at {text.Lines[earlier.Line]}; "
             + "to keep them, append with +=";
@@ -25,14 +26,15 @@ internal static partial class ReplacedRules
     /// <summary>Returns one error for each block that loses an authentication rule.</summary>
     public static IEnumerable<ConfigError> FindErrors(ConfigText text, ConfigObject root)
     {
-        if (!Keyword().IsMatch(text.Text))
+        if (!AuthKeywordPattern().IsMatch(text.Text))
             yield break;
         foreach (var (key, line) in text.Statements())
         {
             if (key.Path is not ["ha", .., "rules"])
                 continue;
             var value = text.Text[key.End..key.ValueEnd];
-            var written = RulesIn(value, root).Where(rule => Keyword().Match(rule.TrimStart()) is { Success: true, Index: 0 }).ToArray();
+            var written = ParseRules(value, root).Where(rule => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 })
+                .ToArray();
             foreach (var block in written.Length == 0 ? [] : AffectedBlocks(root, key.Path))
             {
                 var rules = block.Find("rules");
@@ -51,18 +53,20 @@ internal static partial class ReplacedRules
     /// <summary>The block that contains a key and, if that holds defaults, the entries that override them.</summary>
     private static IEnumerable<ConfigObject> AffectedBlocks(ConfigObject root, ImmutableArray<string> path)
     {
-        var entries = path[1] is "frontend-defaults" or "backend-defaults" ? At(root, ["ha", path[1].Replace("-defaults", "s")]) : null;
+        var entries = path[1] is "frontend-defaults" or "backend-defaults"
+            ? FindByPath(root, ["ha", path[1].Replace("-defaults", "s")])
+            : null;
         return ((entries as ConfigObject)?.Fields ?? []).Select(entry => entry.Value)
-            .Where(entry => At(entry, ["rules"]) is not null)
-            .Append(At(root, path[..^1]))
+            .Where(entry => FindByPath(entry, ["rules"]) is not null)
+            .Append(FindByPath(root, path[..^1]))
             .OfType<ConfigObject>();
     }
 
     /// <summary>Parses one assignment alone, with its substitutions replaced by their final values.</summary>
-    private static IEnumerable<string> RulesIn(string value, ConfigObject root)
+    private static IEnumerable<string> ParseRules(string value, ConfigObject root)
     {
-        var resolved = Substitution().Replace(value, match => !match.Groups["path"].Success ? match.Value
-            : At(root, match.Groups["path"].Value.Split('.')) switch
+        var resolved = SubstitutionPattern().Replace(value, match => !match.Groups["path"].Success ? match.Value
+            : FindByPath(root, match.Groups["path"].Value.Split('.')) switch
             {
                 ConfigScalar scalar => JsonValue.Create(scalar.Text).ToJsonString(),
                 ConfigList list => $"[{string.Join(',', TextsOf(list).Select(text => JsonValue.Create(text).ToJsonString()))}]",
@@ -71,7 +75,7 @@ internal static partial class ReplacedRules
         return TextsOf(ConfigTree.Parse(new ConfigText($"rules {resolved}", [""], []), [])?.Find("rules"));
     }
 
-    private static ConfigValue? At(ConfigValue? start, IEnumerable<string> path) =>
+    private static ConfigValue? FindByPath(ConfigValue? start, IEnumerable<string> path) =>
         path.Aggregate(start, (value, name) => (value as ConfigObject)?.Find(name));
 
     private static IEnumerable<string> TextsOf(ConfigValue? value) => value switch
@@ -82,9 +86,9 @@ internal static partial class ReplacedRules
     };
 
     [GeneratedRegex(@"(?:basic|forward)[-_]auth\b")]
-    private static partial Regex Keyword();
+    private static partial Regex AuthKeywordPattern();
 
     // Comments and strings are matched only to skip them.
     [GeneratedRegex(""""(?:#|//).*|"""(?s:.*?)"""|"(?:\\.|[^"\\])*"|\$\{\??(?<path>[^}]*)\}"""")]
-    private static partial Regex Substitution();
+    private static partial Regex SubstitutionPattern();
 }

@@ -9,43 +9,44 @@ internal static class ResponseActions
     // The body must fit in one buffer together with the response headers.
     private const int MaxTextLength = 8000;
 
-    public static HttpAction? Deny(ActionCall call) => call.Arguments switch
+    public static HttpAction? ParseDeny(ActionSyntax call) => call.Arguments switch
     {
         [] => new HttpAction.Deny(403),
-        [_] or ["deny_status" or "status", _] => new HttpAction.Deny(ErrorStatus(call.Arguments[^1])),
+        [_] or ["deny_status" or "status", _] => new HttpAction.Deny(ParseErrorStatus(call.Arguments[^1])),
         _ => null,
     };
 
-    public static HttpAction? Redirect(ActionCall call) => call.Arguments switch
+    public static HttpAction? ParseRedirect(ActionSyntax call) => call.Arguments switch
     {
-        [var kind, var text] => new HttpAction.Redirect(302, Location(call, kind, text)),
+        [var kind, var text] => new HttpAction.Redirect(302, BuildLocation(call, kind, text)),
         [var kind, var text, "code", ("301" or "302" or "303" or "307" or "308") and var code] =>
-            new HttpAction.Redirect(int.Parse(code), Location(call, kind, text)),
+            new HttpAction.Redirect(int.Parse(code), BuildLocation(call, kind, text)),
         [_, _, "code", var code] => throw new FormatException($"{code}: the code must be 301, 302, 303, 307 or 308"),
-        [_, _, var word and not "code", ..] => throw RuleErrors.Unexpected(word, "code", "if", "unless"),
+        [_, _, var word and not "code", ..] => throw RuleErrors.UnexpectedWord(word, "code", "if", "unless"),
         _ => null,
     };
 
-    public static HttpAction? Return(ActionCall call)
+    public static HttpAction? ParseReturn(ActionSyntax call)
     {
         if (call.Arguments is not [var status, .. var rest])
             return null;
         var bodyWords = rest switch { [not "hdr", "file", not "hdr", ..] => 3, [not "hdr", _, ..] => 2, _ => 0 };
         var reply = new HttpAction.Return(
-            RuleTokenizer.ParseNumber(status, 200, 599), bodyWords > 0 ? ActionCall.Printable(rest[0]) : "text/plain", "");
+            RuleTokenizer.ParseNumber(status, 200, 599), bodyWords > 0 ? ActionSyntax.ValidatePrintable(rest[0]) : "text/plain", "");
         if (reply.Status == 304 || (reply.Status == 204 && bodyWords > 0))
             throw new FormatException($"{status}: return does not support 304, or 204 with a body");
         foreach (var field in rest.Skip(bodyWords).Chunk(3))
         {
             if (field is not ["hdr", var name, var text])
                 return null;
-            reply = reply with { Fields = $"{reply.Fields}{ActionCall.Header(name)}: {ActionCall.Printable(text)}\r\n" };
+            reply =
+                reply with { Fields = $"{reply.Fields}{ActionSyntax.ValidateHeader(name)}: {ActionSyntax.ValidatePrintable(text)}\r\n" };
         }
 
         switch (bodyWords)
         {
             case 3:
-                var content = ActionCall.ReadFile(rest[2], maxMegabytes: 1);
+                var content = ActionSyntax.ReadFile(rest[2], maxMegabytes: 1);
                 call.OnFile(rest[2]);
                 return new HttpAction.ReturnFile(reply, content);
             case 2 when rest[0] == "file":
@@ -58,16 +59,16 @@ internal static class ResponseActions
     }
 
     /// <exception cref="FormatException">There is no error page for the status.</exception>
-    public static int ErrorStatus(string text) =>
+    public static int ParseErrorStatus(string text) =>
         int.TryParse(text, out var status) && ErrorResponses.Statuses.Contains(status)
             ? status
             : throw new FormatException($"{text}: must be one of {string.Join(", ", ErrorResponses.Statuses)}");
 
-    private static string Location(ActionCall call, string kind, string text) => kind switch
+    private static string BuildLocation(ActionSyntax call, string kind, string text) => kind switch
     {
-        "location" => call.Template(text),
-        "prefix" => call.Template(text) + "%[uri]",
-        "scheme" => text is "http" or "https" ? $"{text}://%[host]%[uri]" : throw RuleErrors.Unexpected(text, "http", "https"),
-        _ => throw RuleErrors.Unexpected(kind, "location", "prefix", "scheme"),
+        "location" => call.ValidateTemplate(text),
+        "prefix" => call.ValidateTemplate(text) + "%[uri]",
+        "scheme" => text is "http" or "https" ? $"{text}://%[host]%[uri]" : throw RuleErrors.UnexpectedWord(text, "http", "https"),
+        _ => throw RuleErrors.UnexpectedWord(kind, "location", "prefix", "scheme"),
     };
 }

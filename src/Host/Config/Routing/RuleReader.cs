@@ -11,7 +11,7 @@ namespace HaActors.Host.Config.Routing;
 internal static class RuleReader
 {
     public static ImmutableArray<HttpRule> Read(Section section, string key, AclReader acls, RuleKind kind) =>
-        [.. section.List(key).Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>()];
+        [.. section.GetList(key).Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>()];
 
     /// <summary>Checks that a condition is available at a stage.</summary>
     /// <exception cref="FormatException">The condition is not available at this stage.</exception>
@@ -41,11 +41,11 @@ internal static class RuleReader
         var words = RuleTokenizer.Scan(line.Text);
         var at = RuleTokenizer.FindCondition(words);
         var action = ActionTable.Parse(
-            new ActionCall([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
+            new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
         var rule = new HttpRule(null, action) { Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false) };
         if (at == words.Length)
             return rule;
-        if (acls.Condition(line.Text[(words[at].Index + words[at].Length)..], line) is not { } when)
+        if (acls.ParseCondition(line.Text[(words[at].Index + words[at].Length)..], line) is not { } when)
             return null;
         foreach (var leaf in when.Leaves)
             ValidateConditionScope(leaf, kind);

@@ -17,7 +17,7 @@ internal static partial class RuleSecrets
     public static string Hide(string path, string line, bool onlyKnownSecrets)
     {
         var (shown, end) = (new StringBuilder(), 0);
-        foreach (var span in Find(path, line, onlyKnownSecrets).OrderBy(span => span.Start.Value))
+        foreach (var span in FindSecrets(path, line, onlyKnownSecrets).OrderBy(span => span.Start.Value))
         {
             if (span.Start.Value >= end)
                 shown.Append(line[end..span.Start]).Append(Secrets.Hidden);
@@ -29,32 +29,33 @@ internal static partial class RuleSecrets
 
     /// <summary>Removes the line's credentials from an error message about it, which may quote an invalid pattern.</summary>
     public static string HideInMessage(string path, string line, string message) =>
-        Find(path, line, onlyKnownSecrets: false)
+        FindSecrets(path, line, onlyKnownSecrets: false)
             .SelectMany(span => RuleTokenizer.Split(line[span]) ?? [line[span].Trim('"', '\'')])
             .Where(word => word.Length > 3)
             .Aggregate(message, (text, word) => text.Replace(word, Secrets.Hidden, StringComparison.Ordinal));
 
-    private static IEnumerable<Range> Find(string path, string line, bool onlyKnownSecrets)
+    private static IEnumerable<Range> FindSecrets(string path, string line, bool onlyKnownSecrets)
     {
-        if (ListPath().Match(path) is not { Success: true } list)
+        if (ListPathPattern().Match(path) is not { Success: true } list)
             return [];
         var words = RuleTokenizer.Scan(line);
         if (words.Length < 2)
             return [];
         return list.Groups["acl"].Success
-            ? InAcl(words, onlyKnownSecrets)
-            : list.Groups["condition"].Success ? InCondition(words, onlyKnownSecrets)
-            : InRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success).Concat(InCondition(words, onlyKnownSecrets));
+            ? FindInAcl(words, onlyKnownSecrets)
+            : list.Groups["condition"].Success ? FindInCondition(words, onlyKnownSecrets)
+            : FindInRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success)
+                .Concat(FindInCondition(words, onlyKnownSecrets));
     }
 
     // Also finds conditions whose braces are missing or misplaced, because an error message would quote them.
-    private static IEnumerable<Range> InCondition(Match[] words, bool onlyKnownSecrets) =>
+    private static IEnumerable<Range> FindInCondition(Match[] words, bool onlyKnownSecrets) =>
         from start in Enumerable.Range(0, words.Length)
-        where SecretCondition().IsMatch(words[start].Value) || (start > 0 && RuleTokenizer.OpensBrace(words[start - 1]))
-        from span in InAcl([.. words[start..].TakeWhile(word => !RuleTokenizer.ClosesBrace(word))], onlyKnownSecrets)
+        where SecretConditionPattern().IsMatch(words[start].Value) || (start > 0 && RuleTokenizer.OpensBrace(words[start - 1]))
+        from span in FindInAcl([.. words[start..].TakeWhile(word => !RuleTokenizer.ClosesBrace(word))], onlyKnownSecrets)
         select span;
 
-    private static IEnumerable<Range> InAcl(Match[] words, bool onlyKnownSecrets)
+    private static IEnumerable<Range> FindInAcl(Match[] words, bool onlyKnownSecrets)
     {
         var values = words.Skip(1).SkipWhile((word, before) => word.Value is "-i" or "-M" or "-m" || words[before].Value == "-m").ToArray();
         if (values is [] or [{ Value: "-f" }, _])
@@ -65,14 +66,14 @@ internal static partial class RuleSecrets
             return from value in values
                    let start = value.Value.IndexOf('=', StringComparison.Ordinal) + 1
                    where start > 0 && start < value.Length
-                   select (value.Index + start)..End(value);
+                   select (value.Index + start)..EndIndexOf(value);
         }
 
-        var isText = name is not null && !NumericCondition().IsMatch(fetch);
-        return isText && IsSecret(name!, onlyKnownSecrets) ? [values[0].Index..End(values[^1])] : [];
+        var isText = name is not null && !NumericConditionPattern().IsMatch(fetch);
+        return isText && IsSecret(name!, onlyKnownSecrets) ? [values[0].Index..EndIndexOf(values[^1])] : [];
     }
 
-    private static IEnumerable<Range> InRule(Match[] words, bool onlyKnownSecrets, bool isResponse)
+    private static IEnumerable<Range> FindInRule(Match[] words, bool onlyKnownSecrets, bool isResponse)
     {
         var action = words[..RuleTokenizer.FindCondition(words)];
         // The headers of a "return" action go to every client, so show their values unless the header name indicates a secret.
@@ -80,44 +81,44 @@ internal static partial class RuleSecrets
         {
             return from at in Enumerable.Range(0, Math.Max(action.Length - 2, 0))
                    where action[at].Value == "hdr" && IsSecret(action[at + 1].Value, onlyKnownSecrets: true)
-                   select action[at + 2].Index..End(action[at + 2]);
+                   select action[at + 2].Index..EndIndexOf(action[at + 2]);
         }
 
-        if (action is not [var verb, var name, var first, ..] || !NamedAction().IsMatch(verb.Value))
+        if (action is not [var verb, var name, var first, ..] || !NamedActionPattern().IsMatch(verb.Value))
             return [];
-        var isLiteral = !action[2..].All(word => SamplesOnly().IsMatch(word.Value));
-        return isLiteral && IsSecret(name.Value, onlyKnownSecrets || isResponse) ? [first.Index..End(action[^1])] : [];
+        var isLiteral = !action[2..].All(word => OnlyVariablesPattern().IsMatch(word.Value));
+        return isLiteral && IsSecret(name.Value, onlyKnownSecrets || isResponse) ? [first.Index..EndIndexOf(action[^1])] : [];
     }
 
     private static bool IsSecret(string name, bool onlyKnownSecrets) =>
-        !PublicName().IsMatch(name.Trim('"', '\'')) && (!onlyKnownSecrets || SecretName().IsMatch(name));
+        !PublicNamePattern().IsMatch(name.Trim('"', '\'')) && (!onlyKnownSecrets || SecretNamePattern().IsMatch(name));
 
-    private static int End(Match word) => word.Index + word.Length;
+    private static int EndIndexOf(Match word) => word.Index + word.Length;
 
     [GeneratedRegex(
         @"\.(?:(?<acl>acls\.[^\[]+)|(?<condition>if|monitor-fail|connection-rules)|(?<response>response-)?rules)(?:\[\d+\])?\z")]
-    private static partial Regex ListPath();
+    private static partial Regex ListPathPattern();
 
     [GeneratedRegex(@"^[!({]*(?:re[qs]\.)?(?:f?hdr|cook|var|url|query)[\w-]*\(")]
-    private static partial Regex SecretCondition();
+    private static partial Regex SecretConditionPattern();
 
     [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|percent|.*hdr[-_]cnt)\z")]
-    private static partial Regex NumericCondition();
+    private static partial Regex NumericConditionPattern();
 
     // Also matches misspelled actions, which an error message would quote.
     [GeneratedRegex(@"^(?:set|add|replace)[-_](?!path)|header")]
-    private static partial Regex NamedAction();
+    private static partial Regex NamedActionPattern();
 
     [GeneratedRegex("""^["']?(?:%\[[\w-]+(?:\([\w.-]+\))?(?:,(?:lower|upper|(?:field|word)\([^)]*\)|map\w*\([^,)]*\)))*\]\W?)+\z""")]
-    private static partial Regex SamplesOnly();
+    private static partial Regex OnlyVariablesPattern();
 
     [GeneratedRegex("auth|cookie|key|token|secret|pass|credential|signature|session|jwt", RegexOptions.IgnoreCase)]
-    private static partial Regex SecretName();
+    private static partial Regex SecretNamePattern();
 
     [GeneratedRegex(
         @"^(?:host|user-agent|accept(?:-.+)?|content-.+|cache-control|pragma|connection|upgrade|origin|referer|via|forwarded|range|expect"
         + @"|access-control-.+|sec-fetch-.+|www-authenticate|strict-transport-security|x-frame-options|x-real-ip|x-requested-with"
         + @"|x-forwarded-(?:for|host|port|prefix|proto|scheme|ssl))\z",
         RegexOptions.IgnoreCase)]
-    private static partial Regex PublicName();
+    private static partial Regex PublicNamePattern();
 }

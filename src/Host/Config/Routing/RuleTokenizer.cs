@@ -12,7 +12,7 @@ internal static partial class RuleTokenizer
         Scan(line) is var words && words.Any(word => word.Groups["open"].Success) ? null : [.. words.Select(TextOf)];
 
     /// <summary>The words as written, with their quotes and positions. An unclosed quote extends to the end.</summary>
-    public static Match[] Scan(string line) => Word().Matches(line).ToArray();
+    public static Match[] Scan(string line) => WordPattern().Matches(line).ToArray();
 
     /// <summary>A word without its quotes.</summary>
     public static string TextOf(Match word) => string.Concat(word.Groups["text"].Captures.Select(part => part.Value));
@@ -57,5 +57,5 @@ internal static partial class RuleTokenizer
     }
 
     [GeneratedRegex("""(?:"(?<text>[^"]*)(?:"|(?<open>\z))|'(?<text>[^']*)(?:'|(?<open>\z))|(?<text>[^ \t"']+))+""")]
-    private static partial Regex Word();
+    private static partial Regex WordPattern();
 }

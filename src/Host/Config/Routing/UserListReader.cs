@@ -8,17 +8,18 @@ namespace HaActors.Host.Config.Routing;
 internal static class UserListReader
 {
     public static Dictionary<string, UserList> Read(Section ha) =>
-        ha.Entries("userlists").ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
+        ha.GetEntries("userlists").ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
 
     /// <summary>Adds the users of an htpasswd file to a dictionary, and returns that. An empty file admits no user.</summary>
     /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
     public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
     {
-        var lines = FileText.Decode(ActionCall.ReadFile(file, maxMegabytes: 4).AsSpan(), out _).Split('\n', StringSplitOptions.TrimEntries);
+        var lines =
+            FileText.Decode(ActionSyntax.ReadFile(file, maxMegabytes: 4).AsSpan(), out _).Split('\n', StringSplitOptions.TrimEntries);
         onFile(file);
         foreach (var (index, line) in lines.Index())
         {
-            if (line is [not '#', ..] && Add(hashes, line) is { } error)
+            if (line is [not '#', ..] && AddUser(hashes, line) is { } error)
                 throw new FormatException($"line {index + 1} of {file}: {error}");
         }
 
@@ -31,20 +32,20 @@ internal static class UserListReader
         var (hasUsers, hasFile) = (section.Find("users") is not null, section.Find("file") is not null);
         if (!hasUsers && !hasFile)
             reading.Fail(section.Path, null, "must have users, a file or both", section.Source);
-        foreach (var user in hasUsers ? section.List("users") : [])
+        foreach (var user in hasUsers ? section.GetList("users") : [])
         {
-            if (Add(hashes, user.Text) is { } error)
+            if (AddUser(hashes, user.Text) is { } error)
                 reading.Fail(user, error);
         }
 
-        if (hasFile && section.Scalar("file") is { } file)
-            RuleErrors.Catch(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordFile(file.Path, read)));
-        section.RejectUnknown();
+        if (hasFile && section.GetScalar("file") is { } file)
+            RuleErrors.ParseOrReport(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordFile(file.Path, read)));
+        section.RejectUnknownKeys();
         return new UserList(hashes);
     }
 
     /// <returns>The error, or null.</returns>
-    private static string? Add(Dictionary<string, string> hashes, string entry)
+    private static string? AddUser(Dictionary<string, string> hashes, string entry)
     {
         // nginx allows a comment as a third field.
         if (entry.Split(':') is not [{ Length: > 0 and <= 255 } name, var hash, ..] || name.Any(char.IsControl) || name != name.Trim())

@@ -52,7 +52,7 @@ internal static class ConfigTree
                 return null;
             }
 
-            var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", Origin.Of(text));
+            var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", KeyOrigin.From(text));
             return errors.Count == 0 ? tree : null;
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
@@ -62,7 +62,7 @@ internal static class ConfigTree
             errors.Add(SyntaxError(text, (e as HoconParserException)?.LineNumber ?? 0, e.Message.Split(" At path '")[0]));
             return null;
         }
-        catch (Exception e) when (e is not OutOfMemoryException && !VersionLines.IsOwn("Hocon.Configuration"))
+        catch (Exception e) when (e is not OutOfMemoryException && !VersionInfo.IsEmbedded("Hocon.Configuration"))
         {
             // Hocon 2.0.4 fails with arbitrary exceptions on some malformed texts, such as one that ends with '['.
             errors.Add(SyntaxError(text, 0, $"the parser failed with {e.GetType().Name}"));
@@ -75,27 +75,27 @@ internal static class ConfigTree
     {
         var source = text.Lines.Length == 0 ? "" : text.Lines[Math.Clamp(line, 1, text.Lines.Length) - 1];
         var written = text.Text.Split('\n').ElementAtOrDefault(Math.Max(line, 1) - 1) ?? "";
-        var cause = TypoHints.ForLine(written) is { Length: > 0 } likely ? likely : MissingBraceHint.Find(text);
+        var cause = TypoHints.FindLineHint(written) is { Length: > 0 } likely ? likely : MissingBraceHint.Find(text);
         return new ConfigError("", null, $"invalid HOCON: {message.ReplaceLineEndings(" ")}{cause}", source);
     }
 
     /// <summary>The file and line where a key was last set, with the same for its child keys.</summary>
-    private sealed class Origin
+    private sealed class KeyOrigin
     {
-        private Dictionary<string, Origin>? _children;
+        private Dictionary<string, KeyOrigin>? _children;
 
         public string? Source { get; private set; }
 
         /// <summary>Builds the tree and returns its root.</summary>
-        public static Origin Of(ConfigText text)
+        public static KeyOrigin From(ConfigText text)
         {
-            var root = new Origin();
+            var root = new KeyOrigin();
             foreach (var (statement, line) in text.Statements())
             {
                 var origin = root;
                 foreach (var key in statement.Path)
                 {
-                    origin = origin.Child(key) ?? ((origin._children ??= [])[key] = new Origin());
+                    origin = origin.FindChild(key) ?? ((origin._children ??= [])[key] = new KeyOrigin());
                     origin.Source = text.Lines[line];
                 }
             }
@@ -103,13 +103,13 @@ internal static class ConfigTree
             return root;
         }
 
-        public Origin? Child(string key) => _children?.GetValueOrDefault(key);
+        public KeyOrigin? FindChild(string key) => _children?.GetValueOrDefault(key);
     }
 
     /// <param name="start">The source reported for values without a known origin.</param>
     private sealed class Builder(string start, ICollection<ConfigError> errors)
     {
-        public ConfigValue Build(HoconValue value, string path, Origin? origin)
+        public ConfigValue Build(HoconValue value, string path, KeyOrigin? origin)
         {
             var source = origin?.Source ?? start;
             return value.Type switch
@@ -118,7 +118,7 @@ internal static class ConfigTree
                 [
                     .. value.GetObject()
                         .Where(f => !IsNull(f.Value.Value))
-                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, Join(path, f.Key), origin?.Child(f.Key)))),
+                        .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, JoinPath(path, f.Key), origin?.FindChild(f.Key)))),
                 ]),
                 HoconType.Array => new ConfigList(path, source,
                     [.. value.GetArray().Select((item, i) => Build(item, $"{path}[{i}]", origin))]),
@@ -138,6 +138,6 @@ internal static class ConfigTree
         /// <summary><c>key = null</c> unsets the key.</summary>
         private static bool IsNull(HoconValue value) => value.Type == HoconType.String && value.GetString() is null;
 
-        private static string Join(string path, string key) => path.Length == 0 ? key : $"{path}.{key}";
+        private static string JoinPath(string path, string key) => path.Length == 0 ? key : $"{path}.{key}";
     }
 }

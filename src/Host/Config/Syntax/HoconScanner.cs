@@ -53,27 +53,27 @@ internal sealed class HoconScanner
     /// </summary>
     public int? FirstReserved { get; private set; }
 
-    public static IEnumerable<HoconStatement> Includes(string text) =>
+    public static IEnumerable<HoconStatement> FindIncludes(string text) =>
         text.Contains(Include, StringComparison.Ordinal) ? Scan(text).Statements.Where(statement => statement.Include is not null) : [];
 
     public static HoconScanner Scan(string text)
     {
         var scanner = new HoconScanner(text);
         while (scanner._position < text.Length)
-            scanner.Step();
+            scanner.ScanNext();
         return scanner;
     }
 
     private char Current => _position < _text.Length ? _text[_position] : '\n';
 
-    private void Step()
+    private void ScanNext()
     {
         if (SkipComment() || char.IsWhiteSpace(Current) && Advance() || Current == ',' && Advance())
             return;
         switch (Current)
         {
             case '{': // the braces that may enclose a whole file
-                Enter(_objects.Peek());
+                EnterObject(_objects.Peek());
                 break;
             case '}':
                 if (_objects.Count > 1)
@@ -81,14 +81,14 @@ internal sealed class HoconScanner
                 _position++;
                 break;
             default:
-                if (!TryInclude())
-                    Key();
+                if (!TryScanInclude())
+                    ScanKey();
                 break;
         }
     }
 
     /// <summary>Enters an object. Stops scanning if the nesting is too deep.</summary>
-    private void Enter(ImmutableArray<string> path)
+    private void EnterObject(ImmutableArray<string> path)
     {
         _objects.Push(path);
         _position++;
@@ -101,7 +101,7 @@ internal sealed class HoconScanner
             (NestsTooDeep, _position) = (true, _text.Length);
     }
 
-    private bool TryInclude()
+    private bool TryScanInclude()
     {
         if (string.CompareOrdinal(_text, _position, Include, 0, Include.Length) != 0)
             return false;
@@ -116,7 +116,7 @@ internal sealed class HoconScanner
             return false;
         }
 
-        var target = Quoted();
+        var target = ScanQuotedString();
         while (Current is ')' or ' ')
             _position++;
         var namesFile = wrapper.Replace("required(", "").Trim() is "" or "file(";
@@ -124,7 +124,7 @@ internal sealed class HoconScanner
         return true;
     }
 
-    private void Key()
+    private void ScanKey()
     {
         var start = _position;
         var path = _objects.Peek();
@@ -134,7 +134,7 @@ internal sealed class HoconScanner
         {
             isPlain &= Current is not ('.' or '+');
             if (Current == '"')
-                _word.Append(Quoted());
+                _word.Append(ScanQuotedString());
             else if (Current == '.')
                 EndWord();
             else if (Current is ' ' or '\t' or '+')
@@ -147,7 +147,7 @@ internal sealed class HoconScanner
         path = path.Add(_word.ToString());
         if (Current is '=' or ':')
             _position++;
-        isPlain &= Value(path);
+        isPlain &= ScanValue(path);
         _found.Add(new HoconStatement(path, start, end, null, isPlain) { ValueEnd = Math.Min(_position, _text.Length) });
 
         void EndWord()
@@ -161,7 +161,7 @@ internal sealed class HoconScanner
 
     /// <summary>Skips a value; an object in it is entered, so that its keys are found as well.</summary>
     /// <returns>True if the value contains neither an object to merge nor a substitution.</returns>
-    private bool Value(ImmutableArray<string> path)
+    private bool ScanValue(ImmutableArray<string> path)
     {
         var depth = 0;
         var objects = 0;
@@ -173,14 +173,14 @@ internal sealed class HoconScanner
             switch (Current)
             {
                 case '"':
-                    Quoted();
+                    ScanQuotedString();
                     continue;
                 case '$' when _position + 1 < _text.Length && _text[_position + 1] == '{':
                     _position = Math.Max(_text.IndexOf('}', _position), _position) + 1;
                     isPlain = false;
                     continue;
                 case '{' when depth == 0:
-                    Enter(path);
+                    EnterObject(path);
                     return false;
                 case '[' or '{':
                     CheckDepth(++depth);
@@ -204,7 +204,7 @@ internal sealed class HoconScanner
     }
 
     /// <summary>Reads a string with one or three quotes and leaves the position after it.</summary>
-    private string Quoted()
+    private string ScanQuotedString()
     {
         var fence = string.CompareOrdinal(_text, _position, "\"\"\"", 0, 3) == 0 ? "\"\"\"" : "\"";
         var start = _position + fence.Length;

@@ -13,7 +13,7 @@ internal static partial class MissingBraceHint
     {
         var open = new Stack<int>();
         var guess = "";
-        foreach (var brace in Token().Matches(text.Text).Where(token => token.Value is "{" or "}").Select(token => token.Index))
+        foreach (var brace in TokenPattern().Matches(text.Text).Where(token => token.Value is "{" or "}").Select(token => token.Index))
         {
             if (text.Text[brace] == '{')
                 open.Push(brace);
@@ -40,5 +40,5 @@ internal static partial class MissingBraceHint
 
     /// <summary>Matches braces, and the strings and comments in which braces do not count.</summary>
     [GeneratedRegex("\"\"\"[\\s\\S]*?\"\"\"|\"(?:\\\\.|[^\"\\\\\\n])*\"|(?:#|//).*|[{}]")]
-    private static partial Regex Token();
+    private static partial Regex TokenPattern();
 }

@@ -18,25 +18,25 @@ internal static partial class AcmeReader
     /// <summary>Returns null if the block has no valid names.</summary>
     public static AcmeSettings? Read(Section section)
     {
-        var challenge = section.Matching("challenge", ChallengeType(), "must be one of: auto, http-01, tls-alpn-01, dns-01");
-        ImmutableArray<string> dnsProgram = [.. NotifyReader.Program(section, "dns-program")];
+        var challenge = section.GetMatchingText("challenge", ChallengeTypePattern(), "must be one of: auto, http-01, tls-alpn-01, dns-01");
+        ImmutableArray<string> dnsProgram = [.. NotifyReader.ReadProgram(section, "dns-program")];
         var automatic = dnsProgram.IsEmpty ? "" : AcmeSettings.Dns01;
-        var settings = new AcmeSettings(ReadNames(section, allowsWildcards: !dnsProgram.IsEmpty), section.Text("directory"))
+        var settings = new AcmeSettings(ReadNames(section, allowsWildcards: !dnsProgram.IsEmpty), section.GetText("directory"))
         {
-            Email = section.Matching("email", EmailOrEmpty(), "must be one email address, in quotes, or empty"),
-            TrustedRoots = ReadRoots(section),
-            UsesRsa = section.Choice("key-type", IsRsa),
+            Email = section.GetMatchingText("email", EmailOrEmptyPattern(), "must be one email address, in quotes, or empty"),
+            TrustedRoots = ReadRootCertificates(section),
+            UsesRsa = section.GetChoice("key-type", IsRsa),
             Challenge = challenge == "auto" ? automatic : challenge,
-            EabKeyId = section.Text("eab-key-id"),
-            EabSecret = section.Text("eab-secret") is { Length: > 0 } secret ? new Password(secret) : null,
+            EabKeyId = section.GetText("eab-key-id"),
+            EabSecret = section.GetText("eab-secret") is { Length: > 0 } secret ? new Password(secret) : null,
             DnsProgram = dnsProgram,
-            DnsWait = section.Duration("dns-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
-            ExportFolder = Path.TrimEndingDirectorySeparator(section.Text("export")),
-            Notify = [.. NotifyReader.Program(section, "notify")],
-            ProgramTimeout = section.Duration("program-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
+            DnsWait = section.GetDuration("dns-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
+            ExportFolder = Path.TrimEndingDirectorySeparator(section.GetText("export")),
+            Notify = [.. NotifyReader.ReadProgram(section, "notify")],
+            ProgramTimeout = section.GetDuration("program-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
             User = ScriptUserReader.Read(section),
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         Require("directory", IsHttpsUrl(settings.Directory), "must be an https URL without a user name, in quotes");
         Require("eab-secret", Base64Url.IsValid(settings.EabSecret?.Text), "must be in base64url, as the CA provides it");
         Require("export", settings.ExportFolder is "" or ['/', ..], "must be the absolute path of a folder, or empty");
@@ -63,7 +63,7 @@ internal static partial class AcmeReader
     private static ImmutableArray<string> ReadNames(Section section, bool allowsWildcards)
     {
         var names = new List<string>();
-        foreach (var value in section.List("names"))
+        foreach (var value in section.GetList("names"))
         {
             var name = value.Text.ToLowerInvariant();
             if (!IsDnsName(name))
@@ -81,23 +81,26 @@ internal static partial class AcmeReader
         return [.. names];
     }
 
-    private static bool IsDnsName(string name) => name.Length <= 253 && DnsName().IsMatch(name);
+    private static bool IsDnsName(string name) => name.Length <= 253 && DnsNamePattern().IsMatch(name);
 
-    private static string ReadRoots(Section section)
+    private static string ReadRootCertificates(Section section)
     {
-        if (section.Scalar("ca-file") is not { Text.Length: > 0 } file || PemFile.Certificates(section.Reading, file) is not { } roots)
+        if (section.GetScalar("ca-file") is not { Text.Length: > 0 } file
+            || PemFile.ReadCertificates(section.Reading, file) is not { } roots)
+        {
             return "";
+        }
         section.Reading.RecordFile(file.Path, file.Text);
         return roots.ExportCertificatePems();
     }
 
     // The last label starts with a letter, which excludes IPv4 addresses.
     [GeneratedRegex(@"^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?\z")]
-    private static partial Regex DnsName();
+    private static partial Regex DnsNamePattern();
 
     [GeneratedRegex(@"^(auto|http-01|tls-alpn-01|dns-01)\z")]
-    private static partial Regex ChallengeType();
+    private static partial Regex ChallengeTypePattern();
 
     [GeneratedRegex(@"^([^\s@,?:<>]+@[\w.-]+)?\z")]
-    private static partial Regex EmailOrEmpty();
+    private static partial Regex EmailOrEmptyPattern();
 }

@@ -18,27 +18,27 @@ internal static class BindTlsReader
     /// <param name="http">True in mode http.</param>
     public static TlsBindSettings? Read(Section section, bool http)
     {
-        var files = section.List("certificates").SelectMany(file => CertificateFiles.Expand(section.Reading, file)).ToArray();
+        var files = section.GetList("certificates").SelectMany(file => CertificateFiles.Expand(section.Reading, file)).ToArray();
         var key = CertificateFiles.ReadKey(section, files.Length);
-        var acme = AcmeReader.Read(section.Sub("acme"));
+        var acme = AcmeReader.Read(section.GetSection("acme"));
         // The default ALPN list is for mode http. In mode tcp, the operator must specify the servers' protocols.
-        var protocols = !http && ReferenceConf.IsDefault(section.Find("alpn")) ? [] : Protocols(section);
-        var minimum = section.Choice("min-version", Versions);
+        var protocols = !http && ReferenceConf.IsDefault(section.Find("alpn")) ? [] : ReadAlpnProtocols(section);
+        var minimum = section.GetChoice("min-version", Versions);
         var auth = ClientAuthReader.ReadDefault(section);
         var settings = new TlsBindSettings([], protocols, minimum, auth.CaFile, auth.IsRequired)
         {
             ClientCrlFile = auth.CrlFile,
             ClientAuthByName = ClientAuthReader.ReadNamed(section),
             Algorithms = TlsAlgorithmReader.Read(section),
-            PrefersClientCiphers = section.Flag("prefer-client-ciphers"),
-            StrictSni = section.Flag("strict-sni"),
-            UsesTickets = section.Flag("tickets"),
+            PrefersClientCiphers = section.GetBool("prefer-client-ciphers"),
+            StrictSni = section.GetBool("strict-sni"),
+            UsesTickets = section.GetBool("tickets"),
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         if (files.Length == 0 && acme is null)
         {
             const string rule = "needs certificates: without them the frontend does not use TLS";
-            if (section.Scalar("client-ca") is { Text.Length: > 0 } ca)
+            if (section.GetScalar("client-ca") is { Text.Length: > 0 } ca)
                 section.Reading.Fail(ca, rule);
             else if (!settings.ClientAuthByName.IsEmpty)
                 section.Reading.Fail(section.Find("client-auth")!, rule);
@@ -49,13 +49,13 @@ internal static class BindTlsReader
             .OfType<TlsCertificate>().ToImmutableArray();
         if (certificates.Length < files.Length)
             return null;
-        return settings with { Certificates = acme is null ? certificates : certificates.Add(CertificateFactory.Placeholder(acme)) };
+        return settings with { Certificates = acme is null ? certificates : certificates.Add(CertificateFactory.CreatePlaceholder(acme)) };
     }
 
     /// <summary>Reads <c>alpn</c>, in order of preference.</summary>
-    public static ImmutableArray<string> Protocols(Section section)
+    public static ImmutableArray<string> ReadAlpnProtocols(Section section)
     {
-        var protocols = section.List("alpn");
+        var protocols = section.GetList("alpn");
         foreach (var protocol in protocols.Where(protocol =>
             protocol.Text.Length is 0 or > MaxProtocolLength || !Ascii.IsValid(protocol.Text)))
         {
@@ -66,5 +66,5 @@ internal static class BindTlsReader
     }
 
     /// <summary>Hashes file content to detect changes.</summary>
-    public static string Fingerprint(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    public static string FingerprintOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 }

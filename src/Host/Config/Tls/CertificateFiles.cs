@@ -22,9 +22,9 @@ internal static class CertificateFiles
             return [file];
         try
         {
-            var inside = CertbotChainIn(file.Text) is { } chain ? [chain] : Directory.GetFiles(file.Text, "*.pem");
+            var inside = FindCertbotChain(file.Text) is { } chain ? [chain] : Directory.GetFiles(file.Text, "*.pem");
             if (inside.Length == 0)
-                inside = [.. Directory.GetDirectories(file.Text).Select(CertbotChainIn).OfType<string>()];
+                inside = [.. Directory.GetDirectories(file.Text).Select(FindCertbotChain).OfType<string>()];
             if (inside.Length == 0)
                 reading.Fail(file, $"must contain at least one *.pem file, or folders with {CertbotChain} and {CertbotKey}");
             return inside.Order(StringComparer.Ordinal).Select(name => file with { Text = name });
@@ -41,14 +41,14 @@ internal static class CertificateFiles
     /// <param name="isPartOfConfiguration">Whether a reload treats a renewed file as a configuration change.</param>
     public static TlsCertificate? Load(ConfigReadContext reading, ConfigScalar file, ConfigScalar? key, bool isPartOfConfiguration = true)
     {
-        if (PemFile.Certificates(reading, file) is not { } chain || PemFile.Text(reading, file) is not { } text)
+        if (PemFile.ReadCertificates(reading, file) is not { } chain || PemFile.ReadText(reading, file) is not { } text)
             return null;
         if (text.AsSpan().Count("-----BEGIN CERTIFICATE-----") > text.AsSpan().Count("-----END CERTIFICATE-----"))
             return Fail(file, $"is truncated after certificate {chain.Count}");
-        key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : KeyNextTo(file);
+        key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : FindAdjacentKeyFile(file);
         if (key is null)
             return Fail(file, $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; name its file with key");
-        if (PemFile.Text(reading, key) is not { } keyText)
+        if (PemFile.ReadText(reading, key) is not { } keyText)
             return null;
         if (PemFile.ValidateKey(keyText) is { } error)
             return Fail(key, error);
@@ -74,7 +74,7 @@ internal static class CertificateFiles
     /// <summary>Reads a block's <c>key</c>, which belongs to its only certificate. Returns null if it is not set.</summary>
     public static ConfigScalar? ReadKey(Section section, int certificates)
     {
-        if (section.Scalar("key") is not { Text.Length: > 0 } key)
+        if (section.GetScalar("key") is not { Text.Length: > 0 } key)
             return null;
         if (certificates == 1)
             return key;
@@ -99,16 +99,16 @@ internal static class CertificateFiles
     {
         return certificate.Pem is { } pem && TextOf(certificate.ChainFile) == pem.Chain && TextOf(certificate.KeyFile) == pem.Key;
 
-        static string? TextOf(string file) => PemFile.Text(new ConfigReadContext(), new ConfigScalar("", "", file));
+        static string? TextOf(string file) => PemFile.ReadText(new ConfigReadContext(), new ConfigScalar("", "", file));
     }
 
-    private static string? CertbotChainIn(string folder) =>
+    private static string? FindCertbotChain(string folder) =>
         Path.Combine(folder, CertbotChain) is var chain && File.Exists(chain) && File.Exists(Path.Combine(folder, CertbotKey))
             ? chain
             : null;
 
     // Looks for the key file next to the chain. The first two names follow HAProxy's ssl-load-extra-files and ssl-load-extra-del-ext.
-    private static ConfigScalar? KeyNextTo(ConfigScalar chain)
+    private static ConfigScalar? FindAdjacentKeyFile(ConfigScalar chain)
     {
         string[] candidates =
             [$"{chain.Text}.key", Path.ChangeExtension(chain.Text, "key"), Path.Combine(Path.GetDirectoryName(chain.Text)!, CertbotKey)];

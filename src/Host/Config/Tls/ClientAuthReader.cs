@@ -13,14 +13,14 @@ internal static class ClientAuthReader
     private const string MissingCaRule = "must be set here or in tls, unless client-verify = none";
 
     // HAProxy's values for `verify` on a bind line.
-    private static readonly Dictionary<string, Verify> Modes = new()
+    private static readonly Dictionary<string, VerifyMode> Modes = new()
     {
-        ["required"] = Verify.Required,
-        ["optional"] = Verify.Optional,
-        ["none"] = Verify.None,
+        ["required"] = VerifyMode.Required,
+        ["optional"] = VerifyMode.Optional,
+        ["none"] = VerifyMode.None,
     };
 
-    private enum Verify
+    private enum VerifyMode
     {
         Required,
         Optional,
@@ -30,11 +30,11 @@ internal static class ClientAuthReader
     /// <summary>The authentication for names that no entry of <c>client-auth</c> lists.</summary>
     public static ClientAuthSettings ReadDefault(Section tls)
     {
-        var verify = tls.Choice("client-verify", Modes);
+        var verify = tls.GetChoice("client-verify", Modes);
         var (ca, crl) = Files(tls);
         if (ca is null && crl is not null)
-            tls.Reading.Fail(tls.Scalar("client-crl")!, "needs client-ca: without it clients are not asked for a certificate");
-        return Settings(verify, ca, crl);
+            tls.Reading.Fail(tls.GetScalar("client-crl")!, "needs client-ca: without it clients are not asked for a certificate");
+        return CreateSettings(verify, ca, crl);
     }
 
     /// <summary>
@@ -44,25 +44,25 @@ internal static class ClientAuthReader
     {
         var entries = ImmutableArray.CreateBuilder<NamedClientAuth>();
         var seen = new HashSet<string>();
-        foreach (var (_, block) in tls.Entries("client-auth"))
+        foreach (var (_, block) in tls.GetEntries("client-auth"))
         {
             var entry = tls.DefaultsFor(block);
             // client-verify is not inherited: an entry exists to protect its host names, even if the tls block has "none" or "optional".
-            var verify = entry.Own("client-verify") is null ? Verify.Required : entry.Choice("client-verify", Modes);
+            var verify = entry.FindOwn("client-verify") is null ? VerifyMode.Required : entry.GetChoice("client-verify", Modes);
             var (ca, crl) = Files(entry);
-            if (ca is null && verify != Verify.None)
+            if (ca is null && verify != VerifyMode.None)
                 entry.Reading.Fail($"{entry.Path}.client-ca", null, MissingCaRule, entry.Source);
-            entries.Add(new NamedClientAuth(ServerNames(entry, seen), Settings(verify, ca, crl)));
-            entry.RejectUnknown();
+            entries.Add(new NamedClientAuth(ReadServerNames(entry, seen), CreateSettings(verify, ca, crl)));
+            entry.RejectUnknownKeys();
         }
 
         return entries.ToImmutable();
     }
 
     /// <summary>Validates a CRL file and records its content as part of the configuration. Returns null if the key is empty.</summary>
-    public static string? CrlFile(Section section, string key)
+    public static string? ReadCrlFile(Section section, string key)
     {
-        if (section.Scalar(key) is not { Text.Length: > 0 } file)
+        if (section.GetScalar(key) is not { Text.Length: > 0 } file)
             return null;
         if (!File.Exists(file.Text) || SizeOf(file.Text) is 0 or > MaxCrlFileSize)
             section.Reading.Fail(file, $"must be an existing file of revocation lists, at most {MaxCrlFileSize >> 20} MB");
@@ -81,20 +81,20 @@ internal static class ClientAuthReader
             ? target.Length
             : 0;
 
-    private static ClientAuthSettings Settings(Verify verify, string? ca, string? crl) =>
-        verify == Verify.None ? new(null, IsRequired: false) : new(ca, verify == Verify.Required, crl);
+    private static ClientAuthSettings CreateSettings(VerifyMode verify, string? ca, string? crl) =>
+        verify == VerifyMode.None ? new(null, IsRequired: false) : new(ca, verify == VerifyMode.Required, crl);
 
     private static (string? Ca, string? Crl) Files(Section section)
     {
-        var ca = section.Scalar("client-ca") is { Text.Length: > 0 } file ? file : null;
-        if (ca is not null && PemFile.Certificates(section.Reading, ca) is not null)
-            section.Reading.RecordFingerprint(ca.Path, BindTlsReader.Fingerprint(PemFile.Text(section.Reading, ca) ?? ""), ca.Text);
-        return (ca?.Text, CrlFile(section, "client-crl"));
+        var ca = section.GetScalar("client-ca") is { Text.Length: > 0 } file ? file : null;
+        if (ca is not null && PemFile.ReadCertificates(section.Reading, ca) is not null)
+            section.Reading.RecordFingerprint(ca.Path, BindTlsReader.FingerprintOf(PemFile.ReadText(section.Reading, ca) ?? ""), ca.Text);
+        return (ca?.Text, ReadCrlFile(section, "client-crl"));
     }
 
-    private static ImmutableArray<string> ServerNames(Section entry, HashSet<string> seen)
+    private static ImmutableArray<string> ReadServerNames(Section entry, HashSet<string> seen)
     {
-        var names = entry.List("names");
+        var names = entry.GetList("names");
         if (entry.Find("names") is ConfigList { Items.IsEmpty: true } empty)
             entry.Reading.Fail(empty, "must list at least one server name");
         foreach (var name in names)

@@ -9,30 +9,31 @@ internal static class ServerTlsReader
     /// <summary>Returns null if connections to the servers do not use TLS.</summary>
     public static TlsServerSettings? Read(Section section)
     {
-        var isEnabled = section.Flag("enabled");
+        var isEnabled = section.GetBool("enabled");
         var trust = TlsReader.ReadVerification(section);
-        var certificate = section.Scalar("certificate");
+        var certificate = section.GetScalar("certificate");
         var key = CertificateFiles.ReadKey(section, certificate is { Text.Length: > 0 } ? 1 : 0);
-        var crlFile = ClientAuthReader.CrlFile(section, "crl-file");
+        var crlFile = ClientAuthReader.ReadCrlFile(section, "crl-file");
         if (crlFile is not null && isEnabled && !trust.Verify)
-            section.Reading.Fail(section.Scalar("crl-file")!, "needs verify = required");
+            section.Reading.Fail(section.GetScalar("crl-file")!, "needs verify = required");
         var settings = new TlsServerSettings(trust.Sni, trust.Verify, trust.CaFile)
         {
-            Protocols = BindTlsReader.Protocols(section),
-            Minimum = section.Choice("min-version", BindTlsReader.Versions),
+            Protocols = BindTlsReader.ReadAlpnProtocols(section),
+            Minimum = section.GetChoice("min-version", BindTlsReader.Versions),
             Certificate = certificate is { Text.Length: > 0 } ? CertificateFiles.Load(section.Reading, certificate, key) : null,
             Algorithms = TlsAlgorithmReader.Read(section),
             CrlFile = crlFile,
-            CaFingerprint = (isEnabled && trust.CaFile is not null ? Fingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
+            CaFingerprint =
+                (isEnabled && trust.CaFile is not null ? ReadFingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return isEnabled ? settings : null;
     }
 
-    private static string Fingerprint(Section section)
+    private static string ReadFingerprint(Section section)
     {
-        var file = section.Scalar("ca-file")!;
-        var fingerprint = BindTlsReader.Fingerprint(PemFile.Text(section.Reading, file) ?? "");
+        var file = section.GetScalar("ca-file")!;
+        var fingerprint = BindTlsReader.FingerprintOf(PemFile.ReadText(section.Reading, file) ?? "");
         section.Reading.RecordFingerprint(file.Path, fingerprint, file.Text);
         return fingerprint;
     }

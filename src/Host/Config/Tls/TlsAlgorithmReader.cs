@@ -7,9 +7,9 @@ namespace HaActors.Host.Config.Tls;
 internal static class TlsAlgorithmReader
 {
     public static TlsAlgorithms Read(Section section) => new(
-        List(section, "ciphers", "a TLS 1.2 cipher; `openssl ciphers -v ALL` lists them"),
-        List(section, "ciphersuites", "a TLS 1.3 cipher suite; `openssl ciphers -s -tls1_3` lists them"),
-        List(section, "groups", "a key exchange group, such as X25519 or P-256"));
+        ReadAlgorithmList(section, "ciphers", "a TLS 1.2 cipher; `openssl ciphers -v ALL` lists them"),
+        ReadAlgorithmList(section, "ciphersuites", "a TLS 1.3 cipher suite; `openssl ciphers -s -tls1_3` lists them"),
+        ReadAlgorithmList(section, "groups", "a key exchange group, such as X25519 or P-256"));
 
     /// <summary>The names in a list in OpenSSL's syntax.</summary>
     public static string[] Split(string list) => list.Split([':', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
@@ -28,9 +28,9 @@ internal static class TlsAlgorithmReader
         _ => new TlsAlgorithms(Groups: list),
     });
 
-    private static string List(Section section, string key, string kind)
+    private static string ReadAlgorithmList(Section section, string key, string kind)
     {
-        var items = section.List(key);
+        var items = section.GetList(key);
         var list = string.Join(':', items.SelectMany(item => Split(item.Text)));
         // The defaults need no check, so a node without TLS never loads OpenSSL.
         if (list.Length == 0 || ReferenceConf.IsDefault(section.Find(key)))

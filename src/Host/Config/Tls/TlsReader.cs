@@ -19,21 +19,21 @@ internal static partial class TlsReader
     public static TlsSettings Read(Section section)
     {
         var (sni, verify, ca) = ReadVerification(section);
-        return new TlsSettings(sni, verify, ca, section.Duration("expiry-warning", TimeSpan.Zero, MaxExpiryWarning));
+        return new TlsSettings(sni, verify, ca, section.GetDuration("expiry-warning", TimeSpan.Zero, MaxExpiryWarning));
     }
 
     /// <summary>Reads how the server's certificate is verified.</summary>
     public static (string? Sni, bool Verify, string? CaFile) ReadVerification(Section section)
     {
-        var sni = section.Scalar("sni");
-        if (sni is not null && !Name().IsMatch(sni.Text))
+        var sni = section.GetScalar("sni");
+        if (sni is not null && !ServerNamePattern().IsMatch(sni.Text))
             section.Reading.Fail(sni, "must be a host name");
-        return (string.IsNullOrEmpty(sni?.Text) ? null : sni.Text, section.Choice("verify", Verify), CaFile(section));
+        return (string.IsNullOrEmpty(sni?.Text) ? null : sni.Text, section.GetChoice("verify", Verify), ReadCaFile(section));
     }
 
-    private static string? CaFile(Section section)
+    private static string? ReadCaFile(Section section)
     {
-        if (section.Scalar("ca-file") is not { Text.Length: > 0 } file)
+        if (section.GetScalar("ca-file") is not { Text.Length: > 0 } file)
             return null;
         try
         {
@@ -54,5 +54,5 @@ internal static partial class TlsReader
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9._-]*\z")]
-    private static partial Regex Name();
+    private static partial Regex ServerNamePattern();
 }

@@ -24,11 +24,11 @@ internal static partial class BalanceReader
     /// <summary>Reads the algorithm. The header name is empty unless the algorithm is <see cref="BalanceAlgorithm.Header"/>.</summary>
     public static (BalanceAlgorithm Algorithm, string Header) Algorithm(Section section)
     {
-        if (section.Scalar("balance") is not { } word)
+        if (section.GetScalar("balance") is not { } word)
             return default;
         if (Algorithms.TryGetValue(word.Text, out var algorithm))
             return (algorithm, "");
-        if (Call().Match(word.Text) is { Success: true } call
+        if (HeaderOrCookiePattern().Match(word.Text) is { Success: true } call
             && call.Groups["what"].Value == "hdr"
             && HttpNames.IsToken(call.Groups["name"].Value))
         {
@@ -40,20 +40,20 @@ internal static partial class BalanceReader
     }
 
     /// <summary>Returns null if the backend uses no stick table.</summary>
-    public static StickSettings? Stick(Section section)
+    public static StickSettings? ReadStickSettings(Section section)
     {
-        var table = section.Sub("stick-table");
-        var isAddressType = table.Choice("type", IsAddressType);
+        var table = section.GetSection("stick-table");
+        var isAddressType = table.GetChoice("type", IsAddressType);
         var settings = new StickSettings(
             StickKey.Source,
             "",
-            table.Integer("size", 8, 10_000_000),
-            table.Duration("expire", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
+            table.GetInt("size", 8, 10_000_000),
+            table.GetDuration("expire", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
         {
-            Length = table.Integer("len", 1, 64),
+            Length = table.GetInt("len", 1, 64),
         };
-        table.RejectUnknown();
-        if (section.Scalar("stick") is not { Text.Length: > 0 } words)
+        table.RejectUnknownKeys();
+        if (section.GetScalar("stick") is not { Text.Length: > 0 } words)
             return null;
         if (words.Text == "on src")
         {
@@ -62,7 +62,7 @@ internal static partial class BalanceReader
             return settings;
         }
 
-        var call = words.Text.StartsWith("on ", StringComparison.Ordinal) ? Call().Match(words.Text[3..]) : Match.Empty;
+        var call = words.Text.StartsWith("on ", StringComparison.Ordinal) ? HeaderOrCookiePattern().Match(words.Text[3..]) : Match.Empty;
         if (!call.Success || !HttpNames.IsToken(call.Groups["name"].Value))
         {
             section.Reading.Fail(words, "must be \"on src\", \"on hdr(NAME)\" or \"on cook(NAME)\"");
@@ -79,5 +79,5 @@ internal static partial class BalanceReader
     }
 
     [GeneratedRegex(@"^(?<what>hdr|cook)\((?<name>[^()]+)\)\z")]
-    private static partial Regex Call();
+    private static partial Regex HeaderOrCookiePattern();
 }

@@ -14,7 +14,7 @@ internal static class CaptureReader
 
     public static ImmutableArray<HeaderCapture> Read(Section section, string key)
     {
-        var texts = section.List(key);
+        var texts = section.GetList(key);
         if (texts.Length > MaxHeaders)
             section.Reading.Fail(texts[MaxHeaders], $"must list at most {MaxHeaders} headers");
         var captures = ImmutableArray.CreateBuilder<HeaderCapture>();

@@ -38,28 +38,28 @@ internal static class HttpReader
     };
 
     /// <summary>Reads a frontend's keys; null in mode tcp.</summary>
-    public static HttpSettings? Frontend(Section section, AclReader acls, bool isHttp)
+    public static HttpSettings? ReadFrontend(Section section, AclReader acls, bool isHttp)
     {
         foreach (var key in isHttp
             ? []
             : HttpOnlyKeys.Where(key =>
-                section.Own(key) is not null && !section.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)))
+                section.FindOwn(key) is not null && !section.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)))
         {
-            section.Reading.Fail(section.Own(key)!, "needs mode = http");
+            section.Reading.Fail(section.FindOwn(key)!, "needs mode = http");
         }
 
-        if (isHttp && section.Own("server-names") is { } names)
+        if (isHttp && section.FindOwn("server-names") is { } names)
             section.Reading.Fail(names, "needs mode = tcp: in mode http, rules choose the backend by hdr(host)");
-        var settings = Shared(section, acls, new HttpSettings
+        var settings = ReadCommon(section, acls, new HttpSettings
         {
-            RequestTimeout = section.Duration("timeout-http-request", MinTimeout, MaxTimeout),
-            KeepAliveTimeout = section.Duration("timeout-http-keep-alive", MinTimeout, MaxTimeout),
-            RulesSeeChanges = section.Flag("rules-see-changes"),
-            NormalizesPath = section.Choice("path-matching", Matchings),
-            NormalizesHost = section.Choice("host-matching", Matchings),
-            RequestIdHeader = RequestIdHeader(section),
-            MonitorUri = MonitorUri(section),
-            MonitorFail = section.Scalar("monitor-fail") is { Text.Length: > 0 } fail ? acls.Condition(fail.Text, fail) : null,
+            RequestTimeout = section.GetDuration("timeout-http-request", MinTimeout, MaxTimeout),
+            KeepAliveTimeout = section.GetDuration("timeout-http-keep-alive", MinTimeout, MaxTimeout),
+            RulesSeeChanges = section.GetBool("rules-see-changes"),
+            NormalizesPath = section.GetChoice("path-matching", Matchings),
+            NormalizesHost = section.GetChoice("host-matching", Matchings),
+            RequestIdHeader = ReadRequestIdHeader(section),
+            MonitorUri = ReadMonitorUri(section),
+            MonitorFail = section.GetScalar("monitor-fail") is { Text.Length: > 0 } fail ? acls.ParseCondition(fail.Text, fail) : null,
             RequestCaptures = CaptureReader.Read(section, "capture-request-headers"),
             ResponseCaptures = CaptureReader.Read(section, "capture-response-headers"),
         });
@@ -69,41 +69,41 @@ internal static class HttpReader
     }
 
     /// <summary>Reads a backend's keys.</summary>
-    public static HttpPoolSettings Backend(Section section) => Shared(section, new AclReader(section), new HttpPoolSettings
+    public static HttpPoolSettings ReadBackend(Section section) => ReadCommon(section, new AclReader(section), new HttpPoolSettings
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
-        Reuse = section.Choice("http-reuse", Reuses),
-        UsesHttp2 = section.Choice("proto", Protocols),
-        ServerClose = section.Flag("http-server-close"),
-        IdleTimeout = section.Duration("pool-purge-delay", MinTimeout, MaxTimeout),
-        MaxIdle = section.Integer("pool-max-conn", 0, 100_000),
-        RetryStatuses = RetryStatuses(section),
-        RetriesEmptyResponse = section.List("retry-on").Any(cause => cause.Text == "empty-response"),
-        RetriesResponseTimeout = section.List("retry-on").Any(cause => cause.Text == "response-timeout"),
-        Cookie = Cookie(section.Sub("cookie")),
+        Reuse = section.GetChoice("http-reuse", Reuses),
+        UsesHttp2 = section.GetChoice("proto", Protocols),
+        ServerClose = section.GetBool("http-server-close"),
+        IdleTimeout = section.GetDuration("pool-purge-delay", MinTimeout, MaxTimeout),
+        MaxIdle = section.GetInt("pool-max-conn", 0, 100_000),
+        RetryStatuses = ReadRetryStatuses(section),
+        RetriesEmptyResponse = section.GetList("retry-on").Any(cause => cause.Text == "empty-response"),
+        RetriesResponseTimeout = section.GetList("retry-on").Any(cause => cause.Text == "response-timeout"),
+        Cookie = ReadCookie(section.GetSection("cookie")),
     });
 
     /// <summary>Reads the keys that frontends and backends share.</summary>
-    private static T Shared<T>(Section section, AclReader acls, T settings)
+    private static T ReadCommon<T>(Section section, AclReader acls, T settings)
         where T : HttpRuleSettings => (T)((HttpRuleSettings)settings with
         {
-            ForwardedFor = section.Flag("forwarded-for"),
-            ForwardedProto = section.Flag("forwarded-proto"),
-            Forwarded = section.Flag("forwarded"),
-            Compression = Compression(section.Sub("compression")),
+            ForwardedFor = section.GetBool("forwarded-for"),
+            ForwardedProto = section.GetBool("forwarded-proto"),
+            Forwarded = section.GetBool("forwarded"),
+            Compression = ReadCompression(section.GetSection("compression")),
             Rules = RuleReader.Read(section, "rules", acls, settings is HttpPoolSettings ? RuleKind.BackendRequest : RuleKind.Request),
             ResponseRules = RuleReader.Read(section, "response-rules", acls, RuleKind.Response),
             ErrorFiles = ErrorPages.Read(section),
         });
 
-    private static string RequestIdHeader(Section section) => section.Scalar("request-id-header") is { Text.Length: > 0 } name
-        ? RuleErrors.Catch(section.Reading, name, () => ActionCall.Header(name.Text, allowsHost: false)) ?? ""
+    private static string ReadRequestIdHeader(Section section) => section.GetScalar("request-id-header") is { Text.Length: > 0 } name
+        ? RuleErrors.ParseOrReport(section.Reading, name, () => ActionSyntax.ValidateHeader(name.Text, allowsHost: false)) ?? ""
         : "";
 
-    private static ImmutableArray<int> RetryStatuses(Section section)
+    private static ImmutableArray<int> ReadRetryStatuses(Section section)
     {
         ImmutableArray<int> statuses = [];
-        foreach (var cause in section.List("retry-on"))
+        foreach (var cause in section.GetList("retry-on"))
         {
             if (int.TryParse(cause.Text, out var status) && status is >= 400 and <= 599)
                 statuses = statuses.Add(status);
@@ -114,51 +114,51 @@ internal static class HttpReader
         return statuses;
     }
 
-    private static CompressionSettings Compression(Section section)
+    private static CompressionSettings ReadCompression(Section section)
     {
-        foreach (var unknown in section.List("algo").Where(name => !Codings.ContainsKey(name.Text)))
+        foreach (var unknown in section.GetList("algo").Where(name => !Codings.ContainsKey(name.Text)))
             section.Reading.Fail(unknown, "must be gzip or br");
-        foreach (var invalid in section.List("type").Where(type => type.Text.Length == 0 || type.Text.Any(c => c is <= ' ' or > '~')))
+        foreach (var invalid in section.GetList("type").Where(type => type.Text.Length == 0 || type.Text.Any(c => c is <= ' ' or > '~')))
             section.Reading.Fail(invalid, "must be a Content-Type prefix, such as text/ or application/json");
         var settings = new CompressionSettings(
-            [.. section.List("algo").Select(name => Codings.GetValueOrDefault(name.Text))],
-            [.. section.List("type").Select(type => type.Text)]);
-        section.RejectUnknown();
+            [.. section.GetList("algo").Select(name => Codings.GetValueOrDefault(name.Text))],
+            [.. section.GetList("type").Select(type => type.Text)]);
+        section.RejectUnknownKeys();
         return settings.Codings.IsEmpty ? CompressionSettings.None : settings;
     }
 
     /// <summary>Reads the value of a server's cookie.</summary>
-    public static string ServerCookie(Section section) => Token(section, "cookie");
+    public static string ReadServerCookie(Section section) => ReadToken(section, "cookie");
 
-    private static CookieSettings? Cookie(Section section)
+    private static CookieSettings? ReadCookie(Section section)
     {
-        var cookie = new CookieSettings(Token(section, "name"))
+        var cookie = new CookieSettings(ReadToken(section, "name"))
         {
-            Indirect = section.Flag("indirect"),
-            NoCache = section.Flag("nocache"),
-            HttpOnly = section.Flag("httponly"),
-            Secure = section.Flag("secure"),
-            SameSite = section.Choice("same-site", SameSites),
-            Domain = section.Text("domain"),
+            Indirect = section.GetBool("indirect"),
+            NoCache = section.GetBool("nocache"),
+            HttpOnly = section.GetBool("httponly"),
+            Secure = section.GetBool("secure"),
+            SameSite = section.GetChoice("same-site", SameSites),
+            Domain = section.GetText("domain"),
         };
         if (cookie.Domain.Length > 0 && !Names.IsHostName(cookie.Domain.TrimStart('.')))
-            section.Reading.Fail(section.Scalar("domain")!, "must be a domain");
-        section.RejectUnknown();
+            section.Reading.Fail(section.GetScalar("domain")!, "must be a domain");
+        section.RejectUnknownKeys();
         return cookie.Name.Length == 0 ? null : cookie;
     }
 
-    private static string Token(Section section, string key)
+    private static string ReadToken(Section section, string key)
     {
-        if (section.Scalar(key) is not { Text.Length: > 0 } text)
+        if (section.GetScalar(key) is not { Text.Length: > 0 } text)
             return "";
         if (!HttpNames.IsToken(text.Text))
             section.Reading.Fail(text, "must be a word of letters, digits and -._~!#$%&'*+^`|");
         return text.Text;
     }
 
-    private static string MonitorUri(Section section)
+    private static string ReadMonitorUri(Section section)
     {
-        if (section.Scalar("monitor-uri") is not { Text.Length: > 0 } uri)
+        if (section.GetScalar("monitor-uri") is not { Text.Length: > 0 } uri)
             return "";
         if (uri.Text[0] != '/' || uri.Text.Any(c => c is <= ' ' or > '~' or '?' or '#'))
             section.Reading.Fail(uri, "must be a path that starts with '/' and contains no space, '?' or '#'");

@@ -29,12 +29,12 @@ internal static class LimitReader
     public static ImmutableArray<LimitSettings> Read(Section frontend, AclReader acls, bool isHttp)
     {
         var limits = ImmutableArray.CreateBuilder<LimitSettings>();
-        foreach (var (name, block) in frontend.Entries("limits"))
+        foreach (var (name, block) in frontend.GetEntries("limits"))
         {
             var section = new Section(frontend.Reading, block);
             if (Read(name, section, acls, isHttp || frontend.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)) is { } limit)
                 limits.Add(limit);
-            section.RejectUnknown();
+            section.RejectUnknownKeys();
         }
 
         if (limits.Count > LimitSettings.MaxPerFrontend)
@@ -48,26 +48,26 @@ internal static class LimitReader
 
     private static LimitSettings? Read(string name, Section section, AclReader acls, bool isHttp)
     {
-        var size = section.Find("size") is null ? DefaultTableSize : section.Integer("size", 64, 10_000_000);
-        var over = Parse(section, "over", Over);
-        var then = Parse(section, "then", Then);
+        var size = section.Find("size") is null ? DefaultTableSize : section.GetInt("size", 64, 10_000_000);
+        var over = Parse(section, "over", ParseThreshold);
+        var then = Parse(section, "then", ParseAction);
         if (over is null || then is null)
             return null;
-        var limit = over with { Name = name, Then = then, ThenText = section.Text("then"), Size = size };
+        var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size };
         if (limit.NeedsHttp && !isHttp)
-            section.Reading.Fail(section.Scalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");
+            section.Reading.Fail(section.GetScalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");
         if (limit.Key.On != StickKey.Source && then is LimitAction.Ban)
-            section.Reading.Fail(section.Scalar("then")!, "needs a limit on src: only addresses can be banned");
-        return section.Find("if") is null ? limit : limit with { When = Condition(section, acls, limit) };
+            section.Reading.Fail(section.GetScalar("then")!, "needs a limit on src: only addresses can be banned");
+        return section.Find("if") is null ? limit : limit with { When = ReadCondition(section, acls, limit) };
     }
 
     // The same size as the rate tables of rules.
     private static int DefaultTableSize =>
         new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
 
-    private static HttpCondition? Condition(Section section, AclReader acls, LimitSettings limit)
+    private static HttpCondition? ReadCondition(Section section, AclReader acls, LimitSettings limit)
     {
-        if (section.Scalar("if") is not { } text || acls.Condition(text.Text, text) is not { } when)
+        if (section.GetScalar("if") is not { } text || acls.ParseCondition(text.Text, text) is not { } when)
             return null;
         try
         {
@@ -85,7 +85,7 @@ internal static class LimitReader
     private static T? Parse<T>(Section section, string key, Func<string[], T> parse)
         where T : class
     {
-        if (section.Scalar(key) is not { } text)
+        if (section.GetScalar(key) is not { } text)
             return null;
         try
         {
@@ -98,20 +98,20 @@ internal static class LimitReader
         }
     }
 
-    private static LimitSettings Over(string[] words)
+    private static LimitSettings ParseThreshold(string[] words)
     {
         if (words is not [var keyText, var counterName, var threshold] || !Counts.TryGetValue(counterName, out var count))
             throw new FormatException(OverSyntaxMessage);
-        var key = Key(keyText);
+        var key = ParseKey(keyText);
         if (key.On != StickKey.Source && count != LimitCount.Requests)
             throw new FormatException($"{keyText}: this key supports only http-req-rate; use src for other counters");
         var (number, period) = count == LimitCount.OpenConnections ? (threshold, TimeSpan.Zero)
             : threshold.Split('/') is [var amount, var time] ? (amount, RuleTokenizer.ParsePeriod(time))
             : throw new FormatException(OverSyntaxMessage);
-        return new LimitSettings("", key, count, Number(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
+        return new LimitSettings("", key, count, ParseNumber(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
     }
 
-    private static LimitKey Key(string keyText)
+    private static LimitKey ParseKey(string keyText)
     {
         var (name, argument) = RuleTokenizer.SplitCall(keyText);
         if (name is "hdr" or "cook" && argument is not null && HttpNames.IsToken(argument))
@@ -119,34 +119,35 @@ internal static class LimitReader
         return keyText.Split('/') switch
         {
             ["src"] => new LimitKey(StickKey.Source),
-            ["src", var length4] => new LimitKey(StickKey.Source, "", Length(length4, 32)),
-            ["src", var length4, var length6] => new LimitKey(StickKey.Source, "", Length(length4, 32), Length(length6, 128)),
+            ["src", var length4] => new LimitKey(StickKey.Source, "", ParsePrefixLength(length4, 32)),
+            ["src", var length4, var length6] =>
+                new LimitKey(StickKey.Source, "", ParsePrefixLength(length4, 32), ParsePrefixLength(length6, 128)),
             _ => throw new FormatException(OverSyntaxMessage),
         };
     }
 
-    private static LimitAction Then(string[] words) => words switch
+    private static LimitAction ParseAction(string[] words) => words switch
     {
         ["log"] => new LimitAction.Log(),
         ["reject"] => new LimitAction.Reject(),
         ["deny"] => new LimitAction.Deny(429),
-        ["deny", var status] => new LimitAction.Deny(ResponseActions.ErrorStatus(status)),
-        ["tarpit", var time] => new LimitAction.Tarpit(Time(time, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1))),
-        ["ban", var time] => new LimitAction.Ban(Time(time, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))),
+        ["deny", var status] => new LimitAction.Deny(ResponseActions.ParseErrorStatus(status)),
+        ["tarpit", var time] => new LimitAction.Tarpit(ParseDuration(time, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1))),
+        ["ban", var time] => new LimitAction.Ban(ParseDuration(time, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))),
         _ => throw new FormatException(ThenSyntaxMessage),
     };
 
-    private static TimeSpan Time(string text, TimeSpan min, TimeSpan max) =>
+    private static TimeSpan ParseDuration(string text, TimeSpan min, TimeSpan max) =>
         Durations.TryParse(text, out var time) && time >= min && time <= max
             ? time
             : throw new FormatException($"{text}: must be a duration with a unit, {Durations.Format(min)}-{Durations.Format(max)}");
 
-    private static int Length(string text, int max) =>
+    private static int ParsePrefixLength(string text, int max) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length >= 1 && length <= max
             ? length
             : throw new FormatException($"{text}: must be a prefix length, 1-{max}");
 
-    private static long Number(string text) =>
+    private static long ParseNumber(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MaxThreshold
             ? number
             : throw new FormatException($"{text}: must be a whole number, 0-{MaxThreshold}");

@@ -56,29 +56,29 @@ internal static class TrafficReader
 
     public static ImmutableArray<FrontendSettings> ReadFrontends(Section ha)
     {
-        var defaults = ha.Sub("frontend-defaults");
+        var defaults = ha.GetSection("frontend-defaults");
         var blank = new FrontendSettings("", [], "", 1, new TrafficTimeouts(default, default, default));
         ReadCommon(defaults, blank);
-        defaults.RejectUnknown();
-        return [.. ha.Entries("frontends").Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
+        defaults.RejectUnknownKeys();
+        return [.. ha.GetEntries("frontends").Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
     }
 
     public static ImmutableArray<BackendSettings> ReadBackends(Section ha)
     {
-        var defaults = ha.Sub("backend-defaults");
-        var serverDefaults = ha.Sub("server-defaults");
-        var checkDefaults = ha.Sub("check-defaults");
+        var defaults = ha.GetSection("backend-defaults");
+        var serverDefaults = ha.GetSection("server-defaults");
+        var checkDefaults = ha.GetSection("check-defaults");
         ReadCommon(defaults, "", null, []);
-        defaults.Flag("disabled");
-        HttpReader.Backend(defaults);
-        ServerTlsReader.Read(defaults.Sub("tls"));
+        defaults.GetBool("disabled");
+        HttpReader.ReadBackend(defaults);
+        ServerTlsReader.Read(defaults.GetSection("tls"));
         ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
         CheckReader.Read(checkDefaults, areDefaults: true);
         foreach (var section in new[] { defaults, serverDefaults, checkDefaults })
-            section.RejectUnknown();
+            section.RejectUnknownKeys();
         return
         [
-            .. ha.Entries("backends").Select(entry =>
+            .. ha.GetEntries("backends").Select(entry =>
                 ReadBackend(entry.Key, defaults.DefaultsFor(entry.Value), serverDefaults, checkDefaults)),
         ];
     }
@@ -86,8 +86,8 @@ internal static class TrafficReader
     private static FrontendSettings ReadFrontend(string name, Section section, FrontendSettings blank)
     {
         var (binds, udpBinds) = (ImmutableArray.CreateBuilder<IPEndPoint>(), ImmutableArray.CreateBuilder<IPEndPoint>());
-        var isKernel = section.Choice("mode", Modes) == FrontendMode.Kernel;
-        var texts = section.List("bind");
+        var isKernel = section.GetChoice("mode", Modes) == FrontendMode.Kernel;
+        var texts = section.GetList("bind");
         foreach (var text in texts)
         {
             var isUdp = text.Text.StartsWith(UdpPrefix, StringComparison.Ordinal);
@@ -95,7 +95,7 @@ internal static class TrafficReader
             {
                 section.Reading.Fail(text, "needs mode = kernel: the proxy does not support UDP");
             }
-            else if (Endpoints.BindsOf(isUdp ? text.Text[UdpPrefix.Length..] : text.Text) is { IsEmpty: false } endpoints)
+            else if (Endpoints.ParseBinds(isUdp ? text.Text[UdpPrefix.Length..] : text.Text) is { IsEmpty: false } endpoints)
             {
                 (isUdp ? udpBinds : binds).AddRange(endpoints);
             }
@@ -112,68 +112,69 @@ internal static class TrafficReader
             section,
             blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
         // In mode http the backend is optional: rules may respond to every request, or select all backends.
-        frontend = frontend with { Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.Text("backend") };
-        section.RejectUnknown();
+        frontend =
+            frontend with { Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend") };
+        section.RejectUnknownKeys();
         return frontend;
     }
 
     private static FrontendSettings ReadCommon(Section section, FrontendSettings frontend)
     {
         var acls = new AclReader(section);
-        var http = HttpReader.Frontend(section, acls, section.Choice("mode", Modes) == FrontendMode.Http);
-        var tls = BindTlsReader.Read(section.Sub("tls"), http is not null);
-        var isDirect = section.Flag("direct-routing");
+        var http = HttpReader.ReadFrontend(section, acls, section.GetChoice("mode", Modes) == FrontendMode.Http);
+        var tls = BindTlsReader.Read(section.GetSection("tls"), http is not null);
+        var isDirect = section.GetBool("direct-routing");
         return frontend with
         {
             Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect } : null,
             Http = http,
             Tls = tls,
-            AcceptProxy = section.Flag("accept-proxy"),
-            ServerNames = ServerNames(section),
+            AcceptProxy = section.GetBool("accept-proxy"),
+            ServerNames = ReadServerNames(section),
             ConnectionRules =
                 RuleReader.Read(section, "connection-rules", acls, http is null ? RuleKind.Connection : RuleKind.HttpConnection),
             Limits = LimitReader.Read(section, acls, http is not null),
-            GreetingDelay = GreetingDelay(section, http is not null || tls is not null),
-            InspectTimeout = section.Duration("inspect-timeout", MinTimeout, MaxTimeout),
-            DeferAccept = section.Flag("defer-accept"),
-            TcpKeepAlive = section.Flag("tcpka"),
-            Log = section.Flag("log"),
-            LogFormat = FormatOf(section),
-            Disabled = section.Flag("disabled"),
-            MaxConnections = section.Integer("maxconn", 1, 1_000_000),
+            GreetingDelay = ReadGreetingDelay(section, http is not null || tls is not null),
+            InspectTimeout = section.GetDuration("inspect-timeout", MinTimeout, MaxTimeout),
+            DeferAccept = section.GetBool("defer-accept"),
+            TcpKeepAlive = section.GetBool("tcpka"),
+            Log = section.GetBool("log"),
+            LogFormat = ReadLogFormat(section),
+            Disabled = section.GetBool("disabled"),
+            MaxConnections = section.GetInt("maxconn", 1, 1_000_000),
             Timeouts = new TrafficTimeouts(
-                section.Duration("timeout-connect", MinTimeout, MaxTimeout),
-                section.Duration("timeout-client", MinTimeout, MaxTimeout),
-                section.Duration("timeout-server", MinTimeout, MaxTimeout))
+                section.GetDuration("timeout-connect", MinTimeout, MaxTimeout),
+                section.GetDuration("timeout-client", MinTimeout, MaxTimeout),
+                section.GetDuration("timeout-server", MinTimeout, MaxTimeout))
             {
-                Tunnel = section.Duration("timeout-tunnel", TimeSpan.Zero, MaxTimeout),
+                Tunnel = section.GetDuration("timeout-tunnel", TimeSpan.Zero, MaxTimeout),
             },
         };
     }
 
-    private static TimeSpan GreetingDelay(Section section, bool clientSpeaksFirst)
+    private static TimeSpan ReadGreetingDelay(Section section, bool clientSpeaksFirst)
     {
-        var delay = section.Duration("greeting-delay", TimeSpan.Zero, TimeSpan.FromMinutes(1));
+        var delay = section.GetDuration("greeting-delay", TimeSpan.Zero, TimeSpan.FromMinutes(1));
         if (delay > TimeSpan.Zero && clientSpeaksFirst)
         {
-            section.Reading.Fail(section.Scalar("greeting-delay")!,
+            section.Reading.Fail(section.GetScalar("greeting-delay")!,
                 "needs mode = tcp without tls: it is for protocols in which the server sends first");
         }
 
         return delay;
     }
 
-    private static string FormatOf(Section section)
+    private static string ReadLogFormat(Section section)
     {
-        if (section.Scalar("log-format") is { } format)
-            RuleErrors.Catch(section.Reading, format, () => LogFormat.Parse(format.Text));
-        return section.Text("log-format");
+        if (section.GetScalar("log-format") is { } format)
+            RuleErrors.ParseOrReport(section.Reading, format, () => LogFormat.Parse(format.Text));
+        return section.GetText("log-format");
     }
 
-    private static ImmutableArray<ServerNameRule> ServerNames(Section section)
+    private static ImmutableArray<ServerNameRule> ReadServerNames(Section section)
     {
         var rules = ImmutableArray.CreateBuilder<ServerNameRule>();
-        foreach (var text in section.List("server-names"))
+        foreach (var text in section.GetList("server-names"))
         {
             var words = text.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (words.Length != 2 || !Names.IsHostName(words[0].StartsWith("*.", StringComparison.Ordinal) ? words[0][2..] : words[0]))
@@ -188,45 +189,45 @@ internal static class TrafficReader
     private static BackendSettings ReadBackend(string name, Section section, Section serverDefaults, Section checkDefaults)
     {
         var discovery = DiscoveryReader.Read(section);
-        if (section.Block("server-defaults") is { } ownServerDefaults)
+        if (section.GetBlock("server-defaults") is { } ownServerDefaults)
             serverDefaults = serverDefaults.DefaultsFor(ownServerDefaults);
         var defaultServer = ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
-        if (section.Own("server-defaults") is not null)
-            serverDefaults.RejectUnknown();
-        var trust = section.Sub("tls");
+        if (section.FindOwn("server-defaults") is not null)
+            serverDefaults.RejectUnknownKeys();
+        var trust = section.GetSection("tls");
         var tls = ServerTlsReader.Read(trust);
         // Checks inherit the backend's TLS settings, because they see the same certificates as the traffic.
         var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
-        var servers = section.Entries("servers")
+        var servers = section.GetEntries("servers")
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
-        var http = HttpReader.Backend(section);
+        var http = HttpReader.ReadBackend(section);
         if (servers.IsEmpty && discovery is null && http.Rules.IsEmpty && http.ErrorFiles.IsEmpty)
         {
             section.Reading.Fail($"{section.Path}.servers", null,
                 "must have at least one server, unless rules or error-files provide the responses", section.Source);
         }
 
-        if (section.Flag("disabled"))
+        if (section.GetBool("disabled"))
             servers = [.. servers.Select(server => server with { Disabled = true })];
         var backend = ReadCommon(section, name, check, servers) with
         {
             Discovery = discovery,
-            ServerDefaults = section.Flag("disabled") ? defaultServer with { Disabled = true } : defaultServer,
+            ServerDefaults = section.GetBool("disabled") ? defaultServer with { Disabled = true } : defaultServer,
             Http = http,
             Tls = tls is { Protocols.IsEmpty: true } && http.UsesHttp2 ? tls with { Protocols = ["h2"] } : tls,
         };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return backend;
     }
 
     /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>
     private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults)
     {
-        if (section.Block("check") is not { } block)
+        if (section.GetBlock("check") is not { } block)
             return (null, defaults);
         var checkSection = defaults.DefaultsFor(block);
         var check = CheckReader.Read(checkSection);
-        checkSection.RejectUnknown();
+        checkSection.RejectUnknownKeys();
         return (check, checkSection);
     }
 
@@ -234,35 +235,35 @@ internal static class TrafficReader
         Section section, string name, CheckSettings? check, ImmutableArray<ServerSettings> servers) => new(
         name,
         BalanceReader.Algorithm(section).Algorithm,
-        section.Flag("prefer-local"),
+        section.GetBool("prefer-local"),
         check,
         servers)
         {
             Notify = NotifyReader.Read(section),
             Timeouts = new ServerTimeouts(
-                section.Duration("timeout-connect", TimeSpan.Zero, MaxTimeout),
-                section.Duration("timeout-server", TimeSpan.Zero, MaxTimeout),
-                section.Duration("timeout-tunnel", TimeSpan.Zero, MaxTimeout)),
+                section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),
+                section.GetDuration("timeout-server", TimeSpan.Zero, MaxTimeout),
+                section.GetDuration("timeout-tunnel", TimeSpan.Zero, MaxTimeout)),
             Balancing = new BalanceSettings
             {
-                AllBackups = section.Flag("all-backups"),
-                Spill = section.Flag("spill"),
-                RandomDraws = section.Integer("random-draws", 1, 64),
-                HashBalanceFactor = BalanceFactor(section),
-                Retries = section.Integer("retries", 0, 100),
-                SourceClient = section.Flag("source-client"),
-                TcpKeepAlive = section.Flag("tcpka"),
-                AbortOnClose = section.Flag("abortonclose"),
-                Stick = BalanceReader.Stick(section),
-                Redispatch = section.Choice("redispatch", Redispatches),
-                QueueTimeout = section.Duration("timeout-queue", MinTimeout, MaxTimeout),
+                AllBackups = section.GetBool("all-backups"),
+                Spill = section.GetBool("spill"),
+                RandomDraws = section.GetInt("random-draws", 1, 64),
+                HashBalanceFactor = ReadBalanceFactor(section),
+                Retries = section.GetInt("retries", 0, 100),
+                SourceClient = section.GetBool("source-client"),
+                TcpKeepAlive = section.GetBool("tcpka"),
+                AbortOnClose = section.GetBool("abortonclose"),
+                Stick = BalanceReader.ReadStickSettings(section),
+                Redispatch = section.GetChoice("redispatch", Redispatches),
+                QueueTimeout = section.GetDuration("timeout-queue", MinTimeout, MaxTimeout),
             },
         };
 
-    private static int BalanceFactor(Section section)
+    private static int ReadBalanceFactor(Section section)
     {
-        var factor = section.Integer("hash-balance-factor", 0, 65535);
-        if (factor is > 0 and < MinBalanceFactor && section.Scalar("hash-balance-factor") is { } scalar)
+        var factor = section.GetInt("hash-balance-factor", 0, 65535);
+        if (factor is > 0 and < MinBalanceFactor && section.GetScalar("hash-balance-factor") is { } scalar)
             section.Reading.Fail(scalar, $"must be 0, or {MinBalanceFactor}-65535: it is a percentage of the average load");
         return factor;
     }
@@ -270,11 +271,11 @@ internal static class TrafficReader
     /// <summary>Reads one server or, with <c>template</c>, several that share a name prefix.</summary>
     private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults)
     {
-        var count = section.Find("template") is null ? 0 : section.Integer("template", 1, TemplateAssignment.MaxSize);
+        var count = section.Find("template") is null ? 0 : section.GetInt("template", 1, TemplateAssignment.MaxSize);
         var server = ReadServer(name, section, checkDefaults);
         if (count > 0 && IPAddress.TryParse(server.Host, out _))
         {
-            section.Reading.Fail(section.Scalar("template")!,
+            section.Reading.Fail(section.GetScalar("template")!,
                 "needs a host name as the address: a template creates its servers from DNS records");
         }
 
@@ -286,20 +287,20 @@ internal static class TrafficReader
 
     private static ServerSettings ReadServer(string name, Section section, Section checkDefaults)
     {
-        var address = section.Scalar("address");
+        var address = section.GetScalar("address");
         HostPort hostPort = default;
         if (address is not null && address.Text.StartsWith("unix:/", StringComparison.Ordinal))
         {
             hostPort = new HostPort(address.Text["unix:".Length..], 0);
         }
         else if (address is not null
-            && Endpoints.TryV6(address.Text, out var v6)
+            && Endpoints.TryParseIPv6Endpoint(address.Text, out var v6)
             && v6.Address is { IsIPv6Multicast: false, IsIPv6LinkLocal: false }
             && !v6.Address.Equals(IPAddress.IPv6Any))
         {
             hostPort = new HostPort(v6.Address.ToString(), v6.Port);
         }
-        else if (address is not null && !Endpoints.TryHostPort(address.Text, out hostPort))
+        else if (address is not null && !Endpoints.TryParseHostPort(address.Text, out hostPort))
         {
             section.Reading.Fail(
                 address, "must be \"HOST:PORT\", in quotes: an IPv4 address, an IPv6 one in brackets or a host name, and a port 1-65535");
@@ -307,19 +308,19 @@ internal static class TrafficReader
 
         var server = ReadServerCommon(section, new ServerSettings(name, hostPort.Host ?? "", hostPort.Port, 0, false));
         server = server with { Health = server.Health with { Check = ReadCheck(section, checkDefaults).Check } };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return server;
     }
 
     private static ServerSettings ReadServerCommon(Section section, ServerSettings server) => server with
     {
         // HAProxy: weight 0-256, 0 takes no new connections.
-        Weight = section.Integer("weight", 0, 256),
-        Backup = section.Flag("backup"),
-        MaxConnections = section.Integer("maxconn", 0, 1_000_000),
-        SendProxy = section.Choice("send-proxy", ProxyHeaders),
-        Cookie = HttpReader.ServerCookie(section),
-        Disabled = section.Flag("disabled"),
+        Weight = section.GetInt("weight", 0, 256),
+        Backup = section.GetBool("backup"),
+        MaxConnections = section.GetInt("maxconn", 0, 1_000_000),
+        SendProxy = section.GetChoice("send-proxy", ProxyHeaders),
+        Cookie = HttpReader.ReadServerCookie(section),
+        Disabled = section.GetBool("disabled"),
         Health = ServerHealthReader.Read(section),
     };
 }

@@ -18,14 +18,14 @@ internal sealed class AcmeValidator(ConfigValidationContext context)
                 continue;
             }
 
-            ValidateAlone(path, acme);
+            ValidateEntry(path, acme);
             foreach (var other in earlier)
-                ValidatePair(path, acme, other.Path, other.Acme);
+                ValidateNoConflict(path, acme, other.Path, other.Acme);
             earlier.Add((path, acme));
         }
     }
 
-    private void ValidateAlone(string path, AcmeSettings acme)
+    private void ValidateEntry(string path, AcmeSettings acme)
     {
         var (cluster, frontends) = (context.Settings.Cluster, context.Services.Frontends);
         if (cluster.IsUnauthenticated && cluster.Seeds.Length > 1)
@@ -46,7 +46,7 @@ internal sealed class AcmeValidator(ConfigValidationContext context)
         }
     }
 
-    private void ValidatePair(string path, AcmeSettings acme, string otherPath, AcmeSettings other)
+    private void ValidateNoConflict(string path, AcmeSettings acme, string otherPath, AcmeSettings other)
     {
         if (acme.Id == other.Id && (HowToOrder(acme) != HowToOrder(other) || !acme.DnsProgram.SequenceEqual(other.DnsProgram)))
             context.Fail($"{path}.names", acme.Names[0], $"shares a certificate with {otherPath}, but not its account or challenge");

@@ -11,12 +11,12 @@ internal static class BackendReferences
         .. services.Frontends.Where(frontend => frontend.Http is not null)
             .SelectMany(frontend => Of(frontend.Http!, $"ha.frontends.{frontend.Name}")),
         .. services.Frontends.SelectMany(frontend =>
-            Of(frontend.Http?.MonitorFail).Select(backend => ($"ha.frontends.{frontend.Name}.monitor-fail", backend))),
+            FindInCondition(frontend.Http?.MonitorFail).Select(backend => ($"ha.frontends.{frontend.Name}.monitor-fail", backend))),
         .. services.Frontends.SelectMany(frontend =>
             frontend.ConnectionRules.SelectMany(rule => Of(rule, $"ha.frontends.{frontend.Name}.connection-rules"))),
         .. from frontend in services.Frontends
            from limit in frontend.Limits
-           from backend in Of(limit.When)
+           from backend in FindInCondition(limit.When)
            select ($"ha.frontends.{frontend.Name}.limits.{limit.Name}.if", backend),
         .. services.Backends.SelectMany(backend => Of(backend.Http, $"ha.backends.{backend.Name}")),
     ];
@@ -33,10 +33,10 @@ internal static class BackendReferences
             yield return (path, use.Backend);
         if (rule.Action is HttpAction.ForwardAuth login)
             yield return (path, login.Backend);
-        foreach (var backend in Of(rule.When))
+        foreach (var backend in FindInCondition(rule.When))
             yield return (path, backend);
     }
 
-    private static IEnumerable<string> Of(HttpCondition? condition) =>
+    private static IEnumerable<string> FindInCondition(HttpCondition? condition) =>
         condition?.Leaves.OfType<HttpCondition.ServersBelow>().Select(below => below.Backend) ?? [];
 }

@@ -50,7 +50,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
     private void ValidateDiscovery(BackendSettings backend)
     {
         if (backend.Discovery is { } source
-            && ServerRules.Validate(context.Services, backend, backend.ServerDefaults with { Name = "server-defaults" }) is { } error)
+            && RuntimeServerValidator.Validate(
+                context.Services, backend, backend.ServerDefaults with { Name = "server-defaults" }) is { } error)
         {
             context.Fail(PathOf(backend, $"discovery.{source.Type}"), source.Target, $"conflicts with {error}");
         }

@@ -22,7 +22,7 @@ internal sealed class BindValidator(ConfigValidationContext context)
         var binds = context.Services.Frontends.Where(frontend => !frontend.Disabled)
             .SelectMany(f => f.Binds.Select(b => (Key: b, Path: $"ha.frontends.{f.Name}.bind", Value: Format(b)))).ToList();
         foreach (var (bind, path, value) in binds)
-            MustBeFree(bind, path, value);
+            RequireFree(bind, path, value);
         context.MustBeUnique(binds, other => $"is already bound by {other}");
         context.MustBeUnique(
             context.Services.Frontends.Where(frontend => !frontend.Disabled)
@@ -54,11 +54,11 @@ internal sealed class BindValidator(ConfigValidationContext context)
 
     private void Reserve(IPEndPoint endpoint, string path, string value)
     {
-        MustBeFree(endpoint, path, value);
+        RequireFree(endpoint, path, value);
         _reserved.Add((endpoint, path));
     }
 
-    private void MustBeFree(IPEndPoint endpoint, string path, string value)
+    private void RequireFree(IPEndPoint endpoint, string path, string value)
     {
         foreach (var other in _reserved.Where(other => other.Endpoint.Overlaps(endpoint)))
             context.Fail(path, value, $"{other.Endpoint} is already used by {other.Path}");

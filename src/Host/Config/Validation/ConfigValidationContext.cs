@@ -22,7 +22,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     public bool IsValid(string path) => !_invalidPaths.Contains(path);
 
     /// <summary>Whether the key is set directly, not inherited from defaults.</summary>
-    public bool IsSetExplicitly(string path) => Nearest(path).Path == path;
+    public bool IsSetExplicitly(string path) => FindValueOrParent(path).Path == path;
 
     /// <summary>
     /// Reports an invalid value at its source. A value from a block of defaults is reported once, however many entries inherit it.
@@ -30,7 +30,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     public void Fail(string path, string value, string rule)
     {
         if (SharedValue(path) is not { } shared)
-            FailHere(path, value, rule);
+            FailAtPath(path, value, rule);
         else if (IsValid(path) && IsValid(shared.Path) && _shared.Add((shared.Path, rule)))
             reading.Fail(shared.Path, value, $"{rule} (inherited by {path})", shared.Source);
     }
@@ -38,7 +38,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     /// <summary>Reports an error if the key is set directly.</summary>
     public void RejectIfSet(string path, string rule)
     {
-        if (Nearest(path) is var value && value.Path == path && IsValid(path))
+        if (FindValueOrParent(path) is var value && value.Path == path && IsValid(path))
             reading.Fail(value, rule);
     }
 
@@ -53,7 +53,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
         foreach (var (key, path, value) in items.Where(i => IsValid(i.Path)))
         {
             if (!seen.TryAdd(key, path))
-                FailHere(path, value, rule(seen[key]));
+                FailAtPath(path, value, rule(seen[key]));
         }
     }
 
@@ -65,22 +65,23 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     {
         if (known.Contains(name))
             return;
-        var nearest = Names.Nearest(name, known);
+        var nearest = Names.FindMostSimilar(name, known);
         Fail(path, name, $"must be the name of {kind}" + (nearest is null ? "" : $"; did you mean {nearest}?"));
     }
 
-    private void FailHere(string path, string value, string rule)
+    private void FailAtPath(string path, string value, string rule)
     {
         if (IsValid(path))
-            reading.Fail(path, value, rule, Nearest(path).Source);
+            reading.Fail(path, value, rule, FindValueOrParent(path).Source);
     }
 
     /// <summary>The value that a key inherits from the operator's defaults, or null if it inherits none.</summary>
     private ConfigValue? SharedValue(string path) =>
-        reading.EffectiveValue(path) is { } found && found.Path != path && ReferenceEquals(Nearest(found.Path), found) ? found : null;
+        reading.EffectiveValue(path) is { } found && found.Path != path
+        && ReferenceEquals(FindValueOrParent(found.Path), found) ? found : null;
 
     /// <summary>The value of a key, or the nearest block around it.</summary>
-    private ConfigValue Nearest(string path)
+    private ConfigValue FindValueOrParent(string path)
     {
         ConfigValue at = root;
         foreach (var key in path.Split('.'))

@@ -69,7 +69,7 @@ internal sealed class VipValidator(ConfigValidationContext context)
             }
         }
 
-        if (SyncGroups.EligibleFor(group).IsEmpty && group.Any(vip => !vip.Eligible.IsEmpty))
+        if (SyncGroups.GetEligibleNodes(group).IsEmpty && group.Any(vip => !vip.Eligible.IsEmpty))
         {
             context.Fail(
                 PathOf(group[0], "together"),

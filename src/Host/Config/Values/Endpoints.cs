@@ -9,7 +9,7 @@ namespace HaActors.Host.Config.Values;
 /// <summary>Strict address parsing. <see cref="IPAddress.Parse(string)"/> also accepts 10.1 and 0x0a000001.</summary>
 internal static class Endpoints
 {
-    public static bool TryAddress(string text, out IPAddress address)
+    public static bool TryParseIPv4(string text, out IPAddress address)
     {
         address = IPAddress.None;
         return text.Count(c => c == '.') == 3
@@ -23,7 +23,7 @@ internal static class Endpoints
     public static bool IsV6(string text) => text.Count(c => c == ':') > 1;
 
     /// <summary>Parses an IPv6 address without a zone (RFC 4291 section 2.2).</summary>
-    public static bool TryAddressV6(string text, out IPAddress address)
+    public static bool TryParseIPv6(string text, out IPAddress address)
     {
         address = IPAddress.None;
         return IsV6(text)
@@ -32,51 +32,54 @@ internal static class Endpoints
             && address.AddressFamily == AddressFamily.InterNetworkV6;
     }
 
-    public static bool TryPrefix(string text, out IpPrefix prefix)
+    public static bool TryParsePrefix(string text, out IpPrefix prefix)
     {
         prefix = default;
         var slash = text.IndexOf('/', StringComparison.Ordinal);
-        if (slash < 0 || !TryAddress(text[..slash], out var address) && !TryAddressV6(text[..slash], out address))
+        if (slash < 0 || !TryParseIPv4(text[..slash], out var address) && !TryParseIPv6(text[..slash], out address))
             return false;
-        if (!TryNumber(text[(slash + 1)..], 1, Subnets.IsV6(address) ? 128 : 32, out var length))
+        if (!TryParseNumber(text[(slash + 1)..], 1, Subnets.IsV6(address) ? 128 : 32, out var length))
             return false;
         prefix = new IpPrefix(address, length);
         return true;
     }
 
     /// <summary><c>*:PORT</c> or <c>ADDRESS:PORT</c>.</summary>
-    public static bool TryBind(string text, out IPEndPoint endpoint)
+    public static bool TryParseBind(string text, out IPEndPoint endpoint)
     {
         endpoint = new IPEndPoint(IPAddress.Any, 0);
         var address = IPAddress.Any;
-        if (!TrySplit(text, out var host, out var port) || host != "*" && !TryAddress(host, out address))
+        if (!TrySplitHostPort(text, out var host, out var port) || host != "*" && !TryParseIPv4(host, out address))
             return false;
         endpoint = new IPEndPoint(address, port);
         return true;
     }
 
     /// <summary>
-    /// Like <see cref="TryBind"/> or <see cref="TryV6"/>, but also accepts a port range <c>FIRST-LAST</c>. Returns empty if the text is
-    /// invalid.
+    /// Like <see cref="TryParseBind"/> or <see cref="TryParseIPv6Endpoint"/>, but also accepts a port range <c>FIRST-LAST</c>. Returns
+    /// empty if the text is invalid.
     /// </summary>
-    public static ImmutableArray<IPEndPoint> BindsOf(string text)
+    public static ImmutableArray<IPEndPoint> ParseBinds(string text)
     {
         const int maxPorts = 1000;
         var dash = text.LastIndexOf('-');
-        if (!TryBind(dash < 0 ? text : text[..dash], out var first) && !TryV6(dash < 0 ? text : text[..dash], out first))
+        if (!TryParseBind(dash < 0 ? text : text[..dash], out var first)
+            && !TryParseIPv6Endpoint(dash < 0 ? text : text[..dash], out first))
+        {
             return [];
+        }
         if (dash < 0)
             return [first];
-        return TryNumber(text[(dash + 1)..], first.Port, Math.Min(first.Port + maxPorts - 1, 65535), out var last)
+        return TryParseNumber(text[(dash + 1)..], first.Port, Math.Min(first.Port + maxPorts - 1, 65535), out var last)
             ? [.. Enumerable.Range(first.Port, last - first.Port + 1).Select(port => new IPEndPoint(first.Address, port))]
             : [];
     }
 
     /// <summary><c>[ADDRESS]:PORT</c> with an IPv6 address without zone.</summary>
-    public static bool TryV6(string text, out IPEndPoint endpoint)
+    public static bool TryParseIPv6Endpoint(string text, out IPEndPoint endpoint)
     {
         endpoint = new IPEndPoint(IPAddress.IPv6Any, 0);
-        if (!TrySplit(text, out var host, out var port)
+        if (!TrySplitHostPort(text, out var host, out var port)
             || host is not ['[', .. var inner, ']']
             || inner.Contains('%', StringComparison.Ordinal))
         {
@@ -90,32 +93,32 @@ internal static class Endpoints
     }
 
     /// <summary><c>HOST:PORT</c> with an address or name that can be connected to; a name is not looked up.</summary>
-    public static bool TryHostPort(string text, out HostPort hostPort)
+    public static bool TryParseHostPort(string text, out HostPort hostPort)
     {
-        var isValid = TrySplit(text, out var host, out var port) && (IsUnicast(host) || Names.IsHostName(host));
+        var isValid = TrySplitHostPort(text, out var host, out var port) && (IsUnicast(host) || Names.IsHostName(host));
         hostPort = isValid ? new HostPort(host, port) : default;
         return isValid;
     }
 
     /// <summary><c>ADDRESS:PORT</c> with an address that can be connected to.</summary>
-    public static bool TryAddressPort(string text, out HostPort hostPort)
+    public static bool TryParseAddressPort(string text, out HostPort hostPort)
     {
-        if (!TryV6(text, out var endpoint))
-            return TryHostPort(text, out hostPort) && IsUnicast(hostPort.Host);
+        if (!TryParseIPv6Endpoint(text, out var endpoint))
+            return TryParseHostPort(text, out hostPort) && IsUnicast(hostPort.Host);
         hostPort = new HostPort(endpoint.Address.ToString(), endpoint.Port);
         return Subnets.IsNodeAddress(endpoint.Address);
     }
 
-    private static bool TrySplit(string text, out string host, out int port)
+    private static bool TrySplitHostPort(string text, out string host, out int port)
     {
         var colon = text.LastIndexOf(':');
         host = colon < 1 ? "" : text[..colon];
-        return TryNumber(text[(colon + 1)..], 1, 65535, out port) && host.Length > 0;
+        return TryParseNumber(text[(colon + 1)..], 1, 65535, out port) && host.Length > 0;
     }
 
     /// <summary>Not 0/8, 224/4 or above (RFC 6890).</summary>
-    private static bool IsUnicast(string host) => TryAddress(host, out var address) && address.GetAddressBytes()[0] is > 0 and < 224;
+    private static bool IsUnicast(string host) => TryParseIPv4(host, out var address) && address.GetAddressBytes()[0] is > 0 and < 224;
 
-    public static bool TryNumber(string text, int min, int max, out int number) =>
+    public static bool TryParseNumber(string text, int min, int max, out int number) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number) && number >= min && number <= max;
 }

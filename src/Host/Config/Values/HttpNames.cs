@@ -10,11 +10,11 @@ internal static partial class HttpNames
         { "Content-Length", "Transfer-Encoding", "Connection", "Keep-Alive", "Upgrade", "Trailer", "TE", "Expect" };
 
     /// <summary>RFC 9110 section 5.6.2.</summary>
-    public static bool IsToken(string name) => Token().IsMatch(name);
+    public static bool IsToken(string name) => TokenPattern().IsMatch(name);
 
     /// <summary>True for headers that the proxy manages, because they control message framing and the connection.</summary>
-    public static bool IsFraming(string name) => Framing.Contains(name);
+    public static bool IsFramingHeader(string name) => Framing.Contains(name);
 
     [GeneratedRegex(@"^[!#$%&'*+.^_`|~0-9A-Za-z-]{1,200}\z")]
-    private static partial Regex Token();
+    private static partial Regex TokenPattern();
 }

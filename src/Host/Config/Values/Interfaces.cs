@@ -13,11 +13,11 @@ public sealed record Interfaces(ImmutableDictionary<string, ImmutableArray<IpPre
     /// <summary>Used to validate a configuration for another machine. Checks that need an interface are skipped.</summary>
     public static Interfaces None { get; } = new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty);
 
-    public static Interfaces OfThisMachine() => new(NetworkInterface.GetAllNetworkInterfaces()
+    public static Interfaces ReadLocal() => new(NetworkInterface.GetAllNetworkInterfaces()
         .GroupBy(i => i.Name)
-        .ToImmutableDictionary(g => g.Key, g => g.SelectMany(Addresses).ToImmutableArray()))
+        .ToImmutableDictionary(g => g.Key, g => g.SelectMany(ReadAddresses).ToImmutableArray()))
     {
-        OwnLinks = VirtualMacLinks.Names(),
+        OwnLinks = VirtualMacLinks.ListNames(),
     };
 
     /// <summary>Names of the interfaces that this program created for virtual MACs, in this or an earlier run.</summary>
@@ -41,13 +41,13 @@ public sealed record Interfaces(ImmutableDictionary<string, ImmutableArray<IpPre
     public string FindBySubnet(string prefix)
     {
         var others = ByName.Where(i => i.Key != "lo" && !i.Value.IsEmpty).OrderBy(i => i.Key, StringComparer.Ordinal).ToArray();
-        var own = Endpoints.TryPrefix(prefix, out var wanted)
+        var own = Endpoints.TryParsePrefix(prefix, out var wanted)
             ? others.FirstOrDefault(i => i.Value.Any(p => Subnets.Contains(p, wanted.Address))).Key
             : null;
         return own ?? others.FirstOrDefault().Key ?? "";
     }
 
-    private static IEnumerable<IpPrefix> Addresses(NetworkInterface i) => i.GetIPProperties().UnicastAddresses
+    private static IEnumerable<IpPrefix> ReadAddresses(NetworkInterface i) => i.GetIPProperties().UnicastAddresses
         .Where(a => a.Address.AddressFamily is AddressFamily.InterNetwork or AddressFamily.InterNetworkV6)
         .Select(a => new IpPrefix(WireAddress.From(a.Address).ToIPAddress(), a.PrefixLength));     // without the zone of fe80::1%2
 }

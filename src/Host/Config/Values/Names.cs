@@ -21,14 +21,14 @@ internal static partial class Names
     /// <summary>RFC 1035 section 2.3.4: 255 octets, less those for the first length and the root.</summary>
     private const int MaxHostNameLength = 253;
 
-    public static bool IsEntryName(string name) => EntryName().IsMatch(name);
+    public static bool IsEntryName(string name) => EntryNamePattern().IsMatch(name);
 
-    public static bool IsNodeName(string name) => NodeName().IsMatch(name);
+    public static bool IsNodeName(string name) => NodeNamePattern().IsMatch(name);
 
     /// <summary>Accepts what useradd(8) does, plus the capitals and dots that directory services allow.</summary>
-    public static bool IsAccountName(string name) => AccountName().IsMatch(name);
+    public static bool IsAccountName(string name) => AccountNamePattern().IsMatch(name);
 
-    public static bool IsInterfaceName(string name) => InterfaceName().IsMatch(name);
+    public static bool IsInterfaceName(string name) => InterfaceNamePattern().IsMatch(name);
 
     /// <summary>
     /// Accepts the labels of RFC 1123 section 2.1, plus the underscore that many resolvers allow. Rejects names of only digits and dots,
@@ -36,15 +36,15 @@ internal static partial class Names
     /// </summary>
     public static bool IsHostName(string name) =>
         name.Length <= MaxHostNameLength
-        && (name.EndsWith('.') ? name[..^1] : name).Split('.').All(label => HostLabel().IsMatch(label))
+        && (name.EndsWith('.') ? name[..^1] : name).Split('.').All(label => HostLabelPattern().IsMatch(label))
         && !name.All(c => char.IsAsciiDigit(c) || c == '.');
 
     /// <summary>Stricter than Akka's rule for actor system names, so that the name is readable in logs and addresses.</summary>
-    public static bool IsClusterName(string name) => ClusterName().IsMatch(name);
+    public static bool IsClusterName(string name) => ClusterNamePattern().IsMatch(name);
 
     /// <summary>Returns the known name closest to a misspelled one, or null if none is close.</summary>
-    public static string? Nearest(string name, IEnumerable<string> known) =>
-        known.Select(k => (Name: k, Distance: Distance(name, k)))
+    public static string? FindMostSimilar(string name, IEnumerable<string> known) =>
+        known.Select(k => (Name: k, Distance: EditDistance(name, k)))
             .Where(k => k.Distance <= Math.Max(1, k.Name.Length / 3) || HasPrefix(name, k.Name) || HasPrefix(k.Name, name))
             .OrderBy(k => k.Distance)
             .Select(k => k.Name)
@@ -53,7 +53,7 @@ internal static partial class Names
     private static bool HasPrefix(string name, string other) => other.Length > 2 && name.StartsWith(other, StringComparison.Ordinal);
 
     /// <summary>Levenshtein distance: insertions, deletions and replacements of one character.</summary>
-    private static int Distance(string a, string b)
+    private static int EditDistance(string a, string b)
     {
         var row = Enumerable.Range(0, b.Length + 1).ToArray();
         for (var i = 1; i <= a.Length; i++)
@@ -71,20 +71,20 @@ internal static partial class Names
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9_-]{0,62}\z")]
-    private static partial Regex EntryName();
+    private static partial Regex EntryNamePattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9._-]{0,62}\z")]
-    private static partial Regex NodeName();
+    private static partial Regex NodeNamePattern();
 
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9._-]{0,31}\z")]
-    private static partial Regex AccountName();
+    private static partial Regex AccountNamePattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9_](?:[A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?\z")]
-    private static partial Regex HostLabel();
+    private static partial Regex HostLabelPattern();
 
     [GeneratedRegex(@"^(?!\.{1,2}\z)[^/\s]{1,15}\z")]
-    private static partial Regex InterfaceName();
+    private static partial Regex InterfaceNamePattern();
 
     [GeneratedRegex(@"^[A-Za-z][A-Za-z0-9_-]{0,62}\z")]
-    private static partial Regex ClusterName();
+    private static partial Regex ClusterNamePattern();
 }

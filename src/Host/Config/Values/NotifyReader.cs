@@ -11,29 +11,29 @@ internal static class NotifyReader
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     public static NotifySettings Read(Section section) => new(
-        [.. Program(section, "notify-up")],
-        [.. Program(section, "notify-down")],
-        section.Duration("notify-timeout", MinTimeout, MaxTimeout))
+        [.. ReadProgram(section, "notify-up")],
+        [.. ReadProgram(section, "notify-down")],
+        section.GetDuration("notify-timeout", MinTimeout, MaxTimeout))
     {
-        First = section.Flag("notify-first"),
+        First = section.GetBool("notify-first"),
         User = ScriptUserReader.Read(section),
     };
 
     public static VipNotifySettings ReadVip(Section section) => new(
-        [.. Program(section, "notify-master")],
-        [.. Program(section, "notify-backup")],
-        [.. Program(section, "notify-fault")],
-        [.. Program(section, "notify-stop")],
-        [.. Program(section, "notify")],
-        section.Duration("notify-timeout", MinTimeout, MaxTimeout))
+        [.. ReadProgram(section, "notify-master")],
+        [.. ReadProgram(section, "notify-backup")],
+        [.. ReadProgram(section, "notify-fault")],
+        [.. ReadProgram(section, "notify-stop")],
+        [.. ReadProgram(section, "notify")],
+        section.GetDuration("notify-timeout", MinTimeout, MaxTimeout))
     {
         User = ScriptUserReader.Read(section),
     };
 
     /// <summary>Reads a program with its arguments.</summary>
-    public static IEnumerable<string> Program(Section section, string key)
+    public static IEnumerable<string> ReadProgram(Section section, string key)
     {
-        var words = section.List(key);
+        var words = section.GetList(key);
         if (!words.IsEmpty && !words[0].Text.StartsWith('/'))
             section.Reading.Fail(words[0], "must be the absolute path of a program, followed by its arguments");
         return words.Select(word => word.Text);

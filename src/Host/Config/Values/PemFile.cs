@@ -12,9 +12,9 @@ internal static class PemFile
     private const int MaxFileSize = 1024 * 1024;
 
     /// <summary>The certificates of a file, at least one; null after an error.</summary>
-    public static X509Certificate2Collection? Certificates(ConfigReadContext reading, ConfigScalar file)
+    public static X509Certificate2Collection? ReadCertificates(ConfigReadContext reading, ConfigScalar file)
     {
-        if (Text(reading, file) is not { } text)
+        if (ReadText(reading, file) is not { } text)
             return null;
         try
         {
@@ -47,7 +47,7 @@ internal static class PemFile
     }
 
     /// <summary>The text of a file; null after an error.</summary>
-    public static string? Text(ConfigReadContext reading, ConfigScalar file)
+    public static string? ReadText(ConfigReadContext reading, ConfigScalar file)
     {
         // Use a pooled buffer: a site may have thousands of files, and each new buffer of this size would go to the large object heap.
         var text = ArrayPool<char>.Shared.Rent(MaxFileSize);

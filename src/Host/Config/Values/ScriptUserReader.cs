@@ -8,7 +8,7 @@ internal static class ScriptUserReader
     /// <returns>ACCOUNT or ACCOUNT:GROUP; empty if neither the block nor the node sets one.</returns>
     public static string Read(Section section)
     {
-        if (section.Scalar(Key) is not { Text.Length: > 0 } user)
+        if (section.GetScalar(Key) is not { Text.Length: > 0 } user)
             return section.Reading.ScriptUser;
         if (user.Text.Split(':') is { Length: <= 2 } parts && parts.All(Names.IsAccountName))
             return user.Text;

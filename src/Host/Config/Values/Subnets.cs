@@ -11,7 +11,7 @@ internal static class Subnets
     /// <summary>Whether an address lies in the network of a prefix.</summary>
     public static bool Contains(IpPrefix network, IPAddress address) =>
         network.Address.AddressFamily == address.AddressFamily
-        && Network(network.Address, network.Length) == Network(address, network.Length);
+        && NetworkBitsOf(network.Address, network.Length) == NetworkBitsOf(address, network.Length);
 
     /// <summary>
     /// True for an address that is reserved in its network. For IPv4 these are the first and last, except in /31 and /32 (RFC 3021). For
@@ -19,8 +19,8 @@ internal static class Subnets
     /// </summary>
     public static bool IsNetworkOrBroadcast(IpPrefix prefix)
     {
-        var size = Size(prefix.Address);
-        var host = Bits(prefix.Address) & ~(UInt128.MaxValue << (size - prefix.Length));
+        var size = BitLengthOf(prefix.Address);
+        var host = ToUInt128(prefix.Address) & ~(UInt128.MaxValue << (size - prefix.Length));
         return prefix.Length < size - 1 && (host == 0 || (!IsV6(prefix.Address) && host == ~(UInt128.MaxValue << (size - prefix.Length))));
     }
 
@@ -29,17 +29,17 @@ internal static class Subnets
     /// embedded IPv4 addresses (RFC 4291 sections 2.5 and 2.7).
     /// </summary>
     public static bool IsHostAddress(IPAddress address) => IsV6(address)
-        ? !address.IsIPv6Multicast && Bits(address) >> 32 != 0 && Bits(address) >> 32 != 0xffff
+        ? !address.IsIPv6Multicast && ToUInt128(address) >> 32 != 0 && ToUInt128(address) >> 32 != 0xffff
         : address.GetAddressBytes()[0] is > 0 and < 224 and not 127;
 
     /// <summary>A link-local address needs a zone, which differs between machines, so it cannot identify a node.</summary>
     public static bool IsNodeAddress(IPAddress address) => IsHostAddress(address) && !address.IsIPv6LinkLocal;
 
     /// <summary>True for /32, or /128 in IPv6.</summary>
-    public static bool IsHostPrefix(IpPrefix prefix) => prefix.Length == Size(prefix.Address);
+    public static bool IsHostPrefix(IpPrefix prefix) => prefix.Length == BitLengthOf(prefix.Address);
 
     /// <summary>The address as a /32 or /128 prefix.</summary>
-    public static IpPrefix HostPrefix(IPAddress address) => new(address, Size(address));
+    public static IpPrefix ToHostPrefix(IPAddress address) => new(address, BitLengthOf(address));
 
     public static bool IsV6(IPAddress address) => address.AddressFamily == AddressFamily.InterNetworkV6;
 
@@ -50,11 +50,12 @@ internal static class Subnets
         return text.Length > 0 ? text : IsV6(address) ? "no IPv6 address" : "no IPv4 address";
     }
 
-    private static int Size(IPAddress address) => IsV6(address) ? 128 : 32;
+    private static int BitLengthOf(IPAddress address) => IsV6(address) ? 128 : 32;
 
-    private static UInt128 Network(IPAddress address, int length) => length == 0 ? 0 : Bits(address) >> (Size(address) - length);
+    private static UInt128 NetworkBitsOf(IPAddress address, int length) =>
+        length == 0 ? 0 : ToUInt128(address) >> (BitLengthOf(address) - length);
 
-    private static UInt128 Bits(IPAddress address) => IsV6(address)
+    private static UInt128 ToUInt128(IPAddress address) => IsV6(address)
         ? BinaryPrimitives.ReadUInt128BigEndian(address.GetAddressBytes())
         : BinaryPrimitives.ReadUInt32BigEndian(address.GetAddressBytes());
 }

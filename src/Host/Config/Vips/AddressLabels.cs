@@ -17,10 +17,10 @@ internal static partial class AddressLabels
         if (section.Find("labels") is null)
             return [];
         var labels = ImmutableArray.CreateBuilder<(IPAddress Address, string Label)>();
-        foreach (var text in section.List("labels"))
+        foreach (var text in section.GetList("labels"))
         {
             if (text.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var host, var label]
-                || !Endpoints.TryAddress(host, out var address))
+                || !Endpoints.TryParseIPv4(host, out var address))
             {
                 section.Reading.Fail(text, "must be an IPv4 address and its label, such as \"10.0.0.101 eth0:1\"; IPv6 has no labels");
             }

@@ -42,10 +42,10 @@ internal static class AdvertIntervals
             RedundancyProtocol.Vrrp2 => Vrrp2,
             _ => Vrrp3,
         };
-        if (section.Scalar("advert-interval") is not { } scalar || scalar.Text == AutoKeyword)
+        if (section.GetScalar("advert-interval") is not { } scalar || scalar.Text == AutoKeyword)
             return range.Default;
         var interval =
-            section.Duration(scalar, range.Min, range.Max, $" with protocol {protocol.ToString().ToLowerInvariant()}, or {AutoKeyword}");
+            section.GetDuration(scalar, range.Min, range.Max, $" with protocol {protocol.ToString().ToLowerInvariant()}, or {AutoKeyword}");
         if (interval.Ticks % range.Min.Ticks != 0)
             section.Reading.Fail(scalar, $"must be a multiple of {Durations.Format(range.Min)}: {range.Reason}");
         return interval;
@@ -56,7 +56,7 @@ internal static class AdvertIntervals
     /// is never throttled.
     /// </summary>
     public static TimeSpan ReadThrottled(Section section, RedundancyProtocol protocol) =>
-        protocol == RedundancyProtocol.Vrrp3 && section.Scalar("advert-interval") is not { Text: not AutoKeyword }
+        protocol == RedundancyProtocol.Vrrp3 && section.GetScalar("advert-interval") is not { Text: not AutoKeyword }
             ? ThrottledVrrp3
             : TimeSpan.Zero;
 

@@ -18,16 +18,16 @@ internal static partial class ProviderReader
 
     public static Dictionary<string, ProviderSettings> Read(Section ha, string node)
     {
-        var all = ha.Sub("provider-defaults");
-        var defaults = Types.ToDictionary(type => type.Value, type => all.Sub(type.Key));
-        all.RejectUnknown();
+        var all = ha.GetSection("provider-defaults");
+        var defaults = Types.ToDictionary(type => type.Value, type => all.GetSection(type.Key));
+        all.RejectUnknownKeys();
         foreach (var (type, section) in defaults)
         {
             ReadCommon(section, "", type);
-            section.RejectUnknown();
+            section.RejectUnknownKeys();
         }
 
-        return ha.Entries("providers").ToDictionary(entry => entry.Key, entry =>
+        return ha.GetEntries("providers").ToDictionary(entry => entry.Key, entry =>
         {
             var type = Types.GetValueOrDefault((entry.Value.Find("type") as ConfigScalar)?.Text ?? "");
             return ReadProvider(defaults[type].DefaultsFor(entry.Value), entry.Key, node);
@@ -37,7 +37,7 @@ internal static partial class ProviderReader
     /// <summary>Resolves the <c>provider</c> key of a VIP.</summary>
     public static ProviderSettings? Resolve(Section vip, Dictionary<string, ProviderSettings> providers)
     {
-        if (vip.Scalar("provider") is not { Text.Length: > 0 } name)
+        if (vip.GetScalar("provider") is not { Text.Length: > 0 } name)
             return null;
         if (!providers.TryGetValue(name.Text, out var provider))
             vip.Reading.Fail(name, "must be the name of an entry of ha.providers");
@@ -46,16 +46,16 @@ internal static partial class ProviderReader
 
     private static ProviderSettings ReadProvider(Section section, string name, string node)
     {
-        var provider = ReadCommon(section, name, section.Choice("type", Types));
+        var provider = ReadCommon(section, name, section.GetChoice("type", Types));
         // The other keys depend on the type, so errors about them would only mislead.
-        if (section.Own("type") is not ConfigScalar type || !Types.ContainsKey(type.Text))
+        if (section.FindOwn("type") is not ConfigScalar type || !Types.ContainsKey(type.Text))
             return provider;
 
         provider = provider.Type == ProviderType.Program
             ? provider with { Query = ReadProgram(section, "query"), Claim = ReadProgram(section, "claim") }
             : provider with { TokenFile = ReadTokenPath(section) };
         provider = provider with { Server = ReadServer(section, provider.Type, node) };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return provider;
     }
 
@@ -63,12 +63,12 @@ internal static partial class ProviderReader
     {
         var (shortest, longest) = (TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10));
         var timings = new ProviderTimings(
-            section.Duration("interval", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
-            section.Duration("retry-interval", shortest, longest),
-            section.Duration("claim-delay", TimeSpan.Zero, longest),
-            section.Duration("switch-time", shortest, longest),
-            section.Duration("timeout", TimeSpan.FromSeconds(1), longest),
-            section.Integer("calls-per-hour", 10, 1_000_000));
+            section.GetDuration("interval", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24)),
+            section.GetDuration("retry-interval", shortest, longest),
+            section.GetDuration("claim-delay", TimeSpan.Zero, longest),
+            section.GetDuration("switch-time", shortest, longest),
+            section.GetDuration("timeout", TimeSpan.FromSeconds(1), longest),
+            section.GetInt("calls-per-hour", 10, 1_000_000));
         var provider = new ProviderSettings(name, type, "", timings);
         return type == ProviderType.Program
             ? provider with { User = ScriptUserReader.Read(section) }
@@ -77,7 +77,7 @@ internal static partial class ProviderReader
 
     private static string ReadUrl(Section section)
     {
-        if (section.Scalar("url") is not { } text)
+        if (section.GetScalar("url") is not { } text)
             return "";
         if (Uri.TryCreate(text.Text, UriKind.Absolute, out var url)
             && url is { Scheme: "https" or "http", UserInfo: "", Query: "", Fragment: "" })
@@ -91,7 +91,7 @@ internal static partial class ProviderReader
 
     private static string ReadTokenPath(Section section)
     {
-        var path = section.Scalar("token-file");
+        var path = section.GetScalar("token-file");
         // The error omits the value, which may be the token itself.
         if (path is not null && (!path.Text.StartsWith('/') || path.Text.Contains('\0')))
             section.Reading.Fail(path.Path, null, "must be the absolute path of a file", path.Source);
@@ -100,8 +100,8 @@ internal static partial class ProviderReader
 
     private static ImmutableArray<string> ReadProgram(Section section, string key)
     {
-        var words = section.List(key);
-        if (section.Own(key) is { } value && words is not [{ Text: ['/', ..] }, ..])
+        var words = section.GetList(key);
+        if (section.FindOwn(key) is { } value && words is not [{ Text: ['/', ..] }, ..])
             section.Reading.Fail(value, "must be the absolute path of a program, followed by its arguments");
         return [.. words.Select(word => word.Text)];
     }
@@ -109,7 +109,7 @@ internal static partial class ProviderReader
     /// <summary>Returns an empty string if the node has no entry. That is an error only if it is eligible for one of the VIPs.</summary>
     private static string ReadServer(Section section, ProviderType type, string node)
     {
-        if (section.Block("servers") is not { } servers)
+        if (section.GetBlock("servers") is not { } servers)
             return type == ProviderType.Program ? node : "";
 
         HashSet<string> seen = [];
@@ -118,9 +118,9 @@ internal static partial class ProviderReader
             var text = (value as ConfigScalar)?.Text ?? "";
             var rule = type switch
             {
-                ProviderType.HetznerCloud when !NumericId().IsMatch(text) => "must be the numeric ID of the server",
-                ProviderType.HetznerDedicated when !Endpoints.TryAddress(text, out _) => "must be the main IPv4 address of the server",
-                _ when !Word().IsMatch(text) => "must be 1-60 printable ASCII characters without spaces",
+                ProviderType.HetznerCloud when !NumericIdPattern().IsMatch(text) => "must be the numeric ID of the server",
+                ProviderType.HetznerDedicated when !Endpoints.TryParseIPv4(text, out _) => "must be the main IPv4 address of the server",
+                _ when !PrintableWordPattern().IsMatch(text) => "must be 1-60 printable ASCII characters without spaces",
                 _ => seen.Add(text) ? null : "must differ from the servers of the other nodes",
             };
             if (rule is not null)
@@ -131,8 +131,8 @@ internal static partial class ProviderReader
     }
 
     [GeneratedRegex(@"^[1-9][0-9]{0,17}\z")]
-    private static partial Regex NumericId();
+    private static partial Regex NumericIdPattern();
 
     [GeneratedRegex(@"^[!-~]{1,60}\z")]
-    private static partial Regex Word();
+    private static partial Regex PrintableWordPattern();
 }

@@ -16,7 +16,7 @@ internal static class SyncGroups
             .Where(group => group.Length > 1);
 
     /// <summary>The nodes that are eligible for every VIP of a group. Empty means all nodes.</summary>
-    public static ImmutableArray<string> EligibleFor(VipSettings[] group) =>
+    public static ImmutableArray<string> GetEligibleNodes(VipSettings[] group) =>
         group.Select(vip => vip.Eligible).Where(nodes => !nodes.IsEmpty).Aggregate(
             (ImmutableArray<string>?)null, (common, nodes) => common is { } some ? [.. some.Intersect(nodes)] : nodes) ?? [];
 
@@ -28,7 +28,7 @@ internal static class SyncGroups
         {
             Requires = [.. group.SelectMany(each => each.Requires).Distinct()],
             Track = [.. group.SelectMany(each => each.Track).Distinct()],
-            Eligible = EligibleFor(group),
+            Eligible = GetEligibleNodes(group),
             Preempt = group.All(each => each.Preempt),
             Home = group.Select(each => each.Home).FirstOrDefault(home => home is not null),
             Apart = group.Select(each => each.Apart).FirstOrDefault(apart => apart is not null),

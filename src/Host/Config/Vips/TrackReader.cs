@@ -49,12 +49,12 @@ internal static class TrackReader
 
     public static ImmutableArray<TrackSettings> Read(Section ha)
     {
-        var defaults = ha.Sub("track-defaults");
+        var defaults = ha.GetSection("track-defaults");
         ReadCommon(defaults);
-        defaults.RejectUnknown();
+        defaults.RejectUnknownKeys();
         return
         [
-            .. ha.Entries("track")
+            .. ha.GetEntries("track")
                 .Select(entry => ReadTrack(entry.Key, defaults.DefaultsFor(entry.Value)))
                 .OrderBy(track => track.Name, StringComparer.Ordinal),
         ];
@@ -62,7 +62,7 @@ internal static class TrackReader
 
     private static TrackSettings ReadTrack(string name, Section section)
     {
-        var type = section.Choice("type", Types);
+        var type = section.GetChoice("type", Types);
         var (track, script, count) = ReadCommon(section);
         var link = ReadTarget(section, "interface", type, TrackType.Interface, Names.IsInterfaceName, Names.InterfaceRule);
         var command =
@@ -71,18 +71,18 @@ internal static class TrackReader
             section, "process", type, TrackType.Process, text => text.Length is > 0 and <= MaxProcessNameLength && !text.Contains('/'),
             $"must be the name of a process without its folder, 1-{MaxProcessNameLength} characters (proc(5), comm)");
         var file = ReadTarget(section, "file", type, TrackType.File, text => text.StartsWith('/'), "must be the absolute path of a file");
-        if (count.QuorumMax < count.Quorum && section.Scalar("quorum-max") is { } scalar)
+        if (count.QuorumMax < count.Quorum && section.GetScalar("quorum-max") is { } scalar)
             section.Reading.Fail(scalar, $"must not be below quorum, {count.Quorum}");
         foreach (var (key, types) in KeyTypes)
         {
-            if (section.Own(key) is { } own && !types.Contains(type))
+            if (section.FindOwn(key) is { } own && !types.Contains(type))
             {
                 section.Reading.Fail(own,
                     $"must not be given for type {KeywordOf(type)}; it applies only to {string.Join(", ", types.Select(KeywordOf))}");
             }
         }
 
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return track with
         {
             Name = name,
@@ -102,29 +102,29 @@ internal static class TrackReader
         var script = new ScriptTarget(
             new ProgramProbeSettings(
                 "",
-                [.. section.List("arguments").Select(argument => argument.Text)],
-                section.Duration("kill-after", MinDuration, TimeSpan.FromMinutes(1)))
+                [.. section.GetList("arguments").Select(argument => argument.Text)],
+                section.GetDuration("kill-after", MinDuration, TimeSpan.FromMinutes(1)))
             {
                 User = ScriptUserReader.Read(section),
             },
-            section.Duration("timeout", MinDuration, MaxDuration));
+            section.GetDuration("timeout", MinDuration, MaxDuration));
         var track = new TrackSettings(
             "",
             script,
-            section.Duration("interval", MinDuration, MaxDuration),
-            section.Integer("rise", 1, 100),
-            section.Integer("fall", 1, 100),
-            section.Integer("weight", -Weight, Weight),
-            section.Flag("reverse"),
-            section.Flag("init-fail"));
+            section.GetDuration("interval", MinDuration, MaxDuration),
+            section.GetInt("rise", 1, 100),
+            section.GetInt("fall", 1, 100),
+            section.GetInt("weight", -Weight, Weight),
+            section.GetBool("reverse"),
+            section.GetBool("init-fail"));
         return (track, script,
-            new ProcessTarget("", section.Integer("quorum", 0, MaxProcesses), section.Integer("quorum-max", 0, MaxProcesses)));
+            new ProcessTarget("", section.GetInt("quorum", 0, MaxProcesses), section.GetInt("quorum-max", 0, MaxProcesses)));
     }
 
     /// <summary>Reads the key that identifies the tracked object. It is required for one track type.</summary>
     private static string ReadTarget(Section section, string key, TrackType type, TrackType needed, Func<string, bool> isValid, string rule)
     {
-        var value = section.Find(key) is null ? null : section.Scalar(key);
+        var value = section.Find(key) is null ? null : section.GetScalar(key);
         if (value is not null && !isValid(value.Text))
             section.Reading.Fail(value, rule);
         else if (value is null && type == needed && section.Find("type") is ConfigScalar { Text: var word } && word == KeywordOf(type))

@@ -36,17 +36,17 @@ internal static class VipReader
 
     public static ImmutableArray<VipSettings> Read(Section ha, string nodeInterface, string nodeName)
     {
-        var defaults = ha.Sub("vip-defaults");
+        var defaults = ha.GetSection("vip-defaults");
         ReadCommon(
             defaults,
             new VipSettings(
                 "", 0, [], nodeInterface, default, default, false, default, null, [], 1, [], new GarpSettings(0, default, default)));
         var providers = ProviderReader.Read(ha, nodeName);
         ProviderReader.Resolve(defaults, providers);
-        defaults.RejectUnknown();
+        defaults.RejectUnknownKeys();
         return AdvertIntervals.ScaleForVipCount(
         [
-            .. ha.Entries("vips")
+            .. ha.GetEntries("vips")
                 .Select(entry => ReadVip(entry.Key, defaults.DefaultsFor(entry.Value), nodeInterface, nodeName, providers))
                 .OrderBy(v => v.Name, StringComparer.Ordinal),
         ]);
@@ -57,8 +57,8 @@ internal static class VipReader
     {
         var vip = new VipSettings(
             name,
-            (byte)section.Integer("id", 1, 255),
-            Addresses(section),
+            (byte)section.GetInt("id", 1, 255),
+            ReadAddresses(section),
             nodeInterface,
             default,
             default,
@@ -69,74 +69,74 @@ internal static class VipReader
             1,
             [],
             new GarpSettings(0, default, default));
-        var isOwned = section.Find("address-owner") is not null && section.Flag("address-owner");
+        var isOwned = section.Find("address-owner") is not null && section.GetBool("address-owner");
         vip = ReadCommon(section, vip);
         vip = vip with { AddressOwner = isOwned, IsAddressOwner = isOwned && vip.Home == nodeName };
         if (ProviderReader.Resolve(section, providers) is { } provider)
             vip = vip with { Provider = provider, IsSlowToMove = provider.Timings.IsSlow };
-        vip = WithLink(section, vip);
+        vip = WithVirtualMacInterface(section, vip);
         vip = vip with { Labels = AddressLabels.Read(section, vip) };
-        section.RejectUnknown();
+        section.RejectUnknownKeys();
         return vip;
     }
 
     private static VipSettings ReadCommon(Section section, VipSettings vip)
     {
-        var protocol = section.Choice("protocol", Protocols);
+        var protocol = section.GetChoice("protocol", Protocols);
         return ReadProtocolIndependent(section, vip) with
         {
             Protocol = protocol,
             AdvertInterval = AdvertIntervals.Read(section, protocol),
             ThrottledInterval = AdvertIntervals.ReadThrottled(section, protocol),
-            Password = Password(section),
-            UnicastPeers = Peers(section),
-            UnicastMinTtl = (byte)section.Integer("unicast-min-ttl", 1, 255),
-            Checksum = section.Choice("checksum", Checksums),
+            Password = ReadPassword(section),
+            UnicastPeers = ReadPeers(section),
+            UnicastMinTtl = (byte)section.GetInt("unicast-min-ttl", 1, 255),
+            Checksum = section.GetChoice("checksum", Checksums),
         };
     }
 
     private static VipSettings ReadProtocolIndependent(Section section, VipSettings vip) => vip with
     {
-        Interface = Interface(section, "interface") ?? vip.Interface,
-        HandoverInterface = Interface(section, "handover-interface"),
-        Preempt = section.Flag("preempt"),
-        PreemptDelay = section.Duration("preempt-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),
-        Accept = section.Flag("accept"),
-        VirtualMac = VirtualMac(section),
-        StartupDelay = section.Duration("startup-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),
-        Track = [.. section.List("track").Select(track => track.Text)],
-        Home = section.Scalar("home") is { Text.Length: > 0 } home ? NodeName(home, section) : null,
-        Eligible = [.. section.List("eligible").Select(n => NodeName(n, section))],
-        Requires = [.. section.List("requires").Select(backend => backend.Text)],
-        Apart = Group(section, "apart"),
-        Together = Group(section, "together"),
-        Weight = section.Integer("weight", 1, 100),
+        Interface = ReadInterface(section, "interface") ?? vip.Interface,
+        HandoverInterface = ReadInterface(section, "handover-interface"),
+        Preempt = section.GetBool("preempt"),
+        PreemptDelay = section.GetDuration("preempt-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),
+        Accept = section.GetBool("accept"),
+        VirtualMac = ReadVirtualMac(section),
+        StartupDelay = section.GetDuration("startup-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),
+        Track = [.. section.GetList("track").Select(track => track.Text)],
+        Home = section.GetScalar("home") is { Text.Length: > 0 } home ? ParseNodeName(home, section) : null,
+        Eligible = [.. section.GetList("eligible").Select(n => ParseNodeName(n, section))],
+        Requires = [.. section.GetList("requires").Select(backend => backend.Text)],
+        Apart = ReadGroupName(section, "apart"),
+        Together = ReadGroupName(section, "together"),
+        Weight = section.GetInt("weight", 1, 100),
         Notify = NotifyReader.ReadVip(section),
-        Spread = section.Choice("spread", Spreads),
-        DrainTimeout = section.Duration("drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(24)),
+        Spread = section.GetChoice("spread", Spreads),
+        DrainTimeout = section.GetDuration("drain-timeout", TimeSpan.Zero, TimeSpan.FromHours(24)),
         Garp = new GarpSettings(
-            section.Integer("garp-repeat", 1, 100),
-            section.Duration("garp-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),
-            section.Duration("garp-refresh", TimeSpan.Zero, TimeSpan.FromSeconds(86400)))
+            section.GetInt("garp-repeat", 1, 100),
+            section.GetDuration("garp-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),
+            section.GetDuration("garp-refresh", TimeSpan.Zero, TimeSpan.FromSeconds(86400)))
         {
-            Interval = section.Duration("garp-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(10)),
-            RefreshRepeat = section.Integer("garp-refresh-repeat", 1, 100),
-            LowerPrioRepeat = section.Integer("garp-lower-prio-repeat", 0, 100),
-            LowerPrioDelay = section.Duration("garp-lower-prio-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),
-            Verify = section.Integer("garp-verify", 0, 10),
+            Interval = section.GetDuration("garp-interval", TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(10)),
+            RefreshRepeat = section.GetInt("garp-refresh-repeat", 1, 100),
+            LowerPrioRepeat = section.GetInt("garp-lower-prio-repeat", 0, 100),
+            LowerPrioDelay = section.GetDuration("garp-lower-prio-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),
+            Verify = section.GetInt("garp-verify", 0, 10),
         },
     };
 
-    private static VirtualMacSettings? VirtualMac(Section section)
+    private static VirtualMacSettings? ReadVirtualMac(Section section)
     {
-        var (isEnabled, xmitBase) = (section.Flag("virtual-mac"), section.Flag("virtual-mac-xmit-base"));
+        var (isEnabled, xmitBase) = (section.GetBool("virtual-mac"), section.GetBool("virtual-mac-xmit-base"));
         return isEnabled ? new VirtualMacSettings("", xmitBase) : null;
     }
 
     /// <summary>Sets the name of the virtual MAC's interface. The default is the same as keepalived's.</summary>
-    private static VipSettings WithLink(Section section, VipSettings vip)
+    private static VipSettings WithVirtualMacInterface(Section section, VipSettings vip)
     {
-        var given = section.Find("virtual-mac-interface") is null ? null : section.Scalar("virtual-mac-interface");
+        var given = section.Find("virtual-mac-interface") is null ? null : section.GetScalar("virtual-mac-interface");
         if (given is not null && !Names.IsInterfaceName(given.Text))
             section.Reading.Fail(given, Names.InterfaceRule);
         if (vip.VirtualMac is { } virtualMac)
@@ -150,14 +150,14 @@ internal static class VipReader
             };
         }
 
-        foreach (var unused in new[] { given, section.Own("virtual-mac-xmit-base") as ConfigScalar }.OfType<ConfigScalar>())
+        foreach (var unused in new[] { given, section.FindOwn("virtual-mac-xmit-base") as ConfigScalar }.OfType<ConfigScalar>())
             section.Reading.Fail(unused, "needs virtual-mac = true");
         return vip;
     }
 
-    private static string? Interface(Section section, string key)
+    private static string? ReadInterface(Section section, string key)
     {
-        var scalar = section.Scalar(key);
+        var scalar = section.GetScalar(key);
         if (scalar is null or { Text.Length: 0 })
             return null;
         if (!Names.IsInterfaceName(scalar.Text))
@@ -169,21 +169,21 @@ internal static class VipReader
     /// Reads the password and checks only CARP's length limit, which is the highest. The validator checks each protocol's own limit,
     /// because a password in vip-defaults may apply to only some VIPs.
     /// </summary>
-    private static Password? Password(Section section)
+    private static Password? ReadPassword(Section section)
     {
-        if (section.Scalar("password") is not { Text.Length: > 0 } scalar)
+        if (section.GetScalar("password") is not { Text.Length: > 0 } scalar)
             return null;
         if (scalar.Text.Length > CarpKey.MaxPasswordLength || scalar.Text.Any(c => c is < ' ' or > '~'))
             section.Reading.Fail(scalar.Path, scalar.Text, $"must be 1-{CarpKey.MaxPasswordLength} ASCII characters", scalar.Source);
         return new Password(scalar.Text);
     }
 
-    private static ImmutableArray<IPAddress> Peers(Section section)
+    private static ImmutableArray<IPAddress> ReadPeers(Section section)
     {
         var peers = ImmutableArray.CreateBuilder<IPAddress>();
-        foreach (var text in section.List("unicast-peers"))
+        foreach (var text in section.GetList("unicast-peers"))
         {
-            if ((Endpoints.TryAddress(text.Text, out var address) || Endpoints.TryAddressV6(text.Text, out address))
+            if ((Endpoints.TryParseIPv4(text.Text, out var address) || Endpoints.TryParseIPv6(text.Text, out address))
                 && Subnets.IsHostAddress(address))
             {
                 peers.Add(address);
@@ -197,24 +197,24 @@ internal static class VipReader
         return peers.ToImmutable();
     }
 
-    private static string? Group(Section section, string key)
+    private static string? ReadGroupName(Section section, string key)
     {
-        if (section.Scalar(key) is not { Text.Length: > 0 } scalar)
+        if (section.GetScalar(key) is not { Text.Length: > 0 } scalar)
             return null;
         if (!Names.IsNodeName(scalar.Text))
             section.Reading.Fail(scalar, $"{Names.GroupRule} {key}");
         return scalar.Text;
     }
 
-    private static ImmutableArray<IpPrefix> Addresses(Section section)
+    private static ImmutableArray<IpPrefix> ReadAddresses(Section section)
     {
-        var texts = section.List("addresses");
+        var texts = section.GetList("addresses");
         if (section.Find("addresses") is ConfigList { Items.Length: 0 or > MaxAddresses } list)
             section.Reading.Fail(list, $"must be a list of 1-{MaxAddresses} addresses");
         var addresses = ImmutableArray.CreateBuilder<IpPrefix>();
         foreach (var text in texts)
         {
-            if (!Endpoints.TryPrefix(text.Text, out var prefix))
+            if (!Endpoints.TryParsePrefix(text.Text, out var prefix))
                 section.Reading.Fail(text, "must be an address with a prefix length, such as 10.0.0.101/24 or 2001:db8::101/64");
             else if (!Subnets.IsHostAddress(prefix.Address) || Subnets.IsNetworkOrBroadcast(prefix))
                 section.Reading.Fail(text, "must be a usable host address");
@@ -225,7 +225,7 @@ internal static class VipReader
         return addresses.ToImmutable();
     }
 
-    private static string NodeName(ConfigScalar scalar, Section section)
+    private static string ParseNodeName(ConfigScalar scalar, Section section)
     {
         if (!Names.IsNodeName(scalar.Text))
             section.Reading.Fail(scalar, Names.NodeRule);

@@ -9,27 +9,29 @@ internal static class HaproxyAudit
 {
     private static readonly (KeywordNote Lines, Func<HaproxySection, bool> ApplyTo)[] Requirements =
     [
-        (Lines("http-request, http-response, http-after-response, redirect, stats, errorfile*, errorloc*, http-error, compression, cookie, "
+        (CreateNoEffectNote(
+            "http-request, http-response, http-after-response, redirect, stats, errorfile*, errorloc*, http-error, compression, cookie, "
             + "monitor-uri, http-reuse, unique-id-header, timeout http-*, option forward*|http-*|httpclose|originalto|accept-*",
             "Needs mode http."), section => section.IsHttp),
-        (Lines("maxconn, default_backend, monitor-uri, log, log-format, unique-id-*, timeout client*|http-*, "
+        (CreateNoEffectNote("maxconn, default_backend, monitor-uri, log, log-format, unique-id-*, timeout client*|http-*, "
             + "option clitcpka|httplog|tcplog|dontlog*", "Needs a frontend."), section => section.IsFrontend),
-        (Lines("balance, retries, retry-on, cookie, default-server, http-reuse, hash-*, timeout connect|server*|queue|tunnel, "
+        (CreateNoEffectNote("balance, retries, retry-on, cookie, default-server, http-reuse, hash-*, timeout connect|server*|queue|tunnel, "
             + "option redispatch|allbackups|abortonclose|srvtcpka|http-server-close|httpclose|forwardfor", "Needs a server."),
             section => section.HasServers),
-        (Lines("option *chk|*-check, http-check, tcp-check, external-check, timeout check", "Needs a server with a check."),
+        (CreateNoEffectNote("option *chk|*-check, http-check, tcp-check, external-check, timeout check", "Needs a server with a check."),
             section => section.HasServers && section.Lines.Any(line => line.Keyword != "timeout" && line.Words.Contains("check"))),
-        (Lines("http-check", "Needs option httpchk."), section => CheckOptionOf(section) == "httpchk"),
-        (Lines("tcp-check", "Needs option tcp-check."), section => CheckOptionOf(section) == "tcp-check"),
+        (CreateNoEffectNote("http-check", "Needs option httpchk."), section => CheckOptionOf(section) == "httpchk"),
+        (CreateNoEffectNote("tcp-check", "Needs option tcp-check."), section => CheckOptionOf(section) == "tcp-check"),
     ];
 
     /// <param name="served">The sections without the one that became <c>admin.http</c>, to which <c>defaults</c> do not apply.</param>
-    public static void Report(ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)
+    public static void ReportUnimported(
+        ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)
     {
-        var audit = new WordAudit(HaproxyKeywords.Notes, warnings);
+        var audit = new KeywordAudit(HaproxyKeywords.Notes, warnings);
         foreach (var section in sections)
         {
-            audit.Report(section.Head, HaproxyKeywords.TopLevel, "head");
+            audit.ReportUnconsumed(section.Head, HaproxyKeywords.TopLevel, "head");
 
             // The warning about a section covers its lines.
             var lines = served.Any(other => other.Head == section.Head) ? section.Lines : section.OwnLines;
@@ -37,11 +39,11 @@ internal static class HaproxyAudit
             {
                 // WAIT_END is imported as always true. In HAProxy it becomes true only after inspect-delay.
                 if (line.Keyword is "acl" or "tcp-request" && line.Words.Any(word => word.TrimStart('!') is "WAIT_END" or "wait_end"))
-                    warnings.Changed(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.");
+                    warnings.AddChanged(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.");
                 if (line.IsConsumed(0) || !IsIgnored(line, section))
-                    audit.Report(line, section.Head.Keyword, line.Keyword);
+                    audit.ReportUnconsumed(line, section.Head.Keyword, line.Keyword);
                 else if (line.Keyword is "http-request" or "redirect" or "stats" && section.OwnLines.Contains(line))
-                    warnings.Cosmetic(line, "not imported: HAProxy also ignores this line, because the section is not in mode http.");
+                    warnings.AddCosmetic(line, "not imported: HAProxy also ignores this line, because the section is not in mode http.");
             }
         }
     }
@@ -50,7 +52,7 @@ internal static class HaproxyAudit
         && Requirements.Any(each => each.Lines.Match("proxy", line.Words.AsSpan()) > 0 && !each.ApplyTo(section));
 
     private static string? CheckOptionOf(HaproxySection section) =>
-        section.Lines.LastOrDefault(line => line.Keyword == "option" && CheckImport.IsOption(line[1]))?[1];
+        section.Lines.LastOrDefault(line => line.Keyword == "option" && CheckImport.IsCheckOption(line[1]))?[1];
 
-    private static KeywordNote Lines(string phrases, string reason) => KeywordNote.NoEffect("proxy", phrases, reason);
+    private static KeywordNote CreateNoEffectNote(string phrases, string reason) => KeywordNote.NoEffect("proxy", phrases, reason);
 }

@@ -17,37 +17,44 @@ internal static partial class HaproxyDifferences
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, warnings);
             if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)
-                warnings.BuiltIn(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
+                warnings.AddDifference(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
-            if (section.Last("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
-                warnings.BuiltIn(section.Head, "without balance, round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
+            if (section.FindLast("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
+            {
+                warnings.AddDifference(
+                    section.Head, "without balance, round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
+            }
         }
 
         if (ha.Has("frontends") && sections.FirstOrDefault(section => section.IsFrontend) is { } first)
-            ReportConnectionLimits(ha.Block("frontends"), first.Head, global.LastOrDefault(line => line.Keyword == "maxconn"), warnings);
+        {
+            ReportConnectionLimits(
+                ha.GetOrAddBlock("frontends"), first.Head, global.LastOrDefault(line => line.Keyword == "maxconn"), warnings);
+        }
     }
 
     private static void ReportLine(Statement line, HaproxySection section, ImportWarnings warnings)
     {
         if (section.IsHttp && SendsLatin1(line))
-            warnings.Changed(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
+            warnings.AddChanged(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
         switch (line.Keyword)
         {
             case "frontend" or "backend" or "listen" or "server" when line[1].Length > 0 && ImportNames.Sanitize(line[1]) != line[1]:
-                warnings.BuiltIn(
+                warnings.AddDifference(
                     line, "dots and colons in names become dashes. Update scripts and dashboards that use them.", WarningGrade.Cosmetic);
                 break;
             case "acl" or "http-request" or "use_backend" or "use-server" or "redirect"
-                when section.IsHttp && line.From(line.Keyword == "acl" ? 2 : 1).Any(PathTest().IsMatch):
-                warnings.BuiltIn(
+                when section.IsHttp && line.WordsFrom(line.Keyword == "acl" ? 2 : 1).Any(PathKeywordPattern().IsMatch):
+                warnings.AddDifference(
                     line, "rules read the normalized path, so //a and /%61 match /a. Set path-matching = raw for HAProxy's behaviour.");
                 break;
-            case "balance" when section.HasServers && line == section.Last("balance") && IsHash(line):
-                warnings.BuiltIn(line, "hashes select other servers than HAProxy's do, so clients may change servers at the migration.");
+            case "balance" when section.HasServers && line == section.FindLast("balance") && IsHash(line):
+                warnings.AddDifference(
+                    line, "hashes select other servers than HAProxy's do, so clients may change servers at the migration.");
                 break;
             case "stick" when line[2] != "dst":
-                warnings.BuiltIn(line, "stick tables start empty, so clients may change servers at the migration.");
+                warnings.AddDifference(line, "stick tables start empty, so clients may change servers at the migration.");
                 break;
         }
 
@@ -64,50 +71,54 @@ internal static partial class HaproxyDifferences
     /// <summary>True if the line has the method, a header, an absolute URI, the name or the usual port of a forward proxy.</summary>
     private static bool SuggestsForwardProxy(Statement line) =>
         line.Words.Any(word => word.TrimStart('!') == "METH_CONNECT" || (word == "CONNECT" && line.Words.Contains("method")))
-        || line.Words.Any(word => word.TrimStart('!') == "HTTP_URL_ABS" || ProxyHeader().IsMatch(word))
+        || line.Words.Any(word => word.TrimStart('!') == "HTTP_URL_ABS" || ProxyHeaderPattern().IsMatch(word))
         || (line.Words is ["option", "httpchk", ..] or ["http-check", "send", ..]
             && line.Words.Any(word => word == "CONNECT" || word.StartsWith("http://", StringComparison.Ordinal)))
-        || (line.Keyword is "frontend" or "backend" or "listen" or "server" && ProxyName().IsMatch($"{line[1]} {line[2]}"))
+        || (line.Keyword is "frontend" or "backend" or "listen" or "server" && ProxyNamePattern().IsMatch($"{line[1]} {line[2]}"))
         || (line.Keyword is "bind" or "server" && line[line.Keyword == "bind" ? 1 : 2].Split(':')[^1] is "3128" or "8118");
 
     private static void ReportTls(Statement bind, HaproxySection section, Statement[] global, ImportWarnings warnings)
     {
         var options = global.Where(line => line.Keyword == "ssl-default-bind-options").Append(bind).SelectMany(line => line.Words);
         if (!options.Any(word => word is "ssl-min-ver" or "no-tlsv11" or "force-tlsv12" or "force-tlsv13"))
-            warnings.BuiltIn(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. Check that none is older.");
+            warnings.AddDifference(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. Check that none is older.");
 
         var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
             ? bind[at + 1]
             : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];
         if (ciphers is null)
-            warnings.BuiltIn(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
-        else if (DheCipher().IsMatch(ciphers))
-            warnings.BuiltIn(bind, "DHE ciphers are not offered. Check that all clients support another cipher of the list.");
+            warnings.AddDifference(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
+        else if (DheCipherPattern().IsMatch(ciphers))
+            warnings.AddDifference(bind, "DHE ciphers are not offered. Check that all clients support another cipher of the list.");
 
         if (section.IsHttp && !bind.Words.Any(word => word is "alpn" or "no-alpn"))
-            warnings.BuiltIn(bind, "HTTP/2 is offered, as in HAProxy since 2.8. Set tls.alpn = [] to turn it off.");
+            warnings.AddDifference(bind, "HTTP/2 is offered, as in HAProxy since 2.8. Set tls.alpn = [] to turn it off.");
     }
 
     private static void ReportConnectionLimits(HoconBlock frontends, Statement first, Statement? global, ImportWarnings warnings)
     {
-        var limits = frontends.Keys.Select(name => long.TryParse(frontends.Block(name).Value("maxconn"), out var own) ? own : 0).ToArray();
+        var limits = frontends.Keys.Select(name => long.TryParse(frontends.GetOrAddBlock(name).GetValue("maxconn"), out var own) ? own : 0)
+            .ToArray();
         if (limits.Contains(0))
-            warnings.BuiltIn(first, "a frontend without maxconn accepts 10000 connections. Set maxconn if it needs more.");
+            warnings.AddDifference(first, "a frontend without maxconn accepts 10000 connections. Set maxconn if it needs more.");
         if (long.TryParse(global?[1], out var total) && total > 0 && limits.Sum() > total)
-            warnings.BuiltIn(global!, "the global maxconn does not limit the sum of all frontends. Lower the maxconn of each if it must.");
+        {
+            warnings.AddDifference(
+                global!, "the global maxconn does not limit the sum of all frontends. Lower the maxconn of each if it must.");
+        }
     }
 
     [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
-    private static partial Regex PathTest();
+    private static partial Regex PathKeywordPattern();
 
     [GeneratedRegex(@"\bproxy-(?:authorization|authenticate|connection)\b", RegexOptions.IgnoreCase)]
-    private static partial Regex ProxyHeader();
+    private static partial Regex ProxyHeaderPattern();
 
     [GeneratedRegex(
         @"squid|privoxy|polipo|tinyproxy|3proxy|proxies|(?:forward|egress|outbound)[-_.]?proxy|(?<![a-z])tor(?![a-z])",
         RegexOptions.IgnoreCase)]
-    private static partial Regex ProxyName();
+    private static partial Regex ProxyNamePattern();
 
     [GeneratedRegex(@"(?:^|[:, ])(?:k?(?:DHE?|EDH)|HIGH|ALL|DEFAULT)\b")]
-    private static partial Regex DheCipher();
+    private static partial Regex DheCipherPattern();
 }

@@ -20,24 +20,24 @@ internal static class HaproxyImport
         foreach (var section in served.Where(section => section.IsFrontend))
             new FrontendImport(section, file).Write(ha);
 
-        var ports = ClientPorts.ByBackend(sections);
+        var ports = ClientPorts.FindByBackend(sections);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
         {
             new BackendImport(section, file)
                 .Write(
-                    ha.Block("backends").Block(file.BackendName(backend)!, section.Head),
+                    ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head),
                     ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
         }
 
         foreach (var unused in sections.Where(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)))
         {
-            if (unused.Last("stick-table") is null)
-                warnings.Cosmetic(unused.Head, "not imported: the backend has no servers and serves no requests.");
+            if (unused.FindLast("stick-table") is null)
+                warnings.AddCosmetic(unused.Head, "not imported: the backend has no servers and serves no requests.");
             unused.ConsumeOwnLines();
         }
 
         HaproxyDifferences.Report(served, ha, warnings);
-        HaproxyAudit.Report(sections, served, warnings);
+        HaproxyAudit.ReportUnimported(sections, served, warnings);
     }
 
     /// <summary>A TCP frontend whose backends are all in mode http carries HTTP (HAProxy manual, mode).</summary>
@@ -45,9 +45,9 @@ internal static class HaproxyImport
     {
         if (!section.IsFrontend && !section.IsBackend)
             return section;
-        if (section.Last("mode")?[1] is "http" or "tcp")
-            section.Take("mode");
-        section.Take("disabled", values: 0);
+        if (section.FindLast("mode")?[1] is "http" or "tcp")
+            section.Consume("mode");
+        section.Consume("disabled", values: 0);
 
         // An ACL is translated, or reported, with each rule that uses it.
         foreach (var acl in section.Lines.Where(line => line.Keyword == "acl"))
@@ -59,7 +59,7 @@ internal static class HaproxyImport
         {
             if (section.Lines.FirstOrDefault(IsHttpRule) is { } rule)
             {
-                warnings.NeedsAction(rule, section.Title, "its HTTP rules are imported. HAProxy reports them as ignored in mode tcp, "
+                warnings.AddNeedsAction(rule, section.Title, "its HTTP rules are imported. HAProxy reports them as ignored in mode tcp, "
                     + "but applies them because the backends are in mode http. Remove the rules if they are not intended.");
             }
 
@@ -70,10 +70,10 @@ internal static class HaproxyImport
         }
 
         foreach (var rule in section.Lines.Where(line => backends[true].Any() && (IsHttpRule(line) || line.Keyword == "monitor-uri")))
-            warnings.Changed(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
+            warnings.AddChanged(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
         foreach (var backend in backends[true])
         {
-            warnings.Changed(backend.Head, backend.Title,
+            warnings.AddChanged(backend.Head, backend.Title,
                 $"its HTTP settings do not apply to {section.Title}, which is in mode tcp. Forward to a frontend in mode http instead.");
         }
 
@@ -88,7 +88,7 @@ internal static class HaproxyImport
 internal static class ClientPorts
 {
     /// <summary>Backends that are reached through several ports are omitted.</summary>
-    public static Dictionary<string, string> ByBackend(IEnumerable<HaproxySection> sections)
+    public static Dictionary<string, string> FindByBackend(IEnumerable<HaproxySection> sections)
     {
         var ports = new Dictionary<string, HashSet<string>>();
         foreach (var section in sections.Where(section => section.IsFrontend))

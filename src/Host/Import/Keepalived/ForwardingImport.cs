@@ -21,13 +21,13 @@ internal sealed class ForwardingImport
     public ForwardingImport(KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all, string method, string balance)
     {
         (_server, _method, _balance) = (server, method, balance);
-        _kind = server.Take("lb_kind") ?? server.Take("lvs_method");
+        _kind = server.Consume("lb_kind") ?? server.Consume("lvs_method");
 
         // keepalived.conf(5): without a value, persistence lasts 6 minutes. keepalived ignores the value 0.
-        Persistence = server.Last("persistence_timeout") is { Head.Words: [_] } && server.Value("persistence_timeout") is ""
+        Persistence = server.FindLast("persistence_timeout") is { Head.Words: [_] } && server.ReadValue("persistence_timeout") is ""
             ? TimeSpan.FromMinutes(6)
-            : server.Duration("persistence_timeout") is { Ticks: > 0 } timeout ? timeout : null;
-        IsUdp = server.Value("protocol").Equals("UDP", StringComparison.OrdinalIgnoreCase);
+            : server.ReadDuration("persistence_timeout") is { Ticks: > 0 } timeout ? timeout : null;
+        IsUdp = server.ReadValue("protocol").Equals("UDP", StringComparison.OrdinalIgnoreCase);
         // Direct routing with least connections stays in the kernel: a hash changes the behaviour less than the proxy would.
         _unsupportedSetting = !IsKernelBalance && !(IsDirectRequested && balance == "leastconn") ? $"lb_algo {method}"
             : server.Inner.Any(HasLimit) ? "uthreshold"
@@ -51,7 +51,7 @@ internal sealed class ForwardingImport
 
     private bool IsDirectRequested => _kind?[1] == "DR";
 
-    private Statement Scheduler => (_server.Last("lb_algo") ?? _server.Last("lvs_sched") ?? _server).Head;
+    private Statement Scheduler => (_server.FindLast("lb_algo") ?? _server.FindLast("lvs_sched") ?? _server).Head;
 
     // The algorithms that the configuration accepts for mode kernel.
     private bool IsKernelBalance => _balance is "roundrobin" or "random" or "source";
@@ -61,7 +61,7 @@ internal sealed class ForwardingImport
     {
         if (Persistence is not null)
         {
-            warnings.Changed(_server.Last("persistence_timeout")!.Head,
+            warnings.AddChanged(_server.FindLast("persistence_timeout")!.Head,
                 "the timeout runs from a client's last new connection, even while that is open. Raise stick-table.expire if connections "
                 + "last long. Nodes do not share the table, so clients can get another server when the VIP moves.");
         }
@@ -75,20 +75,25 @@ internal sealed class ForwardingImport
         backend.Set("balance", IsKernelBalance ? _balance : "roundrobin");
         if (!IsKernelBalance)
         {
-            warnings.Changed(Scheduler, $"lb_algo {_method}",
+            warnings.AddChanged(Scheduler, $"lb_algo {_method}",
                 "mode kernel does not support this scheduler. Imported as balance = roundrobin.");
         }
 
         // With DR and TUN, servers respond directly to clients and need no route through the load balancer.
         if (IsNat)
+        {
             backend.Set("source-client", "true");
+        }
         else
-            warnings.Changed(_kind!, "imported as NAT: servers see the node's address. Set source-client if they route through the node.");
+        {
+            warnings.AddChanged(
+                _kind!, "imported as NAT: servers see the node's address. Set source-client if they route through the node.");
+        }
         if (_server.Inner.FirstOrDefault(HasLimit) is { } limited)
-            warnings.Changed(limited.Head, "uthreshold", "not imported: mode kernel has no connection limit.");
+            warnings.AddChanged(limited.Head, "uthreshold", "not imported: mode kernel has no connection limit.");
     }
 
-    public void WarnAboutProxying(ImportWarnings warnings) => warnings.Changed(_kind ?? _server.Head, $"lb_kind {_kind?[1] ?? "NAT"}",
+    public void WarnAboutProxying(ImportWarnings warnings) => warnings.AddChanged(_kind ?? _server.Head, $"lb_kind {_kind?[1] ?? "NAT"}",
         "connections go through the proxy"
         + (IsNat || IsDirectRequested ? $", because mode kernel does not support {_unsupportedSetting}. " : ". ")
         + (IsNat ? "" : "Servers must listen on their own addresses. ")
@@ -100,11 +105,11 @@ internal sealed class ForwardingImport
         backend.Set("balance", balance);
         if (_balance != "source")
         {
-            warnings.Changed(Scheduler, $"lb_algo {_method}",
+            warnings.AddChanged(Scheduler, $"lb_algo {_method}",
                 $"direct routing selects servers by a weighted hash, not by round robin or load. Imported as balance = {balance}.");
         }
 
-        warnings.BuiltIn(_kind!, "with direct routing, servers must not run on the nodes, and a node remembers the server of an idle "
+        warnings.AddDifference(_kind!, "with direct routing, servers must not run on the nodes, and a node remembers the server of an idle "
             + "connection for 15 minutes, regardless of lvs_timeouts.");
     }
 
@@ -117,5 +122,5 @@ internal sealed class ForwardingImport
                 || (line.Keyword == "unicast_peer" && line.Inner.Any(peer => peer.Keyword == server.Head[1]))));
 
     private static bool HasLimit(KeepalivedBlock inner) =>
-        inner.Keyword == "real_server" && inner.Value("uthreshold") is { Length: > 0 } and not "0";
+        inner.Keyword == "real_server" && inner.ReadValue("uthreshold") is { Length: > 0 } and not "0";
 }

@@ -10,35 +10,35 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
     public string Keyword => Head.Keyword;
 
     /// <summary>Returns the last nested statement with the keyword, or null.</summary>
-    public KeepalivedBlock? Last(string keyword) => Inner.LastOrDefault(inner => inner.Keyword == keyword);
+    public KeepalivedBlock? FindLast(string keyword) => Inner.LastOrDefault(inner => inner.Keyword == keyword);
 
-    /// <summary>Like <see cref="Last"/>, but consumes the first words of that statement and of those that it overrides.</summary>
-    public Statement? Take(string keyword, int words = 2)
+    /// <summary>Like <see cref="FindLast"/>, but consumes the first words of that statement and of those that it overrides.</summary>
+    public Statement? Consume(string keyword, int words = 2)
     {
         foreach (var inner in Inner.Where(inner => inner.Keyword == keyword))
             inner.Head.Consume(words);
-        return Last(keyword)?.Head;
+        return FindLast(keyword)?.Head;
     }
 
     /// <summary>Consumes a setting and returns its value; empty if there is none.</summary>
-    public string Value(string keyword) => Take(keyword)?[1] ?? "";
+    public string ReadValue(string keyword) => Consume(keyword)?[1] ?? "";
 
     /// <summary>Consumes a setting and returns all its arguments; empty if there is none.</summary>
-    public string Text(string keyword) => string.Join(' ', Take(keyword, int.MaxValue)?.Arguments ?? []);
+    public string ReadText(string keyword) => string.Join(' ', Consume(keyword, int.MaxValue)?.Arguments ?? []);
 
     /// <summary>Consumes a setting in seconds. An invalid value is left for the audit to report.</summary>
-    public TimeSpan? Duration(string keyword)
+    public TimeSpan? ReadDuration(string keyword)
     {
-        var duration = ImportDurations.TryParse(Last(keyword)?.Head[1] ?? "", 1000);
-        Take(keyword, duration is null ? 0 : 2);
+        var duration = ImportDurations.TryParse(FindLast(keyword)?.Head[1] ?? "", 1000);
+        Consume(keyword, duration is null ? 0 : 2);
         return duration;
     }
 
     /// <summary>Consumes a setting with a whole number. An invalid value is left for the audit to report.</summary>
-    public int? Number(string keyword)
+    public int? ReadNumber(string keyword)
     {
-        var isValid = int.TryParse(Last(keyword)?.Head[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number);
-        Take(keyword, isValid ? 2 : 0);
+        var isValid = int.TryParse(FindLast(keyword)?.Head[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        Consume(keyword, isValid ? 2 : 0);
         return isValid ? number : null;
     }
 

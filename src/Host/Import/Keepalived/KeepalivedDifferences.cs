@@ -13,9 +13,9 @@ internal static class KeepalivedDifferences
         foreach (var block in blocks)
         {
             var isDefinition = block.Keyword is "vrrp_instance" or "vrrp_sync_group" or "vrrp_script" or "virtual_server" or "real_server";
-            var protocol = block.Last("protocol")?.Head[1].ToUpperInvariant() ?? "TCP";
+            var protocol = block.FindLast("protocol")?.Head[1].ToUpperInvariant() ?? "TCP";
             if (isDefinition && !seen.Add($"{string.Join(' ', block.Head.Words)} {protocol}"))
-                warnings.Changed(block.ConsumeAll(), "not imported: it is already defined. Keep only one of the definitions.");
+                warnings.AddChanged(block.ConsumeAll(), "not imported: it is already defined. Keep only one of the definitions.");
             else
                 kept.Add(block.Keyword == "virtual_server" ? block with { Inner = WithoutDuplicates(block.Inner, warnings) } : block);
         }
@@ -30,7 +30,7 @@ internal static class KeepalivedDifferences
         var seen = new HashSet<string>();
         var isIgnored = contents.ToLookup(inner => KeepsFirst(head.Keyword, inner.Keyword) && !seen.Add(inner.Keyword));
         foreach (var ignored in isIgnored[true])
-            warnings.NeedsAction(ignored.Head, "not imported: keepalived also uses only the first of these lines. Remove one.");
+            warnings.AddNeedsAction(ignored.Head, "not imported: keepalived also uses only the first of these lines. Remove one.");
         return [.. isIgnored[false]];
 
         static bool KeepsFirst(string block, string keyword) => (block, keyword)
@@ -46,9 +46,9 @@ internal static class KeepalivedDifferences
         foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0)))
         {
             if (line.Keyword is "HTTP_GET" or "SSL_GET")
-                warnings.BuiltIn(line, "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.");
+                warnings.AddDifference(line, "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.");
             else if (line.Keyword == "SMTP_CHECK")
-                warnings.BuiltIn(line, "the timeout of an SMTP check covers the whole check instead of each step.");
+                warnings.AddDifference(line, "the timeout of an SMTP check covers the whole check instead of each step.");
             else if (line.Keyword.Split('_')[0] == "notify")
                 ReportProgram(line, warnings);
             Report(inner, warnings);
@@ -57,10 +57,10 @@ internal static class KeepalivedDifferences
 
     private static void ReportProgram(Statement line, ImportWarnings warnings)
     {
-        warnings.BuiltIn(line, "notify programs are stopped after notify-timeout. Raise it for those that take longer.");
+        warnings.AddDifference(line, "notify programs are stopped after notify-timeout. Raise it for those that take longer.");
         if (line.Keyword == "notify")
-            warnings.BuiltIn(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
+            warnings.AddDifference(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
         if (ReplacedPrograms.Find(line[1], "") is { } program)
-            warnings.NeedsAction(line, $"the program appears to control {program}, which HaActors replaces. Update or remove it.");
+            warnings.AddNeedsAction(line, $"the program appears to control {program}, which HaActors replaces. Update or remove it.");
     }
 }

@@ -53,7 +53,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public Statement? MailServer { get; private set; }
 
     /// <summary>Returns the value of a <c>garp_…</c> keyword, given without the <c>vrrp_</c> prefix; null if it is not set.</summary>
-    public string? Garp(string keyword) => _garp.GetValueOrDefault(keyword);
+    public string? GetGarpSetting(string keyword) => _garp.GetValueOrDefault(keyword);
 
     /// <summary>
     /// Parses the <c>USER [GROUP]</c> of a program, starting at the given word. A colon before the group adds the user's supplementary
@@ -63,7 +63,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
         line[at + 1].TrimStart(':') is { Length: > 0 } group ? $"{line[at]}:{group}" : line[at];
 
     /// <summary>Returns a flag such as <c>smtp_alert</c>; null if it is not set.</summary>
-    public bool? Flag(string keyword) => _flags.TryGetValue(keyword, out var line) ? IsOn(line) : null;
+    public bool? GetFlag(string keyword) => _flags.TryGetValue(keyword, out var line) ? IsOn(line) : null;
 
     /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
@@ -74,7 +74,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
         if (_scriptUser is not null || block.Has("script-user"))
             return;
         block.SetQuoted("script-user", DefaultScriptUser, at);
-        warnings.BuiltIn(
+        warnings.AddDifference(
             at, $"programs keep keepalived's default account, {DefaultScriptUser}. Remove script-user where they need no privileges.");
     }
 
@@ -102,14 +102,14 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 _garp["garp_master_delay"] = "0";
                 return 2;
             case "vrrp_startup_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
-                ha.Block("vip-defaults").Set("startup-delay", ImportDurations.Format(delay), head);
+                ha.GetOrAddBlock("vip-defaults").Set("startup-delay", ImportDurations.Format(delay), head);
                 return 2;
             case "v3_checksum_as_v2" when IsOn(head):
-                ha.Block("vip-defaults").Set("checksum", "message", head);
+                ha.GetOrAddBlock("vip-defaults").Set("checksum", "message", head);
                 return 2;
             case "vrrp_strict":
                 IsStrict = true;
-                warnings.Changed(head, StrictModeWarning);
+                warnings.AddChanged(head, StrictModeWarning);
                 return 1;
             case "vmac_prefix":
                 VmacPrefix = head[1];
@@ -117,12 +117,12 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
             case "router_id":
                 RouterId = head[1];
                 return 2;
-            case "lvs_timeouts" when ImportDurations.TryParse(head.TakeOption("tcp") ?? "", 1000) is { } idle:
+            case "lvs_timeouts" when ImportDurations.TryParse(head.ConsumeOption("tcp") ?? "", 1000) is { } idle:
                 IdleTimeout = idle;
                 return 1;
             case "script_user":
                 _scriptUser = head[1];
-                ha.Block("node").SetQuoted("script-user", ParseUser(head, 1), head);
+                ha.GetOrAddBlock("node").SetQuoted("script-user", ParseUser(head, 1), head);
                 return 3;
             case "notification_email":
                 MailTo = [.. inner.Inner.SelectMany(line => line.Head.Consume().Words)];

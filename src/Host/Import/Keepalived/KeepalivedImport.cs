@@ -10,7 +10,7 @@ internal static class KeepalivedImport
     /// <param name="ha">The <c>ha</c> block to fill.</param>
     public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings)
     {
-        var site = KeepalivedSite.Read(file, text, warnings);
+        var site = KeepalivedClusterConfig.Read(file, text, warnings);
         var global = new KeepalivedGlobals(warnings);
         foreach (var block in site.Blocks.Where(block => block.Keyword is "global_defs"))
             global.Read(block, ha);
@@ -27,7 +27,7 @@ internal static class KeepalivedImport
             {
                 case "vrrp_instance":
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
-                    var instance = block with { Inner = [.. block.Inner, .. group?.InheritedBy(block) ?? []] };
+                    var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
                     new VrrpInstanceImport(instance, group, global, site, tracks, mail, warnings).Write(ha, names);
                     break;
                 case "virtual_server":
@@ -38,15 +38,15 @@ internal static class KeepalivedImport
 
         tracks.ReportUnused();
         KeepalivedDifferences.Report(blocks, warnings);
-        Audit(site.Blocks, KeepalivedKeywords.TopLevel, new WordAudit(KeepalivedKeywords.Notes, warnings));
+        Audit(site.Blocks, KeepalivedKeywords.TopLevel, new KeywordAudit(KeepalivedKeywords.Notes, warnings));
     }
 
-    private static void Audit(ImmutableArray<KeepalivedBlock> blocks, string scope, WordAudit audit)
+    private static void Audit(ImmutableArray<KeepalivedBlock> blocks, string scope, KeywordAudit audit)
     {
         var hasAddresses = scope.StartsWith("virtual_ipaddress", StringComparison.Ordinal);
         foreach (var (head, inner) in blocks)
         {
-            audit.Report(head, scope, hasAddresses ? KeepalivedKeywords.AddressOptions : head.Keyword);
+            audit.ReportUnconsumed(head, scope, hasAddresses ? KeepalivedKeywords.AddressOptions : head.Keyword);
 
             // The warning about a block covers its contents.
             if (head.IsConsumed(0))

@@ -36,7 +36,7 @@ internal sealed class KeepalivedParser
         {
             blocks.AddRange(reader.ParseBlocks());
             if (reader._position < reader._tokens.Count)
-                warnings.NeedsAction(reader._tokens[reader._position++], "this brace closes no block. Check the structure of the file.");
+                warnings.AddNeedsAction(reader._tokens[reader._position++], "this brace closes no block. Check the structure of the file.");
         }
 
         return blocks.ToImmutable();
@@ -57,7 +57,7 @@ internal sealed class KeepalivedParser
             else if (BlockKeywords.Contains(head.Keyword) && _position < _tokens.Count
                 && _tokens[_position].Keyword != "}" && !(head.Keyword == "track_file" && head.Words.Length > 1))
             {
-                _warnings.NeedsAction(head, $"{head}", "the opening brace is missing and was assumed.");
+                _warnings.AddNeedsAction(head, $"{head}", "the opening brace is missing and was assumed.");
             }
             else
             {
@@ -69,7 +69,7 @@ internal sealed class KeepalivedParser
             if (_position < _tokens.Count)
                 _position++;
             else
-                _warnings.NeedsAction(head, $"{head}", "the closing brace is missing and was assumed at the end of the file.");
+                _warnings.AddNeedsAction(head, $"{head}", "the closing brace is missing and was assumed at the end of the file.");
         }
 
         return blocks.ToImmutable();
@@ -106,7 +106,7 @@ internal sealed class KeepalivedParser
                 // As in decomment() in keepalived's parser.c. The rest may be part of a password, so it is dropped here too.
                 if (inWord)
                 {
-                    _warnings.NeedsAction(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}",
+                    _warnings.AddNeedsAction(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}",
                         $"{c} starts a comment, as it does in keepalived. Quote the value to keep the rest.");
                 }
 
@@ -146,8 +146,8 @@ internal sealed class KeepalivedParser
 
         void Flush()
         {
-            if (words.Any(Typography.HasQuotes))
-                _warnings.Changed(new Statement(file, number, [words[0]]), Typography.QuoteProblem);
+            if (words.Any(Typography.HasCurlyQuotes))
+                _warnings.AddChanged(new Statement(file, number, [words[0]]), Typography.QuoteProblem);
             if (words.Count > 0)
                 _tokens.Add(new Statement(file, number, words.ToImmutable()));
             words.Clear();

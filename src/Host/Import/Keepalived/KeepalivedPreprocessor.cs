@@ -62,7 +62,7 @@ internal sealed partial class KeepalivedPreprocessor
             var number = i + 1;
             var line = all[i];
             // A trailing backslash continues a definition on the next line.
-            if (Definition().IsMatch(Conditions().Replace(line, "")))
+            if (DefinitionPattern().IsMatch(ConditionsPattern().Replace(line, "")))
             {
                 while (line.TrimEnd().EndsWith('\\') && i + 1 < all.Length)
                     line = line.TrimEnd()[..^1] + "\n" + all[++i];
@@ -79,11 +79,11 @@ internal sealed partial class KeepalivedPreprocessor
             return;
         if (depth > MaxDepth)
         {
-            _warnings.Changed(At(line), "recursion", "not imported: a definition or an included file refers to itself.");
+            _warnings.AddChanged(ToStatement(line), "recursion", "not imported: a definition or an included file refers to itself.");
             return;
         }
 
-        if (text[0] == '@' && Condition().Match(text) is { Success: true } condition)
+        if (text[0] == '@' && ConditionPattern().Match(text) is { Success: true } condition)
         {
             var isNegated = condition.Groups["not"].Success;
             var id = condition.Groups["id"].Value;
@@ -95,20 +95,20 @@ internal sealed partial class KeepalivedPreprocessor
             else
                 OtherMachineLines.Add(rest);
         }
-        else if (Definition().Match(text) is { Success: true } definition)
+        else if (DefinitionPattern().Match(text) is { Success: true } definition)
         {
             _values[definition.Groups["name"].Value] = text[definition.Length..].Trim(' ', '\t');
         }
-        else if (Include().Match(text) is { Success: true } include)
+        else if (IncludePattern().Match(text) is { Success: true } include)
         {
             IncludeFiles(line, include.Groups["file"].Value.Trim('"'), depth);
         }
-        else if (Loop().Match(text) is { Success: true } loop)
+        else if (LoopPattern().Match(text) is { Success: true } loop)
         {
             var iterations = LoopIterations(loop.Groups["kind"].Value, loop.Groups["arguments"].Value);
             if (iterations is null)
-                _warnings.Changed(At(line), loop.Value.Trim(), "not imported: the arguments are invalid.");
-            foreach (var values in (iterations ?? []).TakeWhile(_ => TryChargeExpansion(line, text.Length - loop.Length)))
+                _warnings.AddChanged(ToStatement(line), loop.Value.Trim(), "not imported: the arguments are invalid.");
+            foreach (var values in (iterations ?? []).TakeWhile(_ => TryCountExpansion(line, text.Length - loop.Length)))
             {
                 foreach (var (name, value) in values)
                     _values[name] = value;
@@ -118,14 +118,17 @@ internal sealed partial class KeepalivedPreprocessor
         else if (ExpandParameters(line, text) is var replaced && replaced != text)
         {
             // The text around the parameters is copied too, so it also counts.
-            foreach (var part in TryChargeExpansion(line, text.Length) ? replaced.Split('\n') : [])
+            foreach (var part in TryCountExpansion(line, text.Length) ? replaced.Split('\n') : [])
                 Process(line with { Text = part }, depth + 1);
         }
         else
         {
             _lines.Add(line);
             if (_lines.Count == MaxLines)
-                _warnings.Changed(At(line), "size limit", $"the input has more than {MaxLines:N0} lines. The rest is not imported.");
+            {
+                _warnings.AddChanged(
+                    ToStatement(line), "size limit", $"the input has more than {MaxLines:N0} lines. The rest is not imported.");
+            }
         }
     }
 
@@ -144,25 +147,28 @@ internal sealed partial class KeepalivedPreprocessor
             foreach (var file in files)
             {
                 var text = ImportFile.Read(file);
-                if (TryCharge(ref _includedCharacters, text.Length + CostOfFile, MaxIncludedCharacters, line, "included files have"))
+                if (TryAddWithinLimit(ref _includedCharacters, text.Length
+                    + CostOfFile, MaxIncludedCharacters, line, "included files have"))
+                {
                     Process(file, text, depth + 1);
+                }
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _warnings.Changed(At(line), $"include {pattern}", $"not imported: {error.Message}");
+            _warnings.AddChanged(ToStatement(line), $"include {pattern}", $"not imported: {error.Message}");
             return;
         }
 
         if (files.Length == 0)
-            _warnings.Changed(At(line), $"include {pattern}", "no such file. Run the import on a machine that has it.");
+            _warnings.AddChanged(ToStatement(line), $"include {pattern}", "no such file. Run the import on a machine that has it.");
     }
 
     /// <summary>Expands <c>$NAME</c> followed by whitespace, and <c>${NAME}</c>. Undefined names are left unchanged.</summary>
-    private string ExpandParameters(KeepalivedLine line, string text) => Parameter().Replace(text, found =>
+    private string ExpandParameters(KeepalivedLine line, string text) => ParameterPattern().Replace(text, found =>
     {
         var name = found.Groups["name"].Value;
-        return _values.TryGetValue(name, out var value) ? TryChargeExpansion(line, value.Length) ? value : ""
+        return _values.TryGetValue(name, out var value) ? TryCountExpansion(line, value.Length) ? value : ""
             : name == "_PWD" ? Path.GetDirectoryName(Path.GetFullPath(line.File))!
             : name == "_INSTANCE" ? Id
             : name == "_HASH" ? "\\#"
@@ -171,23 +177,27 @@ internal sealed partial class KeepalivedPreprocessor
             : found.Value;
     });
 
-    private bool TryChargeExpansion(KeepalivedLine line, int characters) =>
-        TryCharge(ref _expandedCharacters, characters + CostOfStep, MaxExpandedCharacters, line, "definitions and sequences expand to");
+    private bool TryCountExpansion(KeepalivedLine line, int characters) =>
+        TryAddWithinLimit(
+            ref _expandedCharacters, characters + CostOfStep, MaxExpandedCharacters, line, "definitions and sequences expand to");
 
     /// <summary>Adds characters to a running total. Returns false if it exceeds the limit.</summary>
-    private bool TryCharge(ref long sum, int cost, int max, KeepalivedLine line, string description)
+    private bool TryAddWithinLimit(ref long sum, int cost, int max, KeepalivedLine line, string description)
     {
         if (sum > max)
             return false;
         sum += cost;
         if (sum > max)
-            _warnings.Changed(At(line), "size limit", $"{description} more than {max:N0} characters. The rest is not imported.");
+        {
+            _warnings.AddChanged(
+                ToStatement(line), "size limit", $"{description} more than {max:N0} characters. The rest is not imported.");
+        }
         return sum <= max;
     }
 
     private static IEnumerable<(string Name, string Value)[]>? LoopIterations(string kind, string arguments)
     {
-        var parts = Arguments().Matches(arguments).Select(part => part.Value.Trim()).Where(part => part.Length > 0).ToArray();
+        var parts = ArgumentsPattern().Matches(arguments).Select(part => part.Value.Trim()).Where(part => part.Length > 0).ToArray();
         if (parts.Length < 2)
             return null;
         if (kind == "LST")
@@ -213,26 +223,26 @@ internal sealed partial class KeepalivedPreprocessor
             : int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 
-    private static Statement At(KeepalivedLine line) => new(line.File, line.Number, [line.Text]);
+    private static Statement ToStatement(KeepalivedLine line) => new(line.File, line.Number, [line.Text]);
 
     [GeneratedRegex(@"^@(?<not>\^)?(?<id>[^\s@]+)\s+")]
-    private static partial Regex Condition();
+    private static partial Regex ConditionPattern();
 
     [GeneratedRegex(@"^\s*(@\S+\s+)*")]
-    private static partial Regex Conditions();
+    private static partial Regex ConditionsPattern();
 
     [GeneratedRegex(@"^\s*\$(?<name>[A-Za-z_]\w*)=")]
-    private static partial Regex Definition();
+    private static partial Regex DefinitionPattern();
 
     [GeneratedRegex(@"^include[rmwba]?\s+(?<file>\S+)")]
-    private static partial Regex Include();
+    private static partial Regex IncludePattern();
 
     [GeneratedRegex(@"^~(?<kind>SEQx?|LST)\((?<arguments>[^)]*)\)\s*")]
-    private static partial Regex Loop();
+    private static partial Regex LoopPattern();
 
     [GeneratedRegex(@"\$(?:(?<name>[A-Za-z_]\w*)(?=\s|$)|\{(?<name>[A-Za-z_]\w*|_ENV\s+\w+)\})")]
-    private static partial Regex Parameter();
+    private static partial Regex ParameterPattern();
 
     [GeneratedRegex(@"\{[^}]*\}|[^,]+")]
-    private static partial Regex Arguments();
+    private static partial Regex ArgumentsPattern();
 }

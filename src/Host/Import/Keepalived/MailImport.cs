@@ -11,35 +11,39 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
     private bool _hasWarned;
 
     /// <summary>For VIPs, keepalived sends no mail by default.</summary>
-    public bool IsSentFor(KeepalivedBlock instance) => IsSent(instance, "smtp_alert_vrrp", byDefault: false);
+    public bool HasVipAlerts(KeepalivedBlock instance) => IsAlertEnabled(instance, "smtp_alert_vrrp", byDefault: false);
 
     /// <summary>For real servers, keepalived sends mail by default (check_data.c).</summary>
-    public bool IsSentForServers(KeepalivedBlock server) => IsSent(server, "smtp_alert_checker", byDefault: true);
+    public bool HasServerAlerts(KeepalivedBlock server) => IsAlertEnabled(server, "smtp_alert_checker", byDefault: true);
 
     /// <summary>Returns the command for a VIP's <c>notify</c>.</summary>
     /// <param name="program">The existing notify program, which still receives its arguments; empty if there is none.</param>
-    public ImmutableArray<string> VipCommand(Statement at, ImmutableArray<string> program) =>
-        Command(at, "VIP %s is %s", "\"$HA_VIP\" \"$HA_STATE\"", "\"$HA_CAUSE\"", program);
+    public ImmutableArray<string> BuildVipCommand(Statement at, ImmutableArray<string> program) =>
+        BuildMailCommand(at, "VIP %s is %s", "\"$HA_VIP\" \"$HA_STATE\"", "\"$HA_CAUSE\"", program);
 
     /// <summary>Returns the command for a backend's <c>notify-up</c> and <c>notify-down</c>.</summary>
-    public ImmutableArray<string> ServerCommand(Statement at) =>
-        Command(at, "%s/%s is %s", "\"$HA_BACKEND\" \"$HA_SERVER\" \"$HA_STATE\"", "\"$HA_DETAIL\"", []);
+    public ImmutableArray<string> BuildServerCommand(Statement at) =>
+        BuildMailCommand(at, "%s/%s is %s", "\"$HA_BACKEND\" \"$HA_SERVER\" \"$HA_STATE\"", "\"$HA_DETAIL\"", []);
 
-    private bool IsSent(KeepalivedBlock block, string flag, bool byDefault) =>
-        (block.Take("smtp_alert") is { } own ? KeepalivedGlobals.IsOn(own) : global.Flag(flag) ?? global.Flag("smtp_alert") ?? byDefault)
+    private bool IsAlertEnabled(KeepalivedBlock block, string flag, bool byDefault) =>
+        (block.Consume("smtp_alert") is { } own
+            ? KeepalivedGlobals.IsOn(own)
+            : global.GetFlag(flag) ?? global.GetFlag("smtp_alert") ?? byDefault)
         && !global.MailTo.IsEmpty;
 
-    private ImmutableArray<string> Command(Statement at, string subject, string values, string body, ImmutableArray<string> program)
+    private ImmutableArray<string> BuildMailCommand(
+        Statement at, string subject, string values, string body, ImmutableArray<string> program)
     {
         if (!_hasWarned && !File.Exists("/usr/sbin/sendmail"))
-            warnings.NeedsAction(at, "smtp_alert", "mail needs /usr/sbin/sendmail. Install a mail server such as postfix or msmtp-mta.");
+            warnings.AddNeedsAction(at, "smtp_alert", "mail needs /usr/sbin/sendmail. Install a mail server such as postfix or msmtp-mta.");
         if (!_hasWarned && global.MailServer is { } server)
-            warnings.NeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
+            warnings.AddNeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
         _hasWarned = true;
         // Escape percent signs for printf.
         var from = global.MailFrom.Length > 0 ? $"From: {global.MailFrom.Replace("%", "%%")}\\n" : "";
         var headers =
-            ProgramImport.ToShell($"{from}To: {string.Join(", ", global.MailTo).Replace("%", "%%")}\\nSubject: [%s] {subject}\\n\\n%s\\n");
+            ProgramImport.ToShellCommand(
+                $"{from}To: {string.Join(", ", global.MailTo).Replace("%", "%%")}\\nSubject: [%s] {subject}\\n\\n%s\\n");
         var line = $"printf {headers} \"$HA_NODE\" {values} {body} | /usr/sbin/sendmail -t";
         return program.IsEmpty ? ["/bin/sh", "-c", line] : ["/bin/sh", "-c", $"{line}; exec \"$@\"", "sh", .. program];
     }

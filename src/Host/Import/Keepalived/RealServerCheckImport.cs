@@ -17,7 +17,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         {
             if (check is not null)
             {
-                warnings.Changed(inner.ConsumeAll(),
+                warnings.AddChanged(inner.ConsumeAll(),
                     "not imported: a server has only one check. Combine them in a check of type program.");
             }
             else
@@ -47,15 +47,15 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 break;
             case "SMTP_CHECK":
                 check.Set("type", "smtp");
-                if (checker.Value("helo_name") is { Length: > 0 } helo)
+                if (checker.ReadValue("helo_name") is { Length: > 0 } helo)
                     check.SetQuoted("helo", helo);
                 break;
             case "MISC_CHECK":
                 check.Set("type", "program");
                 var (command, arguments) =
-                    ProgramImport.FromCommandLine([.. checker.Text("misc_path").Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+                    ProgramImport.FromCommandLine([.. checker.ReadText("misc_path").Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
                 check.SetQuoted("command", command);
-                if (checker.Take("user", 3) is { } user)
+                if (checker.Consume("user", 3) is { } user)
                     check.SetQuoted("script-user", KeepalivedGlobals.ParseUser(user, 1), user);
                 global.WriteDefaultUser(check, checker.Head);
                 if (!arguments.IsEmpty)
@@ -63,20 +63,21 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 break;
             case "DNS_CHECK":
                 check.Set("type", "dns");
-                check.SetQuoted("query", checker.Value("name") is { Length: > 0 } name ? name : ".");
-                check.Set("query-type", checker.Value("type") is { Length: > 0 } type ? type : "SOA");
+                check.SetQuoted("query", checker.ReadValue("name") is { Length: > 0 } name ? name : ".");
+                check.Set("query-type", checker.ReadValue("type") is { Length: > 0 } type ? type : "SOA");
                 break;
             case "PING_CHECK":
                 check.Set("type", "icmp");
                 break;
             default:
-                warnings.Changed(checker.ConsumeAll(), "not supported, so a TCP check is used. Replace it with a check of type program.");
+                warnings.AddChanged(
+                    checker.ConsumeAll(), "not supported, so a TCP check is used. Replace it with a check of type program.");
                 return null;
         }
 
-        if (checker.Value("connect_ip") is { Length: > 0 } address)
+        if (checker.ReadValue("connect_ip") is { Length: > 0 } address)
             check.SetQuoted("addr", address);
-        if (checker.Value("connect_port") is { Length: > 0 } port)
+        if (checker.ReadValue("connect_port") is { Length: > 0 } port)
             check.Set("port", port);
         WriteTiming(check, checker);
         checker.Head.Consume(1);
@@ -90,25 +91,25 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
             check.Set("verify", "none");
         var urls = checker.Inner.Where(inner => inner.Keyword == "url").ToArray();
         foreach (var more in urls.Skip(1))
-            warnings.Changed(more.ConsumeAll(), "not imported: a check requests only one URL. Use a check of type program.");
+            warnings.AddChanged(more.ConsumeAll(), "not imported: a check requests only one URL. Use a check of type program.");
         if (urls.FirstOrDefault() is not { } url)
             return;
-        if (url.Value("path") is { Length: > 0 } path)
+        if (url.ReadValue("path") is { Length: > 0 } path)
             check.SetQuoted("uri", path);
-        var inherited = Inherit(checker, block => block.Take("virtualhost"));
-        if ((url.Take("virtualhost") ?? inherited)?[1] is { Length: > 0 } host)
+        var inherited = ReadInherited(checker, block => block.Consume("virtualhost"));
+        if ((url.Consume("virtualhost") ?? inherited)?[1] is { Length: > 0 } host)
             check.SetQuoted("host", host);
         string[] statuses = [.. url.Inner.Where(line => line.Keyword == "status_code").SelectMany(line => line.Head.Consume().Arguments)];
         check.SetQuoted("expect-status", statuses.Length > 0 ? string.Join(',', statuses) : "200-299");
         url.Head.Consume(1);
-        if (url.Inner.Count(inner => inner.Keyword.StartsWith("regex", StringComparison.Ordinal)) == 1 && url.Take("regex") is { } regex)
+        if (url.Inner.Count(inner => inner.Keyword.StartsWith("regex", StringComparison.Ordinal)) == 1 && url.Consume("regex") is { } regex)
             check.SetQuoted("expect-regex", PosixClasses.Expand(regex[1]), regex);
     }
 
     /// <summary>In keepalived, a server goes down after a failure and <c>retry</c> quick retries. One success brings it up.</summary>
     private void WriteTiming(HoconBlock check, KeepalivedBlock checker)
     {
-        var loop = Duration(checker, "delay_loop") ?? DefaultDelayLoop;
+        var loop = ReadDuration(checker, "delay_loop") ?? DefaultDelayLoop;
         (int Retry, TimeSpan Delay) defaults = checker.Keyword switch
         {
             "MISC_CHECK" => (0, TimeSpan.FromSeconds(1)),
@@ -118,25 +119,25 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         };
         // keepalived's timeout applies to each step. The HaActors timeout applies to the whole check.
         var timeout = checker.Keyword == "MISC_CHECK"
-            ? checker.Duration("misc_timeout") ?? loop
-            : Duration(checker, "connect_timeout") ?? DefaultConnectTimeout;
+            ? checker.ReadDuration("misc_timeout") ?? loop
+            : ReadDuration(checker, "connect_timeout") ?? DefaultConnectTimeout;
         check.Set("timeout", ImportDurations.Format(timeout));
         if (timeout > loop)
             check.Set("outlast-inter", "true");
         check.Set("inter", ImportDurations.Format(loop));
         // nb_get_retry is the former name of retry. keepalived accepts it in HTTP checks only.
-        var formerRetry = checker.Keyword is "HTTP_GET" or "SSL_GET" ? checker.Number("nb_get_retry") : null;
-        var retry = Inherit(checker, block => block.Number("retry") ?? formerRetry) ?? defaults.Retry;
-        var delay = Duration(checker, "delay_before_retry") ?? defaults.Delay;
+        var formerRetry = checker.Keyword is "HTTP_GET" or "SSL_GET" ? checker.ReadNumber("nb_get_retry") : null;
+        var retry = ReadInherited(checker, block => block.ReadNumber("retry") ?? formerRetry) ?? defaults.Retry;
+        var delay = ReadDuration(checker, "delay_before_retry") ?? defaults.Delay;
         if (retry > 0)
             check.Set("fastinter", ImportDurations.Format(delay));
         check.Set("rise", "1");
         check.Set("fall", $"{retry + 1}");
     }
 
-    private TimeSpan? Duration(KeepalivedBlock checker, string keyword) => Inherit(checker, block => block.Duration(keyword));
+    private TimeSpan? ReadDuration(KeepalivedBlock checker, string keyword) => ReadInherited(checker, block => block.ReadDuration(keyword));
 
     /// <summary>A checker inherits settings from its real server, which inherits them from its virtual server.</summary>
-    private T? Inherit<T>(KeepalivedBlock checker, Func<KeepalivedBlock, T?> read) =>
+    private T? ReadInherited<T>(KeepalivedBlock checker, Func<KeepalivedBlock, T?> read) =>
         Array.Find([read(checker), read(real), read(server)], value => value is not null);
 }

@@ -15,20 +15,20 @@ internal sealed class SyncGroupImport
         Members = [.. group.Inner.Where(inner => inner.Keyword == "group").SelectMany(inner => inner.Inner)
             .SelectMany(line => line.Head.Consume().Words)];
         group.Head.Consume(2);
-        group.Take("group", 1);
-        _keepsWeights = (group.Take("sync_group_tracking_weight", 1) ?? group.Take("global_tracking", 1)) is not null;
+        group.Consume("group", 1);
+        _keepsWeights = (group.Consume("sync_group_tracking_weight", 1) ?? group.Consume("global_tracking", 1)) is not null;
     }
 
     public ImmutableArray<string> Members { get; }
 
     /// <summary>Returns the group if its notify programs run with this instance. They run once, with the first member.</summary>
-    public KeepalivedBlock? NotifiedWith(KeepalivedBlock instance) => instance.Head[1] == Members[0] ? _group : null;
+    public KeepalivedBlock? GetGroupIfFirstMember(KeepalivedBlock instance) => instance.Head[1] == Members[0] ? _group : null;
 
     /// <summary>True if keepalived ignores the weights in a member's block of tracks. The group's own tracks keep theirs.</summary>
     public bool IgnoresWeightsOf(KeepalivedBlock tracks) => !_keepsWeights && !_group.Inner.Contains(tracks);
 
     /// <summary>Keeps a VIP on the same node as the VIPs of the other instances.</summary>
-    public void WriteTogether(HoconBlock vip)
+    public void WriteGroupMembership(HoconBlock vip)
     {
         if (Members.Length > 1)
             vip.Set("together", ImportNames.Sanitize(_group.Head[1]), _group.Head);
@@ -37,10 +37,10 @@ internal sealed class SyncGroupImport
     /// <summary>
     /// Returns the group's lines that also apply to an instance. Mail is sent once per group, by its first instance.
     /// </summary>
-    public IEnumerable<KeepalivedBlock> InheritedBy(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
+    public IEnumerable<KeepalivedBlock> BlocksInheritedBy(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
     {
         "track_script" or "track_interface" or "track_file" or "track_process" or "track_bfd" => true,
-        "smtp_alert" => instance.Head[1] == Members[0] && instance.Last(inner.Keyword) is null,
+        "smtp_alert" => instance.Head[1] == Members[0] && instance.FindLast(inner.Keyword) is null,
         _ => false,
     });
 }

@@ -23,12 +23,14 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
 
     // The frontends that were imported from HAProxy.
     private readonly HoconBlock[] _frontends =
-        ha.Has("frontends") ? [.. ha.Block("frontends").Keys.Select(name => ha.Block("frontends").Block(name))] : [];
+        ha.Has("frontends")
+            ? [.. ha.GetOrAddBlock("frontends").Keys.Select(name => ha.GetOrAddBlock("frontends").GetOrAddBlock(name))]
+            : [];
 
     public void ReportUnused()
     {
         foreach (var block in _definitions.Values.Where(block => !block.Head.IsConsumed(0)))
-            warnings.Cosmetic(block.ConsumeAll(), "not imported: no instance tracks it.");
+            warnings.AddCosmetic(block.ConsumeAll(), "not imported: no instance tracks it.");
     }
 
     /// <summary>Records a track definition and ignores other blocks.</summary>
@@ -47,34 +49,35 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     {
         if (!_definitions.TryGetValue(line.Keyword, out var block))
         {
-            warnings.Changed(line, "not imported: no script, process or file has this name.");
+            warnings.AddChanged(line, "not imported: no script, process or file has this name.");
             return [];
         }
 
-        if (ReplacedPrograms.Find(block.Text("script"), block.Value("process")) is { } program)
+        if (ReplacedPrograms.Find(block.ReadText("script"), block.ReadValue("process")) is { } program)
         {
             ReplaceProcessCheck(block.ConsumeAll(), program, vip);
             line.Consume();
             return [];
         }
 
-        var common = Weight(block.Last("weight")?.Head, (block.Keyword.EndsWith("track_file", StringComparison.Ordinal) ? 1 : 0, false));
+        var common =
+            Weight(block.FindLast("weight")?.Head, (block.Keyword.EndsWith("track_file", StringComparison.Ordinal) ? 1 : 0, false));
         var own = Weight(line.Consume(1), common);
         if (ignoresWeights && own.Weight != 0 && block.Keyword != "vrrp_track_process")
         {
             if (block.Keyword == "vrrp_script" || own.Weight != 1)
             {
                 block.ConsumeAll();
-                warnings.NeedsAction(line, $"not imported: keepalived ignores this weighted track {IgnoredWeights}");
+                warnings.AddNeedsAction(line, $"not imported: keepalived ignores this weighted track {IgnoredWeights}");
                 return [];
             }
 
             own = (0, own.Reverse);
         }
 
-        var name = _names.For(
+        var name = _names.GetUniqueName(
             own == common ? line.Keyword : $"{line.Keyword}-{Math.Abs(own.Weight)}{(own.Reverse == common.Reverse ? "" : "-reverse")}");
-        Write(ha.Block("track").Block(name, block.Head), block, own);
+        Write(ha.GetOrAddBlock("track").GetOrAddBlock(name, block.Head), block, own);
         return [name];
     }
 
@@ -88,12 +91,12 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         var weight = Weight(line, (0, false));
         if (ignoresWeights && weight.Weight != 0)
         {
-            warnings.NeedsAction(line, $"imported with weight 0: keepalived ignores the weight {IgnoredWeights}");
+            warnings.AddNeedsAction(line, $"imported with weight 0: keepalived ignores the weight {IgnoredWeights}");
             weight = (0, weight.Reverse);
         }
 
-        var name = _names.For($"if-{line.Keyword}{(weight.Weight == 0 ? "" : $"-{Math.Abs(weight.Weight)}")}");
-        var track = ha.Block("track").Block(name, line);
+        var name = _names.GetUniqueName($"if-{line.Keyword}{(weight.Weight == 0 ? "" : $"-{Math.Abs(weight.Weight)}")}");
+        var track = ha.GetOrAddBlock("track").GetOrAddBlock(name, line);
         track.Set("type", "interface");
         track.SetQuoted("interface", line.Keyword);
         WriteWeight(track, weight, isFile: false, line);
@@ -107,41 +110,46 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         if (at < 0 || !short.TryParse(line![at + 1], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var weight))
             return defaults;
         line.Consume(at, 2);
-        return (weight, !line.TakeFlag("noreverse") && (line.TakeFlag("reverse") || defaults.Reverse));
+        return (weight, !line.ConsumeFlag("noreverse") && (line.ConsumeFlag("reverse") || defaults.Reverse));
     }
 
     /// <summary>Replaces "HAProxy is running" by the backends that the VIP's frontends use by default.</summary>
     private void ReplaceProcessCheck(Statement head, string program, HoconBlock vip)
     {
-        string[] hosts = ["*", "::", .. vip.Items("addresses").Select(address => address.Value.Split('/')[0])];
+        string[] hosts = ["*", "::", .. vip.GetItems("addresses").Select(address => address.Value.Split('/')[0])];
         string[] backends =
         [
             .. _frontends
                 .Where(frontend =>
-                    frontend.Items("bind").Any(bind => hosts.Contains(bind.Value[..bind.Value.LastIndexOf(':')].Trim('[', ']'))))
-                .Select(frontend => frontend.Value("backend"))
-                .Where(name => name.Length > 0 && ha.Block("backends").Block(name) is var backend && HasEnabledServer(backend))
+                    frontend.GetItems("bind").Any(bind => hosts.Contains(bind.Value[..bind.Value.LastIndexOf(':')].Trim('[', ']'))))
+                .Select(frontend => frontend.GetValue("backend"))
+                .Where(
+                    name => name.Length > 0 && ha.GetOrAddBlock("backends").GetOrAddBlock(name) is var backend && HasEnabledServer(backend))
                 .Distinct(),
         ];
         if (program == "haproxy" && backends.Length > 0)
         {
             vip.SetList("requires", backends, head);
-            warnings.Cosmetic(head, $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].");
+            warnings.AddCosmetic(head, $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].");
         }
         else
         {
-            warnings.NeedsAction(head, $"not imported: it checks {program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.");
+            warnings.AddNeedsAction(
+                head, $"not imported: it checks {program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.");
         }
     }
 
     private static bool HasEnabledServer(HoconBlock backend) => !backend.Has("disabled") && backend.Has("servers")
-        && backend.Block("servers").Keys.Any(name => !backend.Block("servers").Block(name).Has("disabled"));
+        && backend.GetOrAddBlock("servers").Keys.Any(name => !backend.GetOrAddBlock("servers").GetOrAddBlock(name).Has("disabled"));
 
     private void WriteWeight(HoconBlock track, (int Weight, bool Reverse) weight, bool isFile, Statement at)
     {
         var size = weight.Weight == 0 ? 0 : Math.Clamp(Math.Abs(weight.Weight), isFile ? 1 : MinWeight, MaxWeight);
         if (size > Math.Abs(weight.Weight))
-            warnings.BuiltIn(at, $"track weights are raised to {MinWeight}, so one failure moves the VIP. Lower those that must not.");
+        {
+            warnings.AddDifference(
+                at, $"track weights are raised to {MinWeight}, so one failure moves the VIP. Lower those that must not.");
+        }
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
         if (weight.Reverse)
@@ -157,29 +165,32 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             case "vrrp_script":
                 track.Set("type", "script");
                 var (command, arguments) =
-                    ProgramImport.FromCommandLine([.. block.Text("script").Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+                    ProgramImport.FromCommandLine([.. block.ReadText("script").Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
                 track.SetQuoted("command", command);
                 if (!arguments.IsEmpty)
                     track.SetList("arguments", arguments);
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
-                if (block.Last("timeout") is null && ImportDurations.TryParse(block.Value("interval"), 1000) is { } interval)
+                if (block.FindLast("timeout") is null && ImportDurations.TryParse(block.ReadValue("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
                 if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
-                    warnings.NeedsAction(block.Head, "if this script checks that haproxy is running, replace it by requires = [BACKEND].");
-                if (block.Last("user") is null)
+                {
+                    warnings.AddNeedsAction(
+                        block.Head, "if this script checks that haproxy is running, replace it by requires = [BACKEND].");
+                }
+                if (block.FindLast("user") is null)
                     global.WriteDefaultUser(track, block.Head);
                 break;
             case "vrrp_track_process":
                 track.Set("type", "process");
-                track.SetQuoted("process", block.Last("process")?.Head[1].Split('/')[^1] ?? "");
+                track.SetQuoted("process", block.FindLast("process")?.Head[1].Split('/')[^1] ?? "");
                 break;
             default:
                 isFile = true;
                 track.Set("type", "file");
-                track.SetQuoted("file", block.Value("file"));
+                track.SetQuoted("file", block.ReadValue("file"));
                 if (weight.Weight != 0)
                 {
-                    warnings.NeedsAction(block.Head,
+                    warnings.AddNeedsAction(block.Head,
                         "node priorities are up to 40 apart. To move the VIP, value times weight must exceed that.");
                 }
 

@@ -12,18 +12,18 @@ internal sealed class VirtualRouteImport
         {
             if (!mayRunAsRoot)
             {
-                warnings.Changed(
+                warnings.AddChanged(
                     block.ConsumeAll(), "not imported: the notify programs of this VIP do not run as root. Add ip commands to them.");
                 continue;
             }
 
-            warnings.NeedsAction(block.Head, "imported as notify programs that run ip as root. They do not run if the node crashes.");
+            warnings.AddNeedsAction(block.Head, "imported as notify programs that run ip as root. They do not run if the node crashes.");
 
             // A line with a word that ip does not support stays unconsumed, so the audit reports it.
             foreach (var (line, _) in block.Inner.Where(inner => !inner.Head.Words.Intersect(["or", "track_group", "inet", "inet6"]).Any()))
             {
                 var words = line.Consume().Words.Where(word => word != "no_track").Select(word => word == "gw" ? "via" : word);
-                _entries.Add((block.Keyword == "virtual_routes", ProgramImport.ToShell(words)));
+                _entries.Add((block.Keyword == "virtual_routes", ProgramImport.ToShellCommand(words)));
             }
         }
     }
@@ -31,7 +31,7 @@ internal sealed class VirtualRouteImport
     public bool IsEmpty => _entries.Count == 0;
 
     /// <summary>Returns shell commands that may be repeated safely.</summary>
-    public IEnumerable<string> Commands(bool isMaster)
+    public IEnumerable<string> BuildIpCommands(bool isMaster)
     {
         foreach (var (isRoute, arguments) in _entries)
         {

@@ -35,8 +35,9 @@ internal sealed class VirtualServerImport(
     // Effectively unlimited. Neither HAProxy nor HaActors has another way to specify a server that takes all connections.
     private const string UnlimitedConnections = "1000000";
 
-    private readonly string _method = MethodOf(server);
-    private readonly ForwardingImport _forwarding = new(server, all, MethodOf(server), Balances.GetValueOrDefault(MethodOf(server), ""));
+    private readonly string _method = ReadScheduler(server);
+    private readonly ForwardingImport _forwarding =
+        new(server, all, ReadScheduler(server), Balances.GetValueOrDefault(ReadScheduler(server), ""));
     private ImmutableArray<int> _ports = [];
 
     private bool UsesBalanceFirst => !_forwarding.IsKernel && Balances.GetValueOrDefault(_method) == "first";
@@ -53,17 +54,17 @@ internal sealed class VirtualServerImport(
 
         _ports = [.. binds.Select(bind => IPEndPoint.Parse(bind).Port)];
         var name = head[1] == "group"
-            ? $"vs-{new ImportNames().For(head[2])}"
+            ? $"vs-{new ImportNames().GetUniqueName(head[2])}"
             : $"vs-{string.Concat(head[1].Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-'))}-{head[2]}";
         if (_forwarding.IsUdp)
             name += "-udp";
-        var frontend = ha.Block("frontends").Block(name, head);
+        var frontend = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, head);
         frontend.SetList("bind", _forwarding.IsUdp ? binds.Select(bind => $"udp {bind}") : binds);
         frontend.Set("mode", _forwarding.IsKernel ? "kernel" : "tcp");
         if (_forwarding.IsDirect)
             frontend.Set("direct-routing", "true");
         frontend.Set("backend", name);
-        var backend = ha.Block("backends").Block(name, head);
+        var backend = ha.GetOrAddBlock("backends").GetOrAddBlock(name, head);
         if (_forwarding.IsKernel)
             _forwarding.Write(backend, warnings);
         else
@@ -71,7 +72,7 @@ internal sealed class VirtualServerImport(
         if (_forwarding.Persistence is { } persistence)
         {
             backend.SetQuoted("stick", "on src");
-            backend.Block("stick-table").Set("expire", ImportDurations.Format(persistence));
+            backend.GetOrAddBlock("stick-table").Set("expire", ImportDurations.Format(persistence));
         }
 
         WriteServers(backend);
@@ -85,41 +86,41 @@ internal sealed class VirtualServerImport(
         backend.Set("balance", Balances.GetValueOrDefault(_method, "leastconn"));
         _forwarding.WarnAboutProxying(warnings);
         if (!Balances.ContainsKey(_method))
-            warnings.Changed(server.Head, $"lb_algo {_method}", "unknown scheduler. Imported as balance = leastconn.");
+            warnings.AddChanged(server.Head, $"lb_algo {_method}", "unknown scheduler. Imported as balance = leastconn.");
     }
 
-    private static string MethodOf(KeepalivedBlock server) =>
-        server.Value("lb_algo") is { Length: > 0 } own ? own : server.Value("lvs_sched") is { Length: > 0 } sched ? sched : "wlc";
+    private static string ReadScheduler(KeepalivedBlock server) =>
+        server.ReadValue("lb_algo") is { Length: > 0 } own ? own : server.ReadValue("lvs_sched") is { Length: > 0 } sched ? sched : "wlc";
 
     private void WriteServers(HoconBlock backend)
     {
-        var servers = backend.Block("servers");
+        var servers = backend.GetOrAddBlock("servers");
         var real = new List<(HoconBlock Block, HoconBlock? Check)>();
         // balance first uses servers in file order; fo and ovf use them in order of weight.
         var ordered = server.Inner.Where(inner => inner.Keyword == "real_server").ToArray();
-        var scale = (double)MaxWeight / ordered.Select(Weight).Append(MaxWeight).Max();
-        foreach (var inner in _method is "fo" or "ovf" ? [.. ordered.OrderByDescending(Weight)] : ordered)
+        var scale = (double)MaxWeight / ordered.Select(ReadWeight).Append(MaxWeight).Max();
+        foreach (var inner in _method is "fo" or "ovf" ? [.. ordered.OrderByDescending(ReadWeight)] : ordered)
         {
-            var one = servers.Block($"s{Array.IndexOf(ordered, inner) + 1}", inner.Head);
+            var one = servers.GetOrAddBlock($"s{Array.IndexOf(ordered, inner) + 1}", inner.Head);
             WriteAddress(one, inner.Head);
             // Only the weighted schedulers use weights, but 0 stops new connections with all of them.
-            var weight = Weight(inner);
+            var weight = ReadWeight(inner);
             if (weight == 0
-                || (_method is not ("rr" or "lc" or "fo" or "ovf") && (inner.Last("weight") ?? server.Last("weight")) is not null))
+                || (_method is not ("rr" or "lc" or "fo" or "ovf") && (inner.FindLast("weight") ?? server.FindLast("weight")) is not null))
             {
                 one.Set("weight", $"{Math.Ceiling(weight * scale)}");
             }
 
-            if ((inner.Take("alpha") ?? server.Take("alpha")) is { } alpha && KeepalivedGlobals.IsOn(alpha))
+            if ((inner.Consume("alpha") ?? server.Consume("alpha")) is { } alpha && KeepalivedGlobals.IsOn(alpha))
                 one.Set("init-state", "down");
             if (MaxConnectionsOf(inner) is { } max)
                 one.Set("maxconn", max);
             real.Add((one, new RealServerCheckImport(server, inner, global, warnings).Read()));
         }
 
-        if (server.Last("sorry_server") is { } last)
+        if (server.FindLast("sorry_server") is { } last)
         {
-            var sorry = servers.Block("sorry", last.Head);
+            var sorry = servers.GetOrAddBlock("sorry", last.Head);
             WriteAddress(sorry, last.Head);
             sorry.Set("backup", "true");
             if (UsesBalanceFirst)
@@ -134,11 +135,11 @@ internal sealed class VirtualServerImport(
     /// <summary>Returns the server's connection limit, or null if it has none.</summary>
     private string? MaxConnectionsOf(KeepalivedBlock real) =>
         _forwarding.IsKernel ? null
-        : real.Value("uthreshold") is { Length: > 0 } max && max != "0" ? max
+        : real.ReadValue("uthreshold") is { Length: > 0 } max && max != "0" ? max
         : !UsesBalanceFirst ? null
-        : _method == "ovf" ? $"{Math.Max(Weight(real), 1)}" : UnlimitedConnections;
+        : _method == "ovf" ? $"{Math.Max(ReadWeight(real), 1)}" : UnlimitedConnections;
 
-    private int Weight(KeepalivedBlock real) => real.Number("weight") ?? server.Number("weight") ?? 1;
+    private int ReadWeight(KeepalivedBlock real) => real.ReadNumber("weight") ?? server.ReadNumber("weight") ?? 1;
 
     /// <summary>
     /// Writes one check for the backend if all servers have the same one, and otherwise one per server. keepalived does not check a sorry
@@ -158,24 +159,24 @@ internal sealed class VirtualServerImport(
     /// </summary>
     private void WriteNotify(HoconBlock backend, KeepalivedBlock[] real)
     {
-        var sendsMail = mail.IsSentForServers(server);
+        var sendsMail = mail.HasServerAlerts(server);
         foreach (var keyword in new[] { "notify_up", "notify_down" })
         {
             var key = keyword.Replace('_', '-');
-            var programs = real.Select(each => each.Value(keyword)).Distinct().ToArray();
+            var programs = real.Select(each => each.ReadValue(keyword)).Distinct().ToArray();
             if (programs is [{ Length: > 0 } program])
             {
                 backend.SetList(key, Words(program));
-                global.WriteDefaultUser(backend, real[0].Last(keyword)!.Head);
+                global.WriteDefaultUser(backend, real[0].FindLast(keyword)!.Head);
             }
-            else if (real.Select(each => each.Last(keyword)).FirstOrDefault(each => each is not null) is { } some)
+            else if (real.Select(each => each.FindLast(keyword)).FirstOrDefault(each => each is not null) is { } some)
             {
-                warnings.NeedsAction(some.Head,
+                warnings.AddNeedsAction(some.Head,
                     $"not imported: all servers share one {key} program, which receives HA_SERVER and HA_ADDRESS.");
             }
             else if (sendsMail && real.Any(each => each.Inner.Any(RealServerCheckImport.IsChecker)))
             {
-                backend.SetList(key, mail.ServerCommand(server.Head));
+                backend.SetList(key, mail.BuildServerCommand(server.Head));
             }
         }
 
@@ -194,7 +195,10 @@ internal sealed class VirtualServerImport(
         if (_forwarding.IsDirect && server.Head[1] == "group" && !_ports.Any(own => $"{own}" == text))
         {
             if (!keepsPort)
-                warnings.NeedsAction(head, $"port {text}", $"not a port of the group. Imported as {_ports[0]}; verify the check's port.");
+            {
+                warnings.AddNeedsAction(
+                    head, $"port {text}", $"not a port of the group. Imported as {_ports[0]}; verify the check's port.");
+            }
             text = $"{_ports[0]}";
         }
 

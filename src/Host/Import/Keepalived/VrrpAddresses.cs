@@ -12,27 +12,28 @@ internal static class VrrpAddresses
 
     public static ImmutableArray<HoconItem> Read(KeepalivedBlock instance, ImportWarnings warnings)
     {
-        instance.Take("virtual_ipaddress", 1);
-        instance.Take("virtual_ipaddress_excluded", 1);
+        instance.Consume("virtual_ipaddress", 1);
+        instance.Consume("virtual_ipaddress_excluded", 1);
         var addresses = ImmutableArray.CreateBuilder<HoconItem>();
         foreach (var head in instance.Inner
             .Where(inner => inner.Keyword is "virtual_ipaddress" or "virtual_ipaddress_excluded").OrderBy(inner => inner.Keyword.Length)
             .SelectMany(block => block.Inner.Select(line => line.Head)))
         {
-            if (Prefix(head.Keyword) is not { } prefix)
-                warnings.Changed(head, "not imported: not an IP address.");
+            if (NormalizePrefix(head.Keyword) is not { } prefix)
+                warnings.AddChanged(head, "not imported: not an IP address.");
             else if (addresses.Count == MaxAddresses)
-                warnings.Changed(head, $"not imported: a VIP has at most {MaxAddresses} addresses. Add this one to another VIP.");
+                warnings.AddChanged(head, $"not imported: a VIP has at most {MaxAddresses} addresses. Add this one to another VIP.");
             else
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }
 
         // keepalived rejects adverts whose address list differs from its own.
-        if (instance.Last("virtual_ipaddress_excluded") is { } excluded
+        if (instance.FindLast("virtual_ipaddress_excluded") is { } excluded
             && addresses.Any(address => excluded.Inner.Any(line => line.Head == address.At)
                 && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
         {
-            warnings.BuiltIn(excluded.Head, "adverts also list these addresses, so keepalived rejects them. Migrate all nodes together.");
+            warnings.AddDifference(
+                excluded.Head, "adverts also list these addresses, so keepalived rejects them. Migrate all nodes together.");
         }
 
         return addresses.ToImmutable();
@@ -41,17 +42,17 @@ internal static class VrrpAddresses
     /// <summary>Writes the labels of a VIP's addresses. Labels that the configuration would reject stay unconsumed.</summary>
     public static void WriteLabels(HoconBlock vip)
     {
-        var link = vip.Value(vip.Has("virtual-mac") ? "virtual-mac-interface" : "interface").Trim('"');
+        var link = vip.GetValue(vip.Has("virtual-mac") ? "virtual-mac-interface" : "interface").Trim('"');
         if (link.Length == 0)
-            link = $"vrrp.{vip.Value("id")}";
+            link = $"vrrp.{vip.GetValue("id")}";
         var labels = new List<HoconItem>();
-        foreach (var address in vip.Items("addresses").Where(address => !address.Value.Contains(':')))
+        foreach (var address in vip.GetItems("addresses").Where(address => !address.Value.Contains(':')))
         {
             var line = address.At!;
             if (line.Words.SkipWhile(word => word != "label").ElementAtOrDefault(1) is { } label
                 && AddressLabels.IsWellFormed(label) && AddressLabels.BelongsTo(label, link))
             {
-                labels.Add(new HoconItem($"{address.Value.Split('/')[0]} {line.TakeOption("label")}", line));
+                labels.Add(new HoconItem($"{address.Value.Split('/')[0]} {line.ConsumeOption("label")}", line));
             }
         }
 
@@ -60,7 +61,7 @@ internal static class VrrpAddresses
     }
 
     /// <summary>In keepalived, an address without a prefix length is a host address.</summary>
-    private static string? Prefix(string text) =>
+    private static string? NormalizePrefix(string text) =>
         text.Split('/') is [var host, .. var length] && IPAddress.TryParse(host, out var address)
             ? $"{address}/{(length.Length > 0 ? length[0] : address.GetAddressBytes().Length * 8)}"
             : null;

@@ -2,50 +2,51 @@ namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>Writes a <c>vrrp_instance</c> as a VIP.</summary>
 internal sealed class VrrpInstanceImport(
-    KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedSite site, TrackImport tracks, MailImport mail,
+    KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedClusterConfig site, TrackImport tracks,
+    MailImport mail,
     ImportWarnings warnings)
 {
     // keepalived uses the first eight characters of auth_pass (RFC 2338 section 5.3.6).
     private const int MaxPasswordLength = 8;
 
-    private readonly string _link = instance.Value("interface");
+    private readonly string _link = instance.ReadValue("interface");
     private readonly List<string> _tracks = [];
 
     public void Write(HoconBlock ha, ImportNames names)
     {
-        var vip = ha.Block("vips").Block(names.For(instance.Head[1]), instance.Head.Consume(2));
+        var vip = ha.GetOrAddBlock("vips").GetOrAddBlock(names.GetUniqueName(instance.Head[1]), instance.Head.Consume(2));
         var addresses = VrrpAddresses.Read(instance, warnings);
         var isVersion3 =
-            ResolveVersion3(instance.Take("native_ipv6", 1) is not null || addresses is [var first, ..] && first.Value.Contains(':'));
-        if (_link.Length > 0 && !ha.Block("node").Has("interface"))
-            ha.Block("node").SetQuoted("interface", _link);
-        vip.Set("id", instance.Value("virtual_router_id"), instance.Last("virtual_router_id")?.Head);
-        var byLink = addresses.ToLookup(address => address.At!.TakeOption("dev") is { } link && link != _link ? link : "");
+            ResolveVersion3(instance.Consume("native_ipv6", 1) is not null || addresses is [var first, ..] && first.Value.Contains(':'));
+        if (_link.Length > 0 && !ha.GetOrAddBlock("node").Has("interface"))
+            ha.GetOrAddBlock("node").SetQuoted("interface", _link);
+        vip.Set("id", instance.ReadValue("virtual_router_id"), instance.FindLast("virtual_router_id")?.Head);
+        var byLink = addresses.ToLookup(address => address.At!.ConsumeOption("dev") is { } link && link != _link ? link : "");
         vip.SetList("addresses", byLink.Contains("") ? byLink[""] : byLink.FirstOrDefault() ?? Enumerable.Empty<HoconItem>());
         if (_link.Length > 0)
             vip.SetQuoted("interface", _link);
         vip.Set("protocol", isVersion3 ? "vrrp3" : "vrrp2");
-        vip.Set("advert-interval", AdvertInterval(isVersion3));
+        vip.Set("advert-interval", ReadAdvertInterval(isVersion3));
         foreach (var keyword in KeepalivedGlobals.GarpKeywords)
         {
-            if ((instance.Duration(keyword) is not null ? instance.Value(keyword) : global.Garp(keyword)) is { } value
+            if ((instance.ReadDuration(keyword) is not null ? instance.ReadValue(keyword) : global.GetGarpSetting(keyword)) is { } value
                 && ConvertGarpValue(keyword, value) is { } converted)
             {
-                vip.Set(keyword.Replace("_master", "").Replace('_', '-'), converted, instance.Last(keyword)?.Head);
+                vip.Set(keyword.Replace("_master", "").Replace('_', '-'), converted, instance.FindLast(keyword)?.Head);
             }
         }
 
-        VrrpHome.Write(ha, vip, instance, global, site, warnings);
+        PreferredNodeImport.Write(ha, vip, instance, global, site, warnings);
         VrrpPeers.Write(vip, instance, warnings);
         foreach (var inner in instance.Inner)
             inner.Head.Consume(WriteSetting(vip, inner, isVersion3));
         VrrpAddresses.WriteLabels(vip);
-        new VrrpNotifyImport(instance, group?.NotifiedWith(instance), global, warnings).Write(vip, mail);
-        group?.WriteTogether(vip);
+        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail);
+        group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {
             var name = index == 0 && !byLink.Contains("") ? instance.Head[1] : $"{instance.Head[1]}-{other.Key}";
-            WriteOtherInterface(vip, ha.Block("vips").Block(names.For(name), instance.Head), other);
+            WriteOtherInterface(vip, ha.GetOrAddBlock("vips").GetOrAddBlock(names.GetUniqueName(name), instance.Head), other);
         }
     }
 
@@ -58,8 +59,8 @@ internal sealed class VrrpInstanceImport(
         other.SetQuoted("interface", addresses.Key);
         other.SetList("addresses", addresses);
         VrrpAddresses.WriteLabels(other);
-        warnings.Changed(addresses.First().At!, $"dev {addresses.Key}",
-            $"these addresses are advertised on {addresses.Key}. Check that id {vip.Value("id")} is free there, "
+        warnings.AddChanged(addresses.First().At!, $"dev {addresses.Key}",
+            $"these addresses are advertised on {addresses.Key}. Check that id {vip.GetValue("id")} is free there, "
             + "and migrate all nodes together.");
     }
 
@@ -68,22 +69,22 @@ internal sealed class VrrpInstanceImport(
     /// </summary>
     private bool ResolveVersion3(bool isV6)
     {
-        var own = instance.Take("version");
+        var own = instance.Consume("version");
         if (isV6 && own?[1] == "2")
-            warnings.Changed(own, "VRRP version 2 does not support IPv6. Imported as version 3.");
+            warnings.AddChanged(own, "VRRP version 2 does not support IPv6. Imported as version 3.");
         return isV6 || (own?[1] ?? global.Version) == "3";
     }
 
     /// <summary>Rounds the interval to the resolution of an advert as keepalived does, which is required to interoperate with it.</summary>
-    private string AdvertInterval(bool isVersion3)
+    private string ReadAdvertInterval(bool isVersion3)
     {
         var (step, maxSteps) = isVersion3 ? (TimeSpan.FromMilliseconds(10), 4095) : (TimeSpan.FromSeconds(1), 255);
-        var head = instance.Last("advert_int")?.Head;
-        if (head is null || instance.Duration("advert_int") is not { } given)
+        var head = instance.FindLast("advert_int")?.Head;
+        if (head is null || instance.ReadDuration("advert_int") is not { } given)
             return "1s";
         var rounded = step * Math.Clamp(Math.Round(given / step, MidpointRounding.AwayFromZero), 1, maxSteps);
         if (rounded != given)
-            warnings.Cosmetic(head, $"rounded to {ImportDurations.Format(rounded)}, as keepalived does.");
+            warnings.AddCosmetic(head, $"rounded to {ImportDurations.Format(rounded)}, as keepalived does.");
         return ImportDurations.Format(rounded);
     }
 
@@ -106,7 +107,7 @@ internal sealed class VrrpInstanceImport(
             case "use_vmac":
                 WriteVirtualMac(vip, head);
                 return 1;
-            case "vmac_xmit_base" when instance.Last("use_vmac") is not null:
+            case "vmac_xmit_base" when instance.FindLast("use_vmac") is not null:
                 vip.Set("virtual-mac-xmit-base", "true");
                 return 1;
             case "no_accept":
@@ -114,7 +115,7 @@ internal sealed class VrrpInstanceImport(
                 return 1;
             case "strict_mode":
                 if (IsStrict)
-                    warnings.Changed(head, KeepalivedGlobals.StrictModeWarning);
+                    warnings.AddChanged(head, KeepalivedGlobals.StrictModeWarning);
                 return 2;
             case "v3_checksum_as_v2" when KeepalivedGlobals.IsOn(head):
                 vip.Set("checksum", "message");
@@ -127,8 +128,9 @@ internal sealed class VrrpInstanceImport(
             case "authentication":
                 WritePassword(vip, inner);
                 return 1;
-            case "preempt_delay" when IsStrict || instance.Value("state") == "MASTER":
-                warnings.NeedsAction(head, "not imported: keepalived ignores it with state MASTER and in strict mode. Set preempt-delay.");
+            case "preempt_delay" when IsStrict || instance.ReadValue("state") == "MASTER":
+                warnings.AddNeedsAction(
+                    head, "not imported: keepalived ignores it with state MASTER and in strict mode. Set preempt-delay.");
                 return 2;
             case "preempt_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
                 vip.Set("preempt-delay", ImportDurations.Format(delay));
@@ -144,9 +146,9 @@ internal sealed class VrrpInstanceImport(
         }
     }
 
-    private bool IgnoresWeights(KeepalivedBlock block) => instance.Value("priority") == "255" || group?.IgnoresWeightsOf(block) == true;
+    private bool IgnoresWeights(KeepalivedBlock block) => instance.ReadValue("priority") == "255" || group?.IgnoresWeightsOf(block) == true;
 
-    private bool IsStrict => instance.Last("strict_mode") is { } own ? KeepalivedGlobals.IsOn(own.Head) : global.IsStrict;
+    private bool IsStrict => instance.FindLast("strict_mode") is { } own ? KeepalivedGlobals.IsOn(own.Head) : global.IsStrict;
 
     /// <summary><c>use_vmac [[name] NAME] [MAC] [netlink_notify_msg] [group ID]</c>.</summary>
     private void WriteVirtualMac(HoconBlock vip, Statement head)
@@ -169,7 +171,7 @@ internal sealed class VrrpInstanceImport(
         }
 
         if (name is null && global.VmacPrefix is { } prefix)
-            name = $"{prefix}.{instance.Value("virtual_router_id")}";
+            name = $"{prefix}.{instance.ReadValue("virtual_router_id")}";
         if (name is not null)
             vip.SetQuoted("virtual-mac-interface", name);
     }
@@ -178,7 +180,7 @@ internal sealed class VrrpInstanceImport(
     {
         if (!mac.StartsWith("00:00:5e:00:0", StringComparison.OrdinalIgnoreCase))
         {
-            warnings.Changed(head, $"use_vmac {mac}",
+            warnings.AddChanged(head, $"use_vmac {mac}",
                 "the standard address 00:00:5e:00:01:ID is used instead. Allow it on your switches.");
         }
     }
@@ -192,10 +194,10 @@ internal sealed class VrrpInstanceImport(
 
     private void WritePassword(HoconBlock vip, KeepalivedBlock authentication)
     {
-        var word = authentication.Value("auth_pass");
-        if (authentication.Value("auth_type") is not ("PASS" or "pass"))
+        var word = authentication.ReadValue("auth_pass");
+        if (authentication.ReadValue("auth_type") is not ("PASS" or "pass"))
         {
-            warnings.Changed(authentication.Head, $"auth_type {authentication.Value("auth_type")}",
+            warnings.AddChanged(authentication.Head, $"auth_type {authentication.ReadValue("auth_type")}",
                 "not imported: only PASS is supported, so adverts are not authenticated. Set password, and use PASS on all routers.");
         }
         else if (word.Length > 0)

@@ -18,8 +18,8 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
             vip.SetQuoted("script-user", "root");
         foreach (var keyword in Keywords)
         {
-            var steps = keyword == "notify" ? [] : routes.Commands(isMaster: keyword == "notify_master").ToList();
-            var (program, shared) = (Program(instance, keyword), Program(group, keyword));
+            var steps = keyword == "notify" ? [] : routes.BuildIpCommands(isMaster: keyword == "notify_master").ToList();
+            var (program, shared) = (ReadProgram(instance, keyword), ReadProgram(group, keyword));
             if (program.IsEmpty && keyword != "notify")
             {
                 program = shared;
@@ -28,8 +28,8 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
             {
                 // keepalived.conf(5): a group's program gets GROUP, the group's name, the state and the priority 0.
                 steps.Add(keyword == "notify"
-                    ? $"{ProgramImport.ToShell([.. shared, "GROUP", group!.Head[1]])} \"$HA_STATE\" 0"
-                    : ProgramImport.ToShell(shared));
+                    ? $"{ProgramImport.ToShellCommand([.. shared, "GROUP", group!.Head[1]])} \"$HA_STATE\" 0"
+                    : ProgramImport.ToShellCommand(shared));
             }
 
             if (steps.Count > 0)
@@ -39,21 +39,21 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
                     : ["/bin/sh", "-c", $"{string.Join("; ", steps)}; exec \"$@\"", "sh", .. program];
             }
 
-            if (keyword == "notify" && mail.IsSentFor(instance))
-                program = mail.VipCommand(instance.Last("smtp_alert")?.Head ?? instance.Head, program);
+            if (keyword == "notify" && mail.HasVipAlerts(instance))
+                program = mail.BuildVipCommand(instance.FindLast("smtp_alert")?.Head ?? instance.Head, program);
             if (!program.IsEmpty)
                 vip.SetList(keyword.Replace('_', '-'), program);
         }
 
-        if (instance.Last("notify") is { } notify && ImportNames.Sanitize(instance.Head[1]) is var name && name != instance.Head[1])
-            warnings.NeedsAction(notify.Head, "notify", $"the program now receives the name {name} instead of {instance.Head[1]}.");
+        if (instance.FindLast("notify") is { } notify && ImportNames.Sanitize(instance.Head[1]) is var name && name != instance.Head[1])
+            warnings.AddNeedsAction(notify.Head, "notify", $"the program now receives the name {name} instead of {instance.Head[1]}.");
     }
 
     /// <summary>Returns the account that the programs run as; null if there are no programs.</summary>
     private string? WriteUser(HoconBlock vip)
     {
         var lines =
-            Keywords.SelectMany(keyword => new[] { instance.Take(keyword, 4), group?.Take(keyword, 4) }).OfType<Statement>().ToList();
+            Keywords.SelectMany(keyword => new[] { instance.Consume(keyword, 4), group?.Consume(keyword, 4) }).OfType<Statement>().ToList();
         if (lines.Count == 0)
             return null;
         if (lines.Find(line => line.Words.Length > 2) is not { } first)
@@ -65,20 +65,20 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
         var user = UserOf(first);
         vip.SetQuoted("script-user", user, first);
         foreach (var line in lines.Where(line => UserOf(line) != user))
-            warnings.NeedsAction(line, $"all programs of this VIP run as {user}. Check that this one works with that account.");
+            warnings.AddNeedsAction(line, $"all programs of this VIP run as {user}. Check that this one works with that account.");
         return user;
 
         string UserOf(Statement line) => line.Words.Length > 2 ? KeepalivedGlobals.ParseUser(line, 2) : global.ScriptUser;
     }
 
-    private ImmutableArray<string> Program(KeepalivedBlock? block, string keyword)
+    private ImmutableArray<string> ReadProgram(KeepalivedBlock? block, string keyword)
     {
-        if (block?.Last(keyword)?.Head is not { } head)
+        if (block?.FindLast(keyword)?.Head is not { } head)
             return [];
         ImmutableArray<string> words = [.. head[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)];
         if (words.IsEmpty)
         {
-            warnings.NeedsAction(head, "not imported: the program is missing.");
+            warnings.AddNeedsAction(head, "not imported: the program is missing.");
             return [];
         }
 

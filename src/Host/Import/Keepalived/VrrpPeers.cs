@@ -11,19 +11,19 @@ internal static class VrrpPeers
 {
     public static void Write(HoconBlock vip, KeepalivedBlock instance, ImportWarnings warnings)
     {
-        instance.Last("unicast_peer")?.Head.Consume(1);
-        if (instance.Last("unicast_peer") is not { Inner.IsEmpty: false } peers)
+        instance.FindLast("unicast_peer")?.Head.Consume(1);
+        if (instance.FindLast("unicast_peer") is not { Inner.IsEmpty: false } peers)
             return;
-        var own = instance.Value("unicast_src_ip") is { Length: > 0 } source ? source : instance.Value("mcast_src_ip");
+        var own = instance.ReadValue("unicast_src_ip") is { Length: > 0 } source ? source : instance.ReadValue("mcast_src_ip");
         ImmutableArray<HoconItem> others = [.. peers.Inner.Select(peer => new HoconItem(peer.Keyword.Split('/')[0], peer.Head.Consume(1)))];
         if (own.Length == 0)
-            warnings.NeedsAction(peers.Head, "add this node's own address to unicast-peers, because all nodes share the list.");
+            warnings.AddNeedsAction(peers.Head, "add this node's own address to unicast-peers, because all nodes share the list.");
         vip.SetList(
             "unicast-peers",
             own.Length == 0 || others.Any(peer => peer.Value == own) ? others : others.Insert(0, new HoconItem(own, peers.Head)));
 
         // keepalived.conf(5), unicast_peer: min_ttl is set per peer. The lowest value admits all of them.
-        var minTtl = peers.Inner.Select(peer => peer.Head.TakeOption("min_ttl"))
+        var minTtl = peers.Inner.Select(peer => peer.Head.ConsumeOption("min_ttl"))
             .Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ttl) ? ttl : 0).Min();
         if (minTtl > 0)
             vip.Set("unicast-min-ttl", $"{minTtl}", peers.Head);

@@ -27,7 +27,7 @@ internal static partial class FilterListing
     public static string FromIptables(string family, string saved)
     {
         var lines = saved.Split('\n').Select(line => line.Split(' ', 3)).ToArray();
-        var rules = lines.Where(words => words is ["-A", _, _]).ToLookup(words => words[1], words => RuleOf(words[2]));
+        var rules = lines.Where(words => words is ["-A", _, _]).ToLookup(words => words[1], words => ToNftRule(words[2]));
         var text = new StringBuilder($"table {family} {LegacyTable} {{\n");
         foreach (var words in lines.Where(words => words is [[':', ..], _, ..]))
         {
@@ -40,7 +40,7 @@ internal static partial class FilterListing
         return text.Append("}\n").ToString();
     }
 
-    private static string RuleOf(string options) => Option().Replace(options, option =>
+    private static string ToNftRule(string options) => OptionRegex().Replace(options, option =>
     {
         var (not, value) = (option.Groups["not"].Success ? "!= " : "", option.Groups["value"].Value);
         return option.Groups["name"].Value switch
@@ -105,5 +105,5 @@ internal static partial class FilterListing
     }
 
     [GeneratedRegex("""(?<not>! )?(?<!\S)(?<name>-[iopjgm]|--dport|--ctstate|--state|--comment) (?<value>"(\\.|[^"\\])*"|\S+)""")]
-    private static partial Regex Option();
+    private static partial Regex OptionRegex();
 }

@@ -38,8 +38,8 @@ public static class ForwardingInspection
                 filter ??= new PacketFilter(FilterListing.Read());
                 var paths = PathsOf(frontend, serversOf(frontend.Backend), topology).ToList();
                 var found = paths.DistinctBy(path => (path.IsV4, path.Output, path.Port, string.Join(' ', path.Inputs)))
-                    .Select(path => FilterCause(filter, path))
-                    .Concat(paths.Select(path => BridgeCause(topology, path)));
+                    .Select(path => DiagnoseFilter(filter, path))
+                    .Concat(paths.Select(path => DiagnoseBridge(topology, path)));
                 if (found.FirstOrDefault(cause => cause is not null) is { } first)
                     causes[frontend.Name] = first;
             }
@@ -69,7 +69,7 @@ public static class ForwardingInspection
                 + "connected network. Correct its address or the route to it, or use NAT."
             : null;
 
-    private static string? FilterCause(PacketFilter filter, PacketPath path)
+    private static string? DiagnoseFilter(PacketFilter filter, PacketPath path)
     {
         if (filter.FindDrop(path) is not var (table, chain))
             return null;
@@ -80,7 +80,7 @@ public static class ForwardingInspection
         return $"the packet filter drops its connections in chain {chain} of table {table}. Accept translated connections there: {remedy}";
     }
 
-    private static string? BridgeCause(Topology topology, PacketPath path) => topology.HairpinPortOf(path) is { } port
+    private static string? DiagnoseBridge(Topology topology, PacketPath path) => topology.HairpinPortOf(path) is { } port
         ? $"bridge {path.Output} drops its connections, because clients and {path.NextHop} are both behind port {port}."
             + $" Set net.bridge.bridge-nf-call-{(path.IsV4 ? "iptables" : "ip6tables")} = 0, also on the bridge itself, or use mode tcp."
         : null;

@@ -58,7 +58,7 @@ internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger l
             var cause = health.Update(totals.GetValueOrDefault(name), _findings.GetValueOrDefault(name), now);
             _frontends[name] = (health, cause);
             if (cause != before)
-                Report(name, cause);
+                ReportBlockedState(name, cause);
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger l
         problems.Clear(Kind, _ => true);
     }
 
-    private void Report(string frontend, string? cause)
+    private void ReportBlockedState(string frontend, string? cause)
     {
         if (cause is null)
         {

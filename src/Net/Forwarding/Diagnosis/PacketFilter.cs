@@ -29,10 +29,10 @@ internal sealed partial class PacketFilter
                 current.Chain = _chains[(current.Table, name)] = new Chain(current.Table, name);
             else if (line == "\t}")
                 current.Chain = null;
-            else if (current.Chain is { } chain && Hook().Match(line) is { Success: true } hook)
+            else if (current.Chain is { } chain && HookRegex().Match(line) is { Success: true } hook)
                 (chain.Hook, chain.DropsByPolicy) = (hook.Groups[1].Value, hook.Groups[2].Value == "drop");
             else
-                current.Chain?.Rules.Add(Noise().Replace(line, "").Trim());
+                current.Chain?.Rules.Add(IgnoredStatementRegex().Replace(line, "").Trim());
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed partial class PacketFilter
             var mayReturn = false;
             foreach (var rule in chain.Rules.Where(rule => MayMatch(rule, path)))
             {
-                var verdict = Verdict().Match(rule);
+                var verdict = VerdictRegex().Match(rule);
                 var (word, isUnconditional) = (verdict.Groups["word"].Value, verdict.Index == 0);
                 Outcome? outcome = word switch
                 {
@@ -86,20 +86,22 @@ internal sealed partial class PacketFilter
         }
     }
 
-    private static bool MayMatch(string rule, PacketPath path) => !Icmp().IsMatch(rule) && Condition().Matches(rule).All(condition =>
+    private static bool MayMatch(string rule, PacketPath path) =>
+        !IcmpRegex().IsMatch(rule) && ConditionRegex().Matches(rule).All(condition =>
     {
         var values = condition.Groups["values"].Value.Split(['{', '}', ',', ' ', '"'], StringSplitOptions.RemoveEmptyEntries);
         return condition.Groups["key"].Value switch
         {
             "ct state" or "ct state vmap" => values.Contains("new") || values.Contains("dnat"),
-            "iif" or "iifname" => values.Any(pattern => path.Inputs.Any(input => IsName(pattern, input))),
+            "iif" or "iifname" => values.Any(pattern => path.Inputs.Any(input => MatchesName(pattern, input))),
             "oif" or "oifname" =>
-                values.Any(pattern => path.Output is null ? !Topology.IsGuestNetwork(pattern) : IsName(pattern, path.Output)),
+                values.Any(pattern => path.Output is null ? !Topology.IsGuestNetwork(pattern) : MatchesName(pattern, path.Output)),
             _ => values.Any(range => MayContain(range, path.Port)),
         };
     });
 
-    private static bool IsName(string pattern, string name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+    private static bool MatchesName(string pattern, string name) =>
+        FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     private static bool MayContain(string range, int port) =>
         !int.TryParse(range.Split('-')[0], CultureInfo.InvariantCulture, out var first)
@@ -107,17 +109,17 @@ internal sealed partial class PacketFilter
         || (first <= port && port <= last);
 
     [GeneratedRegex(@"^\t\ttype \w+ hook (\w+) .*policy (\w+);")]
-    private static partial Regex Hook();
+    private static partial Regex HookRegex();
 
     /// <summary>Statements that are neither a match nor a verdict.</summary>
     [GeneratedRegex("""\bcomment "[^"]*"|(?<!\S)counter(?!\S)|(?<!\S)log( prefix "[^"]*")?( level \w+)?(?!\S)""")]
-    private static partial Regex Noise();
+    private static partial Regex IgnoredStatementRegex();
 
     [GeneratedRegex(@"(?<!\S)(?:(?<word>accept|queue|vmap|drop|reject|return)(?!\S)|(?<word>jump|goto) (?<target>\S+))")]
-    private static partial Regex Verdict();
+    private static partial Regex VerdictRegex();
 
     [GeneratedRegex(@"(?<!with )\bicmp(v6)? type |\b(l4proto|protocol|nexthdr) (icmp|ipv6-icmp|icmpv6|igmp)\b")]
-    private static partial Regex Icmp();
+    private static partial Regex IcmpRegex();
 
     /// <summary>Equality with a literal value or an anonymous set. Negations, named sets and concatenations are left out.</summary>
     [GeneratedRegex("""
@@ -126,7 +128,7 @@ internal sealed partial class PacketFilter
           | (?<key>[io]if(?:name)?)\ (?<values>\{[^}]*\}|"[^"]*")
           | (?:tcp|udp|th)\ (?<key>dport)\ (?<values>\{[^}]*\}|[\d-]+))
         """, RegexOptions.IgnorePatternWhitespace)]
-    private static partial Regex Condition();
+    private static partial Regex ConditionRegex();
 
     private sealed class Chain(string table, string name)
     {

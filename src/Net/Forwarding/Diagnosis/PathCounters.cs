@@ -39,10 +39,11 @@ internal sealed class PathCounters
 
     /// <summary>The rules, to be run in one transaction with the <see cref="ForwardScript"/>.</summary>
     /// <param name="frontends">Including closed ones that may still have connections.</param>
-    public static string Script(ImmutableArray<FrontendSettings> frontends)
+    public static string BuildScript(ImmutableArray<FrontendSettings> frontends)
     {
         var text = new StringBuilder($"add counter {Table} other\n");
-        var matches = frontends.Index().SelectMany(entry => ForwardMatch.Of(entry.Item).Select(match => (entry.Index, Match: match)))
+        var matches = frontends.Index()
+            .SelectMany(entry => ForwardMatch.ForFrontend(entry.Item).Select(match => (entry.Index, Match: match)))
             .OrderBy(entry => entry.Match.Address is null).ToArray();
         foreach (var stage in (string[])["untracked", "translated", "routed", "passed"])
         {

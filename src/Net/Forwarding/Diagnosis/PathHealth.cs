@@ -41,10 +41,10 @@ internal sealed class PathHealth
         var since = totals - _atFinding;
         if (finding is not null && (since.Passed == 0 || since.Passed < since.Translated * 0.9))
             return finding;
-        return now - _passedAt < PassValidity ? null : CauseOf(_lost);
+        return now - _passedAt < PassValidity ? null : DiagnoseLoss(_lost);
     }
 
-    private static string? CauseOf(PathTotals lost) => lost switch
+    private static string? DiagnoseLoss(PathTotals lost) => lost switch
     {
         { Routed: >= MinLostPackets } =>
             "the packet filter drops its connections. Add `ct status dnat accept` to the forward chain,"

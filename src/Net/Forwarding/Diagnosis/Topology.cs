@@ -44,13 +44,13 @@ internal sealed partial class Topology : IDisposable
     private Dictionary<int, Device> Devices => _devices ??= ReadDevices();
 
     /// <summary>True for the names that container and VM runtimes give to their private networks.</summary>
-    public static bool IsGuestNetwork(string name) => GuestNetwork().IsMatch(name);
+    public static bool IsGuestNetwork(string name) => GuestNetworkRegex().IsMatch(name);
 
     /// <summary>The path from the clients of a bind address to a server.</summary>
     /// <param name="server">Null if the server's name has not been resolved.</param>
     public PacketPath PathOf(IPAddress bind, IPAddress? server, int port)
     {
-        var path = new PacketPath(bind.AddressFamily == AddressFamily.InterNetwork, InputsOf(bind), port);
+        var path = new PacketPath(bind.AddressFamily == AddressFamily.InterNetwork, FindInputInterfaces(bind), port);
         return server is not null && RouteTo(server) is var (device, hop) ? path with { Output = device.Name, NextHop = hop } : path;
     }
 
@@ -63,7 +63,7 @@ internal sealed partial class Topology : IDisposable
     {
         var setting = $"net/bridge/bridge-nf-call-{(path.IsV4 ? "iptables" : "ip6tables")}";
         if (Devices.Values.FirstOrDefault(device => device.Name == path.Output) is not { Kind: "bridge" } bridge
-            || !path.Inputs.Contains(bridge.Name) || !SystemSettings.Has(setting)
+            || !path.Inputs.Contains(bridge.Name) || !SystemSettings.Exists(setting)
             || (SystemSettings.Read(setting) == 0 && !(path.IsV4 ? bridge.FiltersV4 : bridge.FiltersV6)))
         {
             return null;
@@ -88,7 +88,7 @@ internal sealed partial class Topology : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private HashSet<string> InputsOf(IPAddress bind)
+    private HashSet<string> FindInputInterfaces(IPAddress bind)
     {
         _addresses ??= ReadAddresses();
         var devices = _addresses[WireAddress.From(bind)].Select(Devices.GetValueOrDefault).OfType<Device>().ToList();
@@ -112,12 +112,12 @@ internal sealed partial class Topology : IDisposable
         NetlinkMessage.End(_buffer, end);
         ReadOnlySpan<byte> reply = _buffer.AsSpan(0, _socket.Send(_buffer.AsSpan(0, end)) == 0 ? Math.Max(0, _socket.Receive(_buffer)) : 0);
         if (!NetlinkMessage.TryReadNext(ref reply, out var type, out var body) || type != NewRoute
-            || !devices.TryGetValue(NumberIn(body[HeadSize..], RouteOutput), out var device))
+            || !devices.TryGetValue(ReadIntAttribute(body[HeadSize..], RouteOutput), out var device))
         {
             return null;
         }
 
-        var gateway = NetlinkMessage.Find(body[HeadSize..], RouteGateway);
+        var gateway = NetlinkMessage.FindAttribute(body[HeadSize..], RouteGateway);
         return (device, gateway.IsEmpty ? address : new IPAddress(gateway));
     }
 
@@ -128,15 +128,16 @@ internal sealed partial class Topology : IDisposable
         {
             var index = MemoryMarshal.Read<int>(body[4..]);
             var attributes = body[NetlinkMessage.LinkSize..];
-            var info = NetlinkMessage.Find(attributes, NetlinkMessage.LinkKind);
-            var data = NetlinkMessage.Find(info, NetlinkMessage.KindData);
-            devices[index] = new Device(index, TextIn(attributes, NetlinkMessage.LinkName), TextIn(info, NetlinkMessage.KindName))
+            var info = NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkKind);
+            var data = NetlinkMessage.FindAttribute(info, NetlinkMessage.KindData);
+            devices[index] = new Device(
+                index, ReadStringAttribute(attributes, NetlinkMessage.LinkName), ReadStringAttribute(info, NetlinkMessage.KindName))
             {
-                Master = NumberIn(attributes, LinkMaster),
-                Parent = NumberIn(attributes, NetlinkMessage.LinkParent),
-                IsHairpin = NetlinkMessage.Find(NetlinkMessage.Find(info, PortData), Hairpin) is [1],
-                FiltersV4 = NetlinkMessage.Find(data, CallIptables) is [1],
-                FiltersV6 = NetlinkMessage.Find(data, CallIp6tables) is [1],
+                Master = ReadIntAttribute(attributes, LinkMaster),
+                Parent = ReadIntAttribute(attributes, NetlinkMessage.LinkParent),
+                IsHairpin = NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(info, PortData), Hairpin) is [1],
+                FiltersV4 = NetlinkMessage.FindAttribute(data, CallIptables) is [1],
+                FiltersV6 = NetlinkMessage.FindAttribute(data, CallIp6tables) is [1],
             };
         });
         return devices;
@@ -147,7 +148,7 @@ internal sealed partial class Topology : IDisposable
         var addresses = new List<(WireAddress Address, int Device)>();
         Dump(NetlinkMessage.GetAddress, NetlinkMessage.AddressSize, NetlinkMessage.NewAddress, family: 0, body =>
         {
-            var address = NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaAddress);
+            var address = NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaAddress);
             if (address.Length is WireAddress.V4Size or WireAddress.V6Size)
                 addresses.Add((WireAddress.Read(address), MemoryMarshal.Read<int>(body[4..])));
         });
@@ -161,8 +162,8 @@ internal sealed partial class Topology : IDisposable
         Dump(GetNeighbour, HeadSize, NewNeighbour, family, body =>
         {
             var isOwn = body[0] == BridgeFamily && (MemoryMarshal.Read<ushort>(body[8..]) & Permanent) != 0;
-            var address = NetlinkMessage.Find(body[HeadSize..], Destination);
-            if (!isOwn && NetlinkMessage.Find(body[HeadSize..], NeighbourMac) is { Length: MacAddress.Size } mac)
+            var address = NetlinkMessage.FindAttribute(body[HeadSize..], Destination);
+            if (!isOwn && NetlinkMessage.FindAttribute(body[HeadSize..], NeighbourMac) is { Length: MacAddress.Size } mac)
                 entries.Add((MemoryMarshal.Read<int>(body[4..]), address.ToArray(), MacAddress.Read(mac)));
         });
         return entries;
@@ -175,14 +176,14 @@ internal sealed partial class Topology : IDisposable
         NetlinkDump.Read(_socket, _buffer, end, reply, $"rtnetlink message {request}", read);
     }
 
-    private static int NumberIn(ReadOnlySpan<byte> attributes, ushort type) =>
-        NetlinkMessage.Find(attributes, type) is { Length: sizeof(int) } value ? MemoryMarshal.Read<int>(value) : 0;
+    private static int ReadIntAttribute(ReadOnlySpan<byte> attributes, ushort type) =>
+        NetlinkMessage.FindAttribute(attributes, type) is { Length: sizeof(int) } value ? MemoryMarshal.Read<int>(value) : 0;
 
-    private static string TextIn(ReadOnlySpan<byte> attributes, ushort type) =>
-        Encoding.UTF8.GetString(NetlinkMessage.Find(attributes, type).TrimEnd((byte)0));
+    private static string ReadStringAttribute(ReadOnlySpan<byte> attributes, ushort type) =>
+        Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(attributes, type).TrimEnd((byte)0));
 
     [GeneratedRegex(@"^(docker|podman|cni|veth|virbr|lxcbr|lxdbr|br-([0-9a-f]{12}|\*)$)")]
-    private static partial Regex GuestNetwork();
+    private static partial Regex GuestNetworkRegex();
 
     private sealed record Device(int Index, string Name, string Kind)
     {

@@ -15,11 +15,11 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
 
     private const byte Sequence = 0x30;
 
-    private static readonly Asn1Tag BindRequest = Operation(0);
-    private static readonly Asn1Tag BindResponse = Operation(1);
+    private static readonly Asn1Tag BindRequest = OperationTag(0);
+    private static readonly Asn1Tag BindResponse = OperationTag(1);
     private static readonly Asn1Tag UnbindRequest = new(TagClass.Application, 2);
-    private static readonly Asn1Tag ExtendedRequest = Operation(23);
-    private static readonly Asn1Tag ExtendedResponse = Operation(24);
+    private static readonly Asn1Tag ExtendedRequest = OperationTag(23);
+    private static readonly Asn1Tag ExtendedResponse = OperationTag(24);
     private static readonly Asn1Tag SimplePassword = new(TagClass.ContextSpecific, 0);
     private static readonly Asn1Tag RequestName = new(TagClass.ContextSpecific, 0);
 
@@ -33,16 +33,16 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         var message = 1;
         if (ldap.Use == TlsUse.StartTls)
         {
-            await connection.SendAsync(StartTls(message), cancel).ConfigureAwait(false);
-            Expect(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, ExtendedResponse);
+            await connection.SendAsync(BuildStartTlsRequest(message), cancel).ConfigureAwait(false);
+            ValidateResponse(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, ExtendedResponse);
             if (reader.HasBufferedData)
                 throw ProbeFailure.Malformed("unexpected data before the TLS handshake");
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
         }
 
-        await connection.SendAsync(Bind(message), cancel).ConfigureAwait(false);
-        Expect(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, BindResponse);
-        await connection.SendAsync(Message(message, writer => writer.WriteNull(UnbindRequest)), cancel).ConfigureAwait(false);
+        await connection.SendAsync(BuildBindRequest(message), cancel).ConfigureAwait(false);
+        ValidateResponse(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, BindResponse);
+        await connection.SendAsync(BuildMessage(message, writer => writer.WriteNull(UnbindRequest)), cancel).ConfigureAwait(false);
         return (ProbeCode.L7OK, ldap.User.Length == 0 ? "bound anonymously" : "bound");
     }
 
@@ -53,7 +53,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         var lengthBytes = head[1] < 0x80 ? 0 : head[1] & 0x7f;
         // Zero length bytes mean the indefinite form, which LDAP does not allow (RFC 4511 section 5.1).
         if (head[0] != Sequence || head[1] == 0x80 || lengthBytes > MaxLengthBytes)
-            throw ProbeFailure.Malformed($"not an LDAP message: {ProbeText.Printable(head)}");
+            throw ProbeFailure.Malformed($"not an LDAP message: {ProbeText.ToPrintable(head)}");
         var longLength = await reader.ReadExactlyAsync(lengthBytes, cancel).ConfigureAwait(false);
         var length = lengthBytes == 0 ? head[1] : longLength.Aggregate(0L, (sum, each) => (sum << 8) | each);
         if (length > LimitedStream.MaxBytes)
@@ -61,7 +61,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         return [.. head, .. longLength, .. await reader.ReadExactlyAsync((int)length, cancel).ConfigureAwait(false)];
     }
 
-    private static void Expect(byte[] element, int message, Asn1Tag tag)
+    private static void ValidateResponse(byte[] element, int message, Asn1Tag tag)
     {
         try
         {
@@ -73,9 +73,9 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
             var result = body.ReadSequence(tag);
             var code = (int)result.ReadEnumeratedBytes().Span[0];
             _ = result.ReadOctetString();
-            var diagnostic = ProbeText.Printable(result.ReadOctetString());
+            var diagnostic = ProbeText.ToPrintable(result.ReadOctetString());
             if (code != Success)
-                throw ProbeFailure.Refused($"result {code}{NameOf(code)}{(diagnostic.Length == 0 ? "" : ": " + diagnostic)}");
+                throw ProbeFailure.Refused($"result {code}{ResultCodeName(code)}{(diagnostic.Length == 0 ? "" : ": " + diagnostic)}");
         }
         catch (AsnContentException)
         {
@@ -83,7 +83,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         }
     }
 
-    private byte[] Bind(int message) => Message(message, writer =>
+    private byte[] BuildBindRequest(int message) => BuildMessage(message, writer =>
     {
         using (writer.PushSequence(BindRequest))
         {
@@ -93,13 +93,13 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         }
     });
 
-    private static byte[] StartTls(int message) => Message(message, writer =>
+    private static byte[] BuildStartTlsRequest(int message) => BuildMessage(message, writer =>
     {
         using (writer.PushSequence(ExtendedRequest))
             writer.WriteOctetString("1.3.6.1.4.1.1466.20037"u8, RequestName);
     });
 
-    private static byte[] Message(int number, Action<AsnWriter> write)
+    private static byte[] BuildMessage(int number, Action<AsnWriter> write)
     {
         // DER is a subset of BER and always uses the definite lengths that LDAP requires.
         var writer = new AsnWriter(AsnEncodingRules.DER);
@@ -112,10 +112,10 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         return writer.Encode();
     }
 
-    private static Asn1Tag Operation(int number) => new(TagClass.Application, number, isConstructed: true);
+    private static Asn1Tag OperationTag(int number) => new(TagClass.Application, number, isConstructed: true);
 
     /// <summary>Names of the common result codes (RFC 4511 appendix A).</summary>
-    private static string NameOf(int code) => code switch
+    private static string ResultCodeName(int code) => code switch
     {
         1 => " operationsError",
         2 => " protocolError",

@@ -27,7 +27,7 @@ internal readonly record struct MysqlGreeting(string Version, byte[] Salt, bool 
         var version = packet.AsSpan().IndexOf((byte)0) - 1;
         if (packet[0] != Protocol10 || version < 1)
             throw ProbeFailure.Malformed("not a MySQL greeting");
-        var name = ProbeText.Printable(packet.AsSpan(1, version));
+        var name = ProbeText.ToPrintable(packet.AsSpan(1, version));
         var first = 1 + version + 1 + BeforeSalt;
         var second = first + FirstPart + BetweenParts;
         if (packet.Length < second + SaltSize - FirstPart)

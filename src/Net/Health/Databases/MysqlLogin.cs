@@ -58,7 +58,7 @@ internal sealed class MysqlLogin(ProbeConnection connection, MysqlPackets packet
         {
             Native => ScrambleNative(_password, salt),
             CachingSha2 => ScrambleSha2(_password, salt),
-            var other => throw ProbeFailure.Refused($"unsupported authentication plugin {ProbeText.Printable(other)}"),
+            var other => throw ProbeFailure.Refused($"unsupported authentication plugin {ProbeText.ToPrintable(other)}"),
         };
     }
 

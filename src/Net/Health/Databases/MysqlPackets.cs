@@ -22,7 +22,7 @@ internal sealed class MysqlPackets(ProbeConnection connection, ReplyReader reade
         var head = await reader.ReadExactlyAsync(HeadSize, cancel).ConfigureAwait(false);
         var length = head[0] | (head[1] << 8) | (head[2] << 16);
         if (length is < 1 or > LimitedStream.MaxBytes || head[3] != _sequence)
-            throw ProbeFailure.Malformed($"not a MySQL packet: {ProbeText.Printable(head)}");
+            throw ProbeFailure.Malformed($"not a MySQL packet: {ProbeText.ToPrintable(head)}");
         _sequence++;
         return await reader.ReadExactlyAsync(length, cancel).ConfigureAwait(false);
     }

@@ -29,7 +29,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         var packets = new MysqlPackets(connection, reader);
         var first = await packets.ReadAsync(cancel).ConfigureAwait(false);
         if (first[0] == Error)
-            return (ProbeCode.L7STS, ErrorMessage(first));
+            return (ProbeCode.L7STS, ReadErrorMessage(first));
         var greeting = MysqlGreeting.Read(first);
         if (settings.Password is not null && greeting.Salt.Length == 0)
             throw ProbeFailure.Malformed("not a greeting from MySQL 5 or later");
@@ -40,19 +40,19 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
             // Plaintext data must not be treated as received over TLS.
             if (reader.HasBufferedData)
                 throw ProbeFailure.Malformed("unexpected data before the TLS handshake");
-            await packets.SendAsync(Head(), cancel).ConfigureAwait(false);
+            await packets.SendAsync(BuildHandshakeHeader(), cancel).ConfigureAwait(false);
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         }
 
         var login = settings.Password is null ? null : new MysqlLogin(connection, packets, settings.Password);
-        await packets.SendAsync(HandshakeResponse(login?.InitialResponse(greeting.Salt)), cancel).ConfigureAwait(false);
+        await packets.SendAsync(BuildHandshakeResponse(login?.InitialResponse(greeting.Salt)), cancel).ConfigureAwait(false);
         var reply = await packets.ReadAsync(cancel).ConfigureAwait(false);
         if (login is not null)
             reply = await login.RunAsync(reply, cancel).ConfigureAwait(false);
         if (settings.Role is { } role)
         {
             if (reply[0] != Ok)
-                return (ProbeCode.L7STS, reply[0] == Error ? ErrorMessage(reply) : "the role query needs a password");
+                return (ProbeCode.L7STS, reply[0] == Error ? ReadErrorMessage(reply) : "the role query needs a password");
             var result = await new MysqlReplication(packets).CheckAsync(role, cancel).ConfigureAwait(false);
             await packets.QuitAsync(cancel).ConfigureAwait(false);
             return result;
@@ -62,7 +62,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
             await packets.QuitAsync(cancel).ConfigureAwait(false);
         return reply[0] switch
         {
-            Error when login is not null => (ProbeCode.L7STS, ErrorMessage(reply)),
+            Error when login is not null => (ProbeCode.L7STS, ReadErrorMessage(reply)),
             Ok => (ProbeCode.L7OK, greeting.Version),
             SwitchMethod or Error when login is null => (ProbeCode.L7OK, greeting.Version),
             _ => throw ProbeFailure.Malformed("not a MySQL login response"),
@@ -70,21 +70,22 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     }
 
     /// <summary>An error packet: 0xff, two bytes of number, the message.</summary>
-    internal static string ErrorMessage(byte[] packet) =>
-        packet.Length > 3 ? ProbeText.Printable(packet.AsSpan(3)) : "an error without a message";
+    internal static string ReadErrorMessage(byte[] packet) =>
+        packet.Length > 3 ? ProbeText.ToPrintable(packet.AsSpan(3)) : "an error without a message";
 
     /// <summary>Builds the handshake response: the user, the length-prefixed authentication data and the method name.</summary>
-    private byte[] HandshakeResponse(byte[]? proof)
+    private byte[] BuildHandshakeResponse(byte[]? proof)
     {
         byte[] method = proof is null ? [] : [.. Encoding.ASCII.GetBytes(MysqlLogin.Native), 0];
-        return [.. Head(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)(proof?.Length ?? 0), .. proof ?? [], .. method];
+        return [.. BuildHandshakeHeader(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)(proof?.Length ?? 0), .. proof
+            ?? [], .. method];
     }
 
     /// <summary>
     /// The start of a handshake response, which is also the complete TLS request: capabilities, packet limit, character set and 23 zero
     /// bytes.
     /// </summary>
-    private byte[] Head()
+    private byte[] BuildHandshakeHeader()
     {
         var head = new byte[32];
         BinaryPrimitives.WriteInt32LittleEndian(

@@ -23,33 +23,33 @@ internal sealed class MysqlReplication(MysqlPackets packets)
     /// <exception cref="ProbeFailure">A query failed.</exception>
     public async Task<(ProbeCode Code, string Detail)> CheckAsync(RoleSettings role, CancellationToken cancel)
     {
-        var variables = await ShowAsync("VARIABLES", "'read_only', 'wsrep_on'", cancel).ConfigureAwait(false);
-        var isReplica = (variables["read_only"].FirstOrDefault() ?? throw Malformed()) != "OFF";
+        var variables = await ShowGlobalAsync("VARIABLES", "'read_only', 'wsrep_on'", cancel).ConfigureAwait(false);
+        var isReplica = (variables["read_only"].FirstOrDefault() ?? throw MalformedError()) != "OFF";
         var isGalera = variables["wsrep_on"].Contains("ON");
         if (isGalera)
         {
-            var status = await ShowAsync("STATUS", "'wsrep_local_state', 'wsrep_cluster_status'", cancel).ConfigureAwait(false);
+            var status = await ShowGlobalAsync("STATUS", "'wsrep_local_state', 'wsrep_cluster_status'", cancel).ConfigureAwait(false);
             if (!status["wsrep_local_state"].Contains(GaleraSynced) || !status["wsrep_cluster_status"].Contains("Primary"))
                 return (ProbeCode.L7STS, "Galera node is not synced with the primary component");
         }
 
-        var lag = isReplica && !isGalera && role.MaxLag > TimeSpan.Zero ? await LagAsync(cancel).ConfigureAwait(false) : 0;
+        var lag = isReplica && !isGalera && role.MaxLag > TimeSpan.Zero ? await QueryLagAsync(cancel).ConfigureAwait(false) : 0;
         return new ReplicationState(isReplica, lag).Evaluate(role);
     }
 
     /// <summary>The largest lag of all replication channels. The statement needs MySQL 8.0.22 or MariaDB 10.5.</summary>
-    private async Task<long?> LagAsync(CancellationToken cancel)
+    private async Task<long?> QueryLagAsync(CancellationToken cancel)
     {
         var (columns, rows) = await QueryAsync("SHOW REPLICA STATUS", cancel).ConfigureAwait(false);
         var column = columns.FindIndex(name => name is "Seconds_Behind_Source" or "Seconds_Behind_Master");
-        var lags = rows.ConvertAll(row => ReplicationState.ParseLag(Field(row, column)));
+        var lags = rows.ConvertAll(row => ReplicationState.ParseLag(ReadField(row, column)));
         return lags.Contains(null) ? null : lags.Max();
     }
 
-    private async Task<ILookup<string?, string?>> ShowAsync(string table, string names, CancellationToken cancel)
+    private async Task<ILookup<string?, string?>> ShowGlobalAsync(string table, string names, CancellationToken cancel)
     {
         var (_, rows) = await QueryAsync($"SHOW GLOBAL {table} WHERE Variable_name IN ({names})", cancel).ConfigureAwait(false);
-        return rows.ToLookup(row => Field(row, 0), row => Field(row, 1));
+        return rows.ToLookup(row => ReadField(row, 0), row => ReadField(row, 1));
     }
 
     private async Task<(List<string?> Columns, List<byte[]> Rows)> QueryAsync(string sql, CancellationToken cancel)
@@ -57,7 +57,7 @@ internal sealed class MysqlReplication(MysqlPackets packets)
         await packets.SendQueryAsync(sql, cancel).ConfigureAwait(false);
         var definitions = await ReadSectionAsync(cancel).ConfigureAwait(false);
         // The first packet has the number of columns.
-        var columns = definitions.Skip(1).Select(column => Field(column, ColumnNameField)).ToList();
+        var columns = definitions.Skip(1).Select(column => ReadField(column, ColumnNameField)).ToList();
         return (columns, await ReadSectionAsync(cancel).ConfigureAwait(false));
     }
 
@@ -66,12 +66,12 @@ internal sealed class MysqlReplication(MysqlPackets packets)
     {
         var section = new List<byte[]>();
         while (await packets.ReadAsync(cancel).ConfigureAwait(false) is [not EndOfRows, ..] packet)
-            section.Add(packet[0] == Error ? throw ProbeFailure.Refused(MysqlProbe.ErrorMessage(packet)) : packet);
+            section.Add(packet[0] == Error ? throw ProbeFailure.Refused(MysqlProbe.ReadErrorMessage(packet)) : packet);
         return section;
     }
 
     /// <summary>Returns one of a packet's length-encoded strings; null for SQL NULL.</summary>
-    private static string? Field(ReadOnlySpan<byte> packet, int index)
+    private static string? ReadField(ReadOnlySpan<byte> packet, int index)
     {
         for (var i = 0; ; i++)
         {
@@ -80,15 +80,15 @@ internal sealed class MysqlReplication(MysqlPackets packets)
                 [Null, ..] => (1, 0),
                 [< Null and var size, ..] => (1, size),
                 [TwoByteLength, var low, var high, ..] => (3, low | (high << 8)),
-                _ => throw Malformed(),
+                _ => throw MalformedError(),
             };
             if (start + length > packet.Length)
-                throw Malformed();
+                throw MalformedError();
             if (i == index)
                 return packet[0] == Null ? null : Encoding.Latin1.GetString(packet.Slice(start, length));
             packet = packet[(start + length)..];
         }
     }
 
-    private static ProbeFailure Malformed() => ProbeFailure.Malformed("invalid result of the role query");
+    private static ProbeFailure MalformedError() => ProbeFailure.Malformed("invalid result of the role query");
 }

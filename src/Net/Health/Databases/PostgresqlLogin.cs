@@ -32,10 +32,10 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
                 await SendAsync([.. Encoding.UTF8.GetBytes(password), 0], cancel).ConfigureAwait(false);
                 break;
             case Md5 when request.Length == 8:
-                await SendAsync([.. Encoding.ASCII.GetBytes(Md5Response(request[4..])), 0], cancel).ConfigureAwait(false);
+                await SendAsync([.. Encoding.ASCII.GetBytes(BuildMd5Response(request[4..])), 0], cancel).ConfigureAwait(false);
                 break;
             case Sasl when Encoding.ASCII.GetString(request, 4, request.Length - 4).Split('\0').Contains(Mechanism):
-                await ScramAsync(cancel).ConfigureAwait(false);
+                await RunScramAsync(cancel).ConfigureAwait(false);
                 break;
             case var kind:
                 throw ProbeFailure.Refused($"unsupported authentication method {kind}");
@@ -44,7 +44,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
         await ReadAuthMessageAsync(Done, cancel).ConfigureAwait(false);
     }
 
-    private async Task ScramAsync(CancellationToken cancel)
+    private async Task RunScramAsync(CancellationToken cancel)
     {
         // The SCRAM user name is empty, because the server ignores it and uses the name from the startup message.
         var scram = new ScramSha256("", password);
@@ -53,7 +53,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
         BinaryPrimitives.WriteInt32BigEndian(length, first.Length);
         await SendAsync([.. Encoding.ASCII.GetBytes(Mechanism), 0, .. length, .. first], cancel).ConfigureAwait(false);
         var challenge = await ReadAuthMessageAsync(SaslContinue, cancel).ConfigureAwait(false);
-        await SendAsync(Encoding.ASCII.GetBytes(scram.ClientFinal(challenge)), cancel).ConfigureAwait(false);
+        await SendAsync(Encoding.ASCII.GetBytes(scram.BuildClientFinal(challenge)), cancel).ConfigureAwait(false);
         if (!scram.VerifyServerFinal(await ReadAuthMessageAsync(SaslFinal, cancel).ConfigureAwait(false)))
             throw ProbeFailure.Malformed("the server failed to prove that it knows the password");
     }
@@ -63,17 +63,17 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
     {
         (var type, var body) = await messages.ReadAsync(cancel).ConfigureAwait(false);
         if (type == PostgresqlMessages.Error)
-            throw ProbeFailure.Refused(PostgresqlMessages.TextOf(body));
+            throw ProbeFailure.Refused(PostgresqlMessages.ReadErrorText(body));
         return BinaryPrimitives.ReadInt32BigEndian(body) == kind
             ? Encoding.ASCII.GetString(body, 4, body.Length - 4)
             : throw ProbeFailure.Malformed("not a PostgreSQL login response");
     }
 
     private ValueTask SendAsync(byte[] body, CancellationToken cancel) =>
-        connection.SendAsync(PostgresqlMessages.Message('p', body), cancel);
+        connection.SendAsync(PostgresqlMessages.BuildMessage('p', body), cancel);
 
     /// <summary>Returns "md5" + MD5(MD5(password + user) + salt), with each hash as hexadecimal text.</summary>
-    private string Md5Response(byte[] salt)
+    private string BuildMd5Response(byte[] salt)
     {
         var inner = Convert.ToHexStringLower(MD5.HashData(Encoding.UTF8.GetBytes(password + user)));
         return "md5" + Convert.ToHexStringLower(MD5.HashData([.. Encoding.ASCII.GetBytes(inner), .. salt]));

@@ -22,7 +22,7 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
         var head = await reader.ReadExactlyAsync(1 + LengthSize, cancel).ConfigureAwait(false);
         var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1)) - LengthSize;
         if (head[0] is not (Authentication or Error) || length is < 4 or > MaxBodyLength)
-            throw ProbeFailure.Malformed($"not a PostgreSQL response: {ProbeText.Printable(head)}");
+            throw ProbeFailure.Malformed($"not a PostgreSQL response: {ProbeText.ToPrintable(head)}");
         return (head[0], await reader.ReadExactlyAsync(length, cancel).ConfigureAwait(false));
     }
 
@@ -32,11 +32,11 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
         var head = await reader.ReadExactlyAsync(1 + LengthSize, cancel).ConfigureAwait(false);
         return BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1)) - LengthSize is >= 0 and <= MaxBodyLength and var length
             ? (head[0], await reader.ReadExactlyAsync(length, cancel).ConfigureAwait(false))
-            : throw ProbeFailure.Malformed($"invalid PostgreSQL message: {ProbeText.Printable(head)}");
+            : throw ProbeFailure.Malformed($"invalid PostgreSQL message: {ProbeText.ToPrintable(head)}");
     }
 
     /// <summary>Builds a message: the type byte, the length and the body.</summary>
-    public static byte[] Message(char type, byte[] body)
+    public static byte[] BuildMessage(char type, byte[] body)
     {
         var message = new byte[1 + LengthSize + body.Length];
         message[0] = (byte)type;
@@ -46,14 +46,15 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
     }
 
     /// <summary>The message text of an error.</summary>
-    public static string TextOf(byte[] error) =>
-        ProbeText.Printable((Array.Find(Fields(error), field => field.StartsWith('M')) ?? "M")[1..]);
+    public static string ReadErrorText(byte[] error) =>
+        ProbeText.ToPrintable((Array.Find(SplitErrorFields(error), field => field.StartsWith('M')) ?? "M")[1..]);
 
     /// <summary>
     /// The first two characters of an error's SQLSTATE (PostgreSQL manual, appendix "Error Codes"); empty if it has none.
     /// </summary>
-    public static string ClassOf(byte[] error) => Array.Find(Fields(error), field => field.Length == 6 && field[0] == 'C')?[1..3] ?? "";
+    public static string ReadErrorClass(byte[] error) =>
+        Array.Find(SplitErrorFields(error), field => field.Length == 6 && field[0] == 'C')?[1..3] ?? "";
 
     // Each field is a type byte (C: SQLSTATE, M: message), a string and a zero byte.
-    private static string[] Fields(byte[] error) => Encoding.Latin1.GetString(error).Split('\0');
+    private static string[] SplitErrorFields(byte[] error) => Encoding.Latin1.GetString(error).Split('\0');
 }

@@ -30,7 +30,7 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
         var messages = new PostgresqlMessages(reader);
         if (_tls is not null)
         {
-            await connection.SendAsync(Request(SslRequest, []), cancel).ConfigureAwait(false);
+            await connection.SendAsync(BuildStartupPacket(SslRequest, []), cancel).ConfigureAwait(false);
             var reply = (await reader.ReadExactlyAsync(1, cancel).ConfigureAwait(false))[0];
             if (reply == 'N')
                 throw ProbeFailure.Refused("the server offers no TLS");
@@ -42,7 +42,7 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         }
 
-        await connection.SendAsync(Request(Protocol3, StartupParameters()), cancel).ConfigureAwait(false);
+        await connection.SendAsync(BuildStartupPacket(Protocol3, StartupParameters()), cancel).ConfigureAwait(false);
         (var type, var body) = await messages.ReadAsync(cancel).ConfigureAwait(false);
         if (type == PostgresqlMessages.Error)
             return EvaluateError(body);
@@ -58,7 +58,7 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
             ? (await PostgresqlReplication.QueryAsync(connection, messages, cancel).ConfigureAwait(false)).Evaluate(role)
             : (ProbeCode.L7OK, NeedsLogin ? "logged in" : "authentication offered");
         // Terminate, so that the server does not log a lost connection.
-        await connection.SendAsync(PostgresqlMessages.Message('X', []), cancel).ConfigureAwait(false);
+        await connection.SendAsync(PostgresqlMessages.BuildMessage('X', []), cancel).ConfigureAwait(false);
         return result;
     }
 
@@ -71,12 +71,12 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
     /// <summary>Without a password, an error that rejects only this user still shows a working server.</summary>
     private (ProbeCode Code, string Detail) EvaluateError(byte[] body)
     {
-        var servesOthers = PostgresqlMessages.ClassOf(body) is InvalidAuthorization or NoSuchDatabase;
-        return (!NeedsLogin && servesOthers ? ProbeCode.L7OK : ProbeCode.L7STS, PostgresqlMessages.TextOf(body));
+        var servesOthers = PostgresqlMessages.ReadErrorClass(body) is InvalidAuthorization or NoSuchDatabase;
+        return (!NeedsLogin && servesOthers ? ProbeCode.L7OK : ProbeCode.L7STS, PostgresqlMessages.ReadErrorText(body));
     }
 
     /// <summary>Builds SSLRequest or StartupMessage, which have no type byte.</summary>
-    private static byte[] Request(int code, byte[] body)
+    private static byte[] BuildStartupPacket(int code, byte[] body)
     {
         var message = new byte[8 + body.Length];
         BinaryPrimitives.WriteInt32BigEndian(message, message.Length);

@@ -13,7 +13,7 @@ internal static class PostgresqlReplication
 
     // The lag is the age of the last replayed transaction. That age also grows while the primary is idle, so the query returns 0 for a
     // connected replica that has nothing to replay.
-    private static readonly byte[] Query = PostgresqlMessages.Message('Q', Encoding.ASCII.GetBytes("""
+    private static readonly byte[] Query = PostgresqlMessages.BuildMessage('Q', Encoding.ASCII.GetBytes("""
         SELECT concat(pg_is_in_recovery()::int, ' ', CASE
           WHEN EXISTS (SELECT FROM pg_stat_wal_receiver) AND pg_last_wal_receive_lsn() <= pg_last_wal_replay_lsn() THEN 0
           ELSE extract(epoch FROM now() - pg_last_xact_replay_timestamp())::bigint END)
@@ -38,7 +38,7 @@ internal static class PostgresqlReplication
         while (await messages.ReadAnyAsync(cancel).ConfigureAwait(false) is (not ReadyForQuery and var type, var body))
         {
             if (type == PostgresqlMessages.Error)
-                throw ProbeFailure.Refused(PostgresqlMessages.TextOf(body));
+                throw ProbeFailure.Refused(PostgresqlMessages.ReadErrorText(body));
             if (type == DataRow && body.Length > RowHeaderSize)
                 row = Encoding.ASCII.GetString(body.AsSpan(RowHeaderSize));
         }

@@ -42,7 +42,7 @@ internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, 
         if (reply == expected)
             return;
         throw reply.StartsWith('-')
-            ? ProbeFailure.Refused(ProbeText.Printable(reply[1..]))
-            : ProbeFailure.Malformed($"unexpected Redis reply: {ProbeText.Printable(reply)}");
+            ? ProbeFailure.Refused(ProbeText.ToPrintable(reply[1..]))
+            : ProbeFailure.Malformed($"unexpected Redis reply: {ProbeText.ToPrintable(reply)}");
     }
 }

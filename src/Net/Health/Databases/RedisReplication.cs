@@ -14,9 +14,9 @@ internal static class RedisReplication
         await reader.SendLineAsync("INFO replication", cancel).ConfigureAwait(false);
         var head = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         if (head is ['-', .. var error])
-            throw ProbeFailure.Refused(ProbeText.Printable(error));
+            throw ProbeFailure.Refused(ProbeText.ToPrintable(error));
         if (head is not ['$', .. var digits] || !ushort.TryParse(digits, CultureInfo.InvariantCulture, out var length))
-            throw ProbeFailure.Malformed($"invalid reply to INFO: {ProbeText.Printable(head)}");
+            throw ProbeFailure.Malformed($"invalid reply to INFO: {ProbeText.ToPrintable(head)}");
 
         var text = Encoding.Latin1.GetString(await reader.ReadExactlyAsync(length + "\r\n".Length, cancel).ConfigureAwait(false));
         var fields = text.Split("\r\n").Select(line => line.Split(':', 2)).ToLookup(field => field[0], field => field[^1]);

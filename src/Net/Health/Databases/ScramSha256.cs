@@ -29,7 +29,7 @@ internal sealed class ScramSha256(string name, string password, string nonce)
 
     /// <summary>Builds the client-final message from the server-first message.</summary>
     /// <exception cref="ProbeFailure">The server's message is malformed.</exception>
-    public string ClientFinal(string serverFirst)
+    public string BuildClientFinal(string serverFirst)
     {
         var fields = serverFirst.Split(',');
         if (fields is not [['r', '=', .. var combinedNonce], ['s', '=', .. var salt], ['i', '=', .. var count], ..]

@@ -45,18 +45,18 @@ internal sealed class GrpcHealthResponse : IFieldSink
         switch (frame.Type)
         {
             case FrameType.ResetStream:
-                throw ProbeFailure.Malformed($"the stream was reset: {NameOf(payload)}");
+                throw ProbeFailure.Malformed($"the stream was reset: {ErrorCodeName(payload)}");
             // A server that shuts down gracefully still responds (RFC 9113 section 6.8). The payload starts with the last stream that it
             // will serve.
             case FrameType.GoAway when BinaryPrimitives.ReadInt32BigEndian(payload) == 0:
-                throw ProbeFailure.Malformed($"the connection was closed: {NameOf(payload[4..])}");
+                throw ProbeFailure.Malformed($"the connection was closed: {ErrorCodeName(payload[4..])}");
             case FrameType.Data:
-                _message.Write(Content(frame, payload));
+                _message.Write(StripPaddingAndPriority(frame, payload));
                 IsComplete = frame.Has(FrameFlags.EndStream);
                 break;
             case FrameType.Headers or FrameType.Continuation:
                 _isLast |= frame.Type == FrameType.Headers && frame.Has(FrameFlags.EndStream);
-                _block.Write(frame.Type == FrameType.Headers ? Content(frame, payload) : payload);
+                _block.Write(frame.Type == FrameType.Headers ? StripPaddingAndPriority(frame, payload) : payload);
                 if (!frame.Has(FrameFlags.EndHeaders))
                     break;
                 if (_decoder.Decode(_block.GetBuffer().AsSpan(0, (int)_block.Length), this) != HpackResult.Done)
@@ -71,11 +71,11 @@ internal sealed class GrpcHealthResponse : IFieldSink
     public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         if (name.SequenceEqual(":status"u8))
-            _httpStatus = ProbeText.Printable(value);
+            _httpStatus = ProbeText.ToPrintable(value);
         else if (name.SequenceEqual("grpc-status"u8))
-            _grpcStatus = ProbeText.Printable(value);
+            _grpcStatus = ProbeText.ToPrintable(value);
         else if (name.SequenceEqual("grpc-message"u8))
-            _reason = ProbeText.Printable(Uri.UnescapeDataString(Encoding.Latin1.GetString(value)));
+            _reason = ProbeText.ToPrintable(Uri.UnescapeDataString(Encoding.Latin1.GetString(value)));
         return true;
     }
 
@@ -107,10 +107,10 @@ internal sealed class GrpcHealthResponse : IFieldSink
             health < ServingStatuses.Length ? ServingStatuses[health] : $"health {health}");
     }
 
-    private static string NameOf(ReadOnlySpan<byte> code) => $"{(Http2Error)BinaryPrimitives.ReadUInt32BigEndian(code)}";
+    private static string ErrorCodeName(ReadOnlySpan<byte> code) => $"{(Http2Error)BinaryPrimitives.ReadUInt32BigEndian(code)}";
 
     /// <summary>Returns a frame's payload without the padding and priority fields (RFC 9113 sections 6.1 and 6.2).</summary>
-    private static ReadOnlySpan<byte> Content(FrameHeader frame, ReadOnlySpan<byte> payload)
+    private static ReadOnlySpan<byte> StripPaddingAndPriority(FrameHeader frame, ReadOnlySpan<byte> payload)
     {
         var start = frame.Type == FrameType.Headers && frame.Has(FrameFlags.Priority) ? PriorityLength : 0;
         var padding = 0;

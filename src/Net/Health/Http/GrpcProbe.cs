@@ -20,18 +20,18 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
     private readonly byte[] _request =
     [
         .. FrameHeader.Preface,
-        .. Frame(FrameType.Settings, FrameFlags.None, 0, [0, (byte)Http2Setting.EnablePush, 0, 0, 0, 0]),
-        .. Frame(FrameType.Headers, FrameFlags.EndHeaders, OnlyStream,
+        .. BuildFrame(FrameType.Settings, FrameFlags.None, 0, [0, (byte)Http2Setting.EnablePush, 0, 0, 0, 0]),
+        .. BuildFrame(FrameType.Headers, FrameFlags.EndHeaders, OnlyStream,
         [
-            .. Field(":method", "POST"),
-            .. Field(":scheme", grpc.Tls is null ? "http" : "https"),
-            .. Field(":path", "/grpc.health.v1.Health/Check"),
-            .. Field(":authority", grpc.Tls?.Sni ?? server.Authority(grpc.Tls is null ? 80 : 443)),
-            .. Field("content-type", "application/grpc"),
-            .. Field("te", "trailers"),
-            .. Field("user-agent", "haactors"),
+            .. EncodeField(":method", "POST"),
+            .. EncodeField(":scheme", grpc.Tls is null ? "http" : "https"),
+            .. EncodeField(":path", "/grpc.health.v1.Health/Check"),
+            .. EncodeField(":authority", grpc.Tls?.Sni ?? server.FormatAuthority(grpc.Tls is null ? 80 : 443)),
+            .. EncodeField("content-type", "application/grpc"),
+            .. EncodeField("te", "trailers"),
+            .. EncodeField("user-agent", "haactors"),
         ]),
-        .. Frame(FrameType.Data, FrameFlags.EndStream, OnlyStream, BuildRequestMessage(grpc.Service)),
+        .. BuildFrame(FrameType.Data, FrameFlags.EndStream, OnlyStream, BuildRequestMessage(grpc.Service)),
     ];
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
@@ -45,7 +45,7 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
             var head = await reader.ReadExactlyAsync(FrameHeader.Size, cancel).ConfigureAwait(false);
             var frame = FrameHeader.Read(head);
             if (frame.Validate() != Http2Error.None || isFirst && frame.Type != FrameType.Settings)
-                throw ProbeFailure.Malformed($"not HTTP/2: {ProbeText.Printable(head)}");
+                throw ProbeFailure.Malformed($"not HTTP/2: {ProbeText.ToPrintable(head)}");
             var payload = await reader.ReadExactlyAsync(frame.Length, cancel).ConfigureAwait(false);
             if (frame.Type is not (FrameType.Settings or FrameType.Ping))
             {
@@ -53,7 +53,7 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
             }
             else if (!frame.Has(FrameFlags.Ack))
             {
-                await connection.SendAsync(Frame(frame.Type, FrameFlags.Ack, 0, frame.Type == FrameType.Ping ? payload : []), cancel)
+                await connection.SendAsync(BuildFrame(frame.Type, FrameFlags.Ack, 0, frame.Type == FrameType.Ping ? payload : []), cancel)
                     .ConfigureAwait(false);
             }
         }
@@ -61,14 +61,14 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
         return response.Evaluate();
     }
 
-    private static byte[] Frame(FrameType type, FrameFlags flags, int stream, byte[] payload)
+    private static byte[] BuildFrame(FrameType type, FrameFlags flags, int stream, byte[] payload)
     {
         var head = new byte[FrameHeader.Size];
         new FrameHeader(payload.Length, type, flags, stream).Write(head);
         return [.. head, .. payload];
     }
 
-    private static byte[] Field(string name, string value)
+    private static byte[] EncodeField(string name, string value)
     {
         var field = new byte[name.Length + value.Length + MaxFieldOverhead];
         HpackEncoder.TryWrite(Encoding.ASCII.GetBytes(name), Encoding.ASCII.GetBytes(value), field, out var written);

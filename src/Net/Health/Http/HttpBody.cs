@@ -54,7 +54,7 @@ internal sealed class HttpBody
         {
             var line = head[range];
             var colon = line.IndexOf((byte)':');
-            if (colon > 0 && FieldNames.Of(line[..colon]) is FieldName.ContentLength or FieldName.TransferEncoding)
+            if (colon > 0 && FieldNames.Identify(line[..colon]) is FieldName.ContentLength or FieldName.TransferEncoding)
                 kept.AddRange([.. line, (byte)'\n']);
         }
 
@@ -65,7 +65,7 @@ internal sealed class HttpBody
     {
         // Decoding only removes bytes, so the buffer needs no headroom.
         var buffer = bytes.ToArray();
-        _chunks.Run(buffer, 0, buffer.Length, out var start, out var length);
+        _chunks.Process(buffer, 0, buffer.Length, out var start, out var length);
         return _chunks.IsMalformed ? throw ProbeFailure.Malformed("the chunked encoding is malformed") : buffer.AsSpan(start, length);
     }
 }

@@ -40,11 +40,11 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
         while (true)
         {
             var lineEnd = bytes.IndexOf((byte)'\n');
-            var line = ProbeText.Printable(lineEnd < 0 ? bytes : TrimReturn(bytes[..lineEnd]));
+            var line = ProbeText.ToPrintable(lineEnd < 0 ? bytes : TrimCarriageReturn(bytes[..lineEnd]));
             var error = parser.Parse(bytes, isHeadResponse: false);
             if (error == HeadError.BadStartLine || parser.Status > MaxStatus)
                 return new HttpHead(HttpHeadState.Bad, 0, line);
-            var end = lineEnd < 0 ? -1 : EndOfHead(bytes, lineEnd + 1);
+            var end = lineEnd < 0 ? -1 : FindEndOfHead(bytes, lineEnd + 1);
             if (end < 0)
                 return new HttpHead(HttpHeadState.Partial, 0, line);
             if (!parser.IsInterim)
@@ -55,20 +55,20 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
     }
 
     /// <summary>The offset after the empty line; -1 if there is none yet.</summary>
-    private static int EndOfHead(ReadOnlySpan<byte> bytes, int lineStart)
+    private static int FindEndOfHead(ReadOnlySpan<byte> bytes, int lineStart)
     {
         while (true)
         {
             var length = bytes[lineStart..].IndexOf((byte)'\n');
             if (length < 0)
                 return -1;
-            var isEmpty = TrimReturn(bytes.Slice(lineStart, length)).IsEmpty;
+            var isEmpty = TrimCarriageReturn(bytes.Slice(lineStart, length)).IsEmpty;
             lineStart += length + 1;
             if (isEmpty)
                 return lineStart;
         }
     }
 
-    private static ReadOnlySpan<byte> TrimReturn(ReadOnlySpan<byte> line) =>
+    private static ReadOnlySpan<byte> TrimCarriageReturn(ReadOnlySpan<byte> line) =>
         line.EndsWith((byte)'\r') ? line[..^1] : line;
 }

@@ -23,7 +23,7 @@ internal sealed class HttpProbe : Probe
     {
         _http = http;
         _tls = http.Tls is null ? null : new TlsClient(http.Tls, server, time);
-        var host = http.Host ?? server.Authority(_tls is null ? 80 : 443);
+        var host = http.Host ?? server.FormatAuthority(_tls is null ? 80 : 443);
         var body = Encoding.UTF8.GetBytes(http.Body);
         // Configured headers override these two defaults.
         var defaultHeaders = new[] { "User-Agent: haactors", "Accept: */*" }
@@ -104,7 +104,7 @@ internal sealed class HttpProbe : Probe
 
         var text = body.Text;
         if (!text.Contains(_http.ExpectedText, StringComparison.Ordinal))
-            return $"no \"{ProbeText.Printable(_http.ExpectedText)}\"{end}";
+            return $"no \"{ProbeText.ToPrintable(_http.ExpectedText)}\"{end}";
         if (_http.BodyTests.FirstOrDefault(test => test.Pattern.IsMatch(text) == test.IsNegated) is { } failed)
             return failed.IsNegated ? $"unexpected match for {failed.Pattern}" : $"no match for {failed.Pattern}{end}";
         return _http.ExpectedPattern?.IsMatch(text) == false ? $"no match for {_http.ExpectedPattern}{end}" : null;

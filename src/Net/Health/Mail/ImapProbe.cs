@@ -17,34 +17,34 @@ internal sealed class ImapProbe(CheckSettings check, MailProbeSettings mail, Pro
     protected override async Task<string> ReadGreetingAsync(ReplyReader reader, CancellationToken cancel)
     {
         var line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
-        if (Starts(line, "* OK") || Starts(line, "* PREAUTH"))
+        if (StartsWithIgnoreCase(line, "* OK") || StartsWithIgnoreCase(line, "* PREAUTH"))
             return line;
-        throw Starts(line, "* BYE")
-            ? ProbeFailure.Refused(ProbeText.Printable(line))
-            : ProbeFailure.Malformed($"not an IMAP greeting: {ProbeText.Printable(line)}");
+        throw StartsWithIgnoreCase(line, "* BYE")
+            ? ProbeFailure.Refused(ProbeText.ToPrintable(line))
+            : ProbeFailure.Malformed($"not an IMAP greeting: {ProbeText.ToPrintable(line)}");
     }
 
     protected override Task SendHelloAsync(ReplyReader reader, CancellationToken cancel) => Task.CompletedTask;
 
     protected override Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel) =>
-        SendCommandAsync(reader, $"{Tag}LOGIN {Quoted(login.User)} {Quoted(login.Password)}", cancel);
+        SendCommandAsync(reader, $"{Tag}LOGIN {Quote(login.User)} {Quote(login.Password)}", cancel);
 
     protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
         while (true)
         {
             var line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
-            if (Starts(line, Tag + "OK"))
+            if (StartsWithIgnoreCase(line, Tag + "OK"))
                 return line;
-            if (Starts(line, Tag + "NO") || Starts(line, Tag + "BAD"))
-                throw ProbeFailure.Refused(ProbeText.Printable(line[Tag.Length..]));
+            if (StartsWithIgnoreCase(line, Tag + "NO") || StartsWithIgnoreCase(line, Tag + "BAD"))
+                throw ProbeFailure.Refused(ProbeText.ToPrintable(line[Tag.Length..]));
             // Untagged lines may come before the tagged one (RFC 9051 section 2.2.2).
-            if (!Starts(line, "* "))
-                throw ProbeFailure.Malformed($"not an IMAP response: {ProbeText.Printable(line)}");
+            if (!StartsWithIgnoreCase(line, "* "))
+                throw ProbeFailure.Malformed($"not an IMAP response: {ProbeText.ToPrintable(line)}");
         }
     }
 
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+    private static string Quote(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
 
-    private static bool Starts(string line, string start) => line.StartsWith(start, StringComparison.OrdinalIgnoreCase);
+    private static bool StartsWithIgnoreCase(string line, string start) => line.StartsWith(start, StringComparison.OrdinalIgnoreCase);
 }

@@ -25,7 +25,7 @@ internal sealed class Pop3Probe(CheckSettings check, MailProbeSettings mail, Pro
         if (line.StartsWith("+OK", StringComparison.Ordinal))
             return line;
         throw line.StartsWith("-ERR", StringComparison.Ordinal)
-            ? ProbeFailure.Refused(ProbeText.Printable(line))
-            : ProbeFailure.Malformed($"not a POP3 response: {ProbeText.Printable(line)}");
+            ? ProbeFailure.Refused(ProbeText.ToPrintable(line))
+            : ProbeFailure.Malformed($"not a POP3 response: {ProbeText.ToPrintable(line)}");
     }
 }

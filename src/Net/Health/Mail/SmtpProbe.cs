@@ -25,7 +25,7 @@ internal sealed class SmtpProbe(CheckSettings check, MailProbeSettings mail, Pro
         if (status is 500 or 502)
             await SendCommandAsync(reader, $"HELO {Mail.Hello}", cancel).ConfigureAwait(false);
         else
-            Expect(status, first);
+            ExpectStatus(status, first);
     }
 
     protected override Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel) =>
@@ -34,37 +34,37 @@ internal sealed class SmtpProbe(CheckSettings check, MailProbeSettings mail, Pro
     protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
         (var status, var first) = await ReadStatusAsync(reader, cancel).ConfigureAwait(false);
-        Expect(status, first);
+        ExpectStatus(status, first);
         return first;
     }
 
-    private static void Expect(int status, string line)
+    private static void ExpectStatus(int status, string line)
     {
         if (status / 100 != 2)
-            throw ProbeFailure.Refused(ProbeText.Printable(line));
+            throw ProbeFailure.Refused(ProbeText.ToPrintable(line));
     }
 
     /// <summary>RFC 5321 section 4.2.1: every line but the last has a hyphen after the status.</summary>
     private static async Task<(int Status, string First)> ReadStatusAsync(ReplyReader reader, CancellationToken cancel)
     {
         var first = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
-        var status = StatusOf(first);
+        var status = ParseStatus(first);
         for (var line = first; line.Length > 3 && line[3] == '-';)
         {
             line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
-            if (StatusOf(line) != status)
-                throw ProbeFailure.Malformed($"two statuses in one reply: {ProbeText.Printable(line)}");
+            if (ParseStatus(line) != status)
+                throw ProbeFailure.Malformed($"two statuses in one reply: {ProbeText.ToPrintable(line)}");
         }
 
         return (status, first);
     }
 
-    private static int StatusOf(string line)
+    private static int ParseStatus(string line)
     {
         var fits = line.Length >= 3 && line[0] is >= '2' and <= '5' && char.IsAsciiDigit(line[1]) && char.IsAsciiDigit(line[2])
             && (line.Length == 3 || line[3] is ' ' or '-');
         if (!fits)
-            throw ProbeFailure.Malformed($"not an SMTP reply: {ProbeText.Printable(line)}");
+            throw ProbeFailure.Malformed($"not an SMTP reply: {ProbeText.ToPrintable(line)}");
         return ((line[0] - '0') * 100) + ((line[1] - '0') * 10) + (line[2] - '0');
     }
 }

@@ -24,6 +24,6 @@ internal sealed class AgentProbe(CheckSettings check, AgentSettings agent, Probe
             await connection.SendAsync(Encoding.UTF8.GetBytes(agent.Send), cancel).ConfigureAwait(false);
         // Read a line or up to the end of the stream, because HAProxy agents may close without a line break.
         var line = await new ReplyReader(connection).ReadLineOrRestAsync(cancel).ConfigureAwait(false);
-        return (ProbeCode.L7OK, ProbeText.Printable(line.Trim()));
+        return (ProbeCode.L7OK, ProbeText.ToPrintable(line.Trim()));
     }
 }

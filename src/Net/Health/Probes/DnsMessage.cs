@@ -22,7 +22,7 @@ internal static class DnsMessage
     internal sealed record Reply(int Rcode, bool IsTruncated, IReadOnlyList<string> Data);
 
     /// <summary>Builds a query for one name. Requests recursion, as a resolver's clients do.</summary>
-    public static byte[] Query(ushort id, string name, DnsType type)
+    public static byte[] BuildQuery(ushort id, string name, DnsType type)
     {
         var bytes = new List<byte>(HeaderSize + MaxNameLength);
         Add(id);
@@ -78,20 +78,20 @@ internal static class DnsMessage
         {
             at = SkipName(bytes, at);
             if (at + 10 > bytes.Length)
-                throw Malformed();
+                throw MalformedError();
             int size = ReadUInt16(bytes, at + 8);
             var data = at + 10;
             if (data + size > bytes.Length)
-                throw Malformed();
+                throw MalformedError();
             if (ReadUInt16(bytes, at) == (ushort)type && ReadUInt16(bytes, at + 2) == Internet)
-                found.Add(DataOf(bytes, data, size, type));
+                found.Add(FormatRecordData(bytes, data, size, type));
             at = data + size;
         }
 
         return found;
     }
 
-    private static string DataOf(ReadOnlySpan<byte> bytes, int at, int size, DnsType type)
+    private static string FormatRecordData(ReadOnlySpan<byte> bytes, int at, int size, DnsType type)
     {
         switch (type)
         {
@@ -99,40 +99,40 @@ internal static class DnsMessage
             case DnsType.AAAA when size == 16:
                 return new IPAddress(bytes.Slice(at, size)).ToString();
             case DnsType.NS or DnsType.CNAME or DnsType.PTR or DnsType.SOA:
-                return NameAt(bytes, at);
+                return ReadName(bytes, at);
             case DnsType.MX when size > 2:
-                return NameAt(bytes, at + 2);
+                return ReadName(bytes, at + 2);
             case DnsType.SRV when size > 6:
-                return NameAt(bytes, at + 6);
+                return ReadName(bytes, at + 6);
             case DnsType.TXT:
-                return TextOf(bytes.Slice(at, size));
+                return ReadTxtRecord(bytes.Slice(at, size));
             default:
-                throw Malformed();
+                throw MalformedError();
         }
     }
 
     /// <summary>Concatenates length-prefixed strings, as SPF and others do (RFC 7208 section 3.3).</summary>
-    private static string TextOf(ReadOnlySpan<byte> data)
+    private static string ReadTxtRecord(ReadOnlySpan<byte> data)
     {
         var text = new StringBuilder();
         for (var at = 0; at < data.Length; at += data[at] + 1)
         {
             if (at + 1 + data[at] > data.Length)
-                throw Malformed();
+                throw MalformedError();
             text.Append(Encoding.Latin1.GetString(data.Slice(at + 1, data[at])));
         }
 
         return text.ToString();
     }
 
-    private static string NameAt(ReadOnlySpan<byte> bytes, int at)
+    private static string ReadName(ReadOnlySpan<byte> bytes, int at)
     {
         var labels = new List<string>();
         var length = 0;
         while (true)
         {
             if (at >= bytes.Length)
-                throw Malformed();
+                throw MalformedError();
             int size = bytes[at];
             if (size == 0)
                 return string.Join('.', labels);
@@ -140,14 +140,14 @@ internal static class DnsMessage
             {
                 // A pointer may only point backwards, so the loop terminates.
                 if (size < 0xc0 || at + 1 >= bytes.Length || (ReadUInt16(bytes, at) & 0x3fff) >= at)
-                    throw Malformed();
+                    throw MalformedError();
                 at = ReadUInt16(bytes, at) & 0x3fff;
                 continue;
             }
 
             length += size + 1;
             if (at + 1 + size > bytes.Length || length > MaxNameLength)
-                throw Malformed();
+                throw MalformedError();
             labels.Add(Encoding.Latin1.GetString(bytes.Slice(at + 1, size)));
             at += size + 1;
         }
@@ -158,13 +158,13 @@ internal static class DnsMessage
         while (true)
         {
             if (at >= bytes.Length)
-                throw Malformed();
+                throw MalformedError();
             if (bytes[at] == 0)
                 return at + 1;
             if (bytes[at] >= 0xc0)
                 return at + 2;
             if (bytes[at] > MaxLabelLength)
-                throw Malformed();
+                throw MalformedError();
             at += bytes[at] + 1;
         }
     }
@@ -175,5 +175,5 @@ internal static class DnsMessage
 
     private static ushort ReadUInt16(ReadOnlySpan<byte> bytes, int at) => BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
 
-    private static ProbeFailure Malformed() => ProbeFailure.Malformed("malformed DNS message");
+    private static ProbeFailure MalformedError() => ProbeFailure.Malformed("malformed DNS message");
 }

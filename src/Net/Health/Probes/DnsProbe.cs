@@ -17,7 +17,7 @@ internal sealed class DnsProbe(CheckSettings check, DnsProbeSettings dns, ProbeT
 
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
-        var query = DnsMessage.Query((ushort)RandomNumberGenerator.GetInt32(1 << 16), dns.Query, dns.Type);
+        var query = DnsMessage.BuildQuery((ushort)RandomNumberGenerator.GetInt32(1 << 16), dns.Query, dns.Type);
         if (dns.OverTcp)
             return Evaluate(await QueryTcpAsync(query, progress, cancel).ConfigureAwait(false));
         var reply = await QueryUdpAsync(query, progress, cancel).ConfigureAwait(false);

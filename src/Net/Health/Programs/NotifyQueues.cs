@@ -55,7 +55,8 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
         if (command.IsEmpty)
             return;
 
-        var notice = new Notice(subject, key, new ProgramCall(command[0], command[1..], environment, timeout, KillAfter) { User = user });
+        var notice =
+            new NotifyJob(subject, key, new ProgramCall(command[0], command[1..], environment, timeout, KillAfter) { User = user });
         lock (_gate)
         {
             if (_isDisposed)
@@ -94,9 +95,9 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
         }
     }
 
-    private async Task RunAsync(Notice first, SubjectQueue queue)
+    private async Task RunAsync(NotifyJob first, SubjectQueue queue)
     {
-        for (var notice = first; notice is not null; notice = NextOf(notice.Subject, queue))
+        for (var notice = first; notice is not null; notice = DequeueNext(notice.Subject, queue))
         {
             var result = await programs.RunAsync(notice.Call, _killed.Token).ConfigureAwait(false);
             lock (_gate)
@@ -104,7 +105,7 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
         }
     }
 
-    private Notice? NextOf(string subject, SubjectQueue queue)
+    private NotifyJob? DequeueNext(string subject, SubjectQueue queue)
     {
         lock (_gate)
         {
@@ -116,7 +117,7 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
         }
     }
 
-    private void Skip(Notice notice) => Report(new NotifyOutcome(
+    private void Skip(NotifyJob notice) => Report(new NotifyOutcome(
         notice.Subject, notice.Key, new ProbeResult(ProbeCode.PROCERR,
             "skipped: state changes arrive faster than the notify programs finish", TimeSpan.Zero)));
 
@@ -129,12 +130,12 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
     }
 
     /// <summary>A program to run for a change.</summary>
-    private sealed record Notice(string Subject, string Key, ProgramCall Call);
+    private sealed record NotifyJob(string Subject, string Key, ProgramCall Call);
 
     /// <summary>The running program of one subject, and those queued after it.</summary>
     private sealed class SubjectQueue
     {
-        public Queue<Notice> Waiting { get; } = [];
+        public Queue<NotifyJob> Waiting { get; } = [];
 
         public Task Running { get; set; } = Task.CompletedTask;
     }

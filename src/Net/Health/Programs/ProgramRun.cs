@@ -48,7 +48,7 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
 
     private async Task<(ProbeCode Code, string Detail)> ExecuteAsync(ProgramCall call, CancellationToken cancel)
     {
-        string[] command = [.. ScriptUser.Arguments(call.User, out var fault), call.Command, .. call.Arguments];
+        string[] command = [.. ScriptUser.BuildArguments(call.User, out var fault), call.Command, .. call.Arguments];
         if (fault is not null)
             return (ProbeCode.PROCERR, $"cannot be started: {fault}");
         ChildProcess child;
@@ -137,6 +137,6 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
 
         var line = first.AsSpan(0, length);
         var end = line.IndexOf((byte)'\n');
-        return ProbeText.Printable((end < 0 ? line : line[..end]).TrimEnd((byte)'\r'));
+        return ProbeText.ToPrintable((end < 0 ? line : line[..end]).TrimEnd((byte)'\r'));
     }
 }

@@ -24,14 +24,14 @@ public static class ScriptUser
     public static bool IsRootByDefault => Environment.IsPrivilegedProcess && DefaultAccount.Value.Length == 0;
 
     /// <summary>Whether a program with this user setting runs as root.</summary>
-    /// <param name="user">See <see cref="Arguments"/>.</param>
+    /// <param name="user">See <see cref="BuildArguments"/>.</param>
     public static bool IsRoot(string user) =>
         user.Length == 0 ? IsRootByDefault : user.Split(':')[0] == "root" && Environment.IsPrivilegedProcess;
 
     /// <summary>The command prefix that runs a program as another user; empty to run it as this process's user.</summary>
     /// <param name="user">ACCOUNT or ACCOUNT:GROUP; empty if not configured.</param>
     /// <param name="fault">Why the user cannot be switched; null on success.</param>
-    internal static string[] Arguments(string user, out string? fault)
+    internal static string[] BuildArguments(string user, out string? fault)
     {
         fault = null;
         var (name, group) = (user.Length == 0 ? DefaultAccount.Value : user).Split(':') switch

@@ -38,7 +38,7 @@ internal sealed class ConnectCheck : ScheduledCheck
         if (_socket is null)
             return;
         // A successful connection needs no error query.
-        Complete((events & (EpollEvents.Error | EpollEvents.HangUp)) == 0 ? 0 : Sockets.TakeError(_socket.Fd));
+        Complete((events & (EpollEvents.Error | EpollEvents.HangUp)) == 0 ? 0 : Sockets.GetAndClearError(_socket.Fd));
     }
 
     /// <summary>Called if the server has not responded immediately.</summary>
@@ -68,7 +68,7 @@ internal sealed class ConnectCheck : ScheduledCheck
     {
         var detail = _socket is null ? _target.LookupTimeoutMessage : _timedOut;
         AbortProbe();
-        End(ProbeCode.L4TOUT, detail);
+        CompleteProbe(ProbeCode.L4TOUT, detail);
     }
 
     protected override void AbortProbe()
@@ -92,7 +92,7 @@ internal sealed class ConnectCheck : ScheduledCheck
     {
         if (host.Address is null)
         {
-            End(ProbeCode.L4CON, host.Failure);
+            CompleteProbe(ProbeCode.L4CON, host.Failure);
             return;
         }
 
@@ -118,8 +118,8 @@ internal sealed class ConnectCheck : ScheduledCheck
     private void ReportResult(int error)
     {
         if (error == 0)
-            End(ProbeCode.L4OK, "");
+            CompleteProbe(ProbeCode.L4OK, "");
         else
-            End(Errno.IsShortage(error) ? ProbeCode.SOCKERR : ProbeCode.L4CON, Marshal.GetPInvokeErrorMessage(error));
+            CompleteProbe(Errno.IsOutOfResources(error) ? ProbeCode.SOCKERR : ProbeCode.L4CON, Marshal.GetPInvokeErrorMessage(error));
     }
 }

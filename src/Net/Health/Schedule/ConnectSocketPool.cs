@@ -74,7 +74,7 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
                 continue;
             if (events != EpollEvents.None)
                 owner.OnEvent(events);
-            else if (socket.IsWatched || Watch(socket))
+            else if (socket.IsWatched || TryAddToEpoll(socket))
                 owner.OnPending();
             else
                 owner.Complete(Marshal.GetLastSystemError());
@@ -89,7 +89,7 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
     public void Release(ConnectSocket socket, bool isReusable)
     {
         socket.Owner = null;
-        var idle = IdleOf(socket.Family);
+        var idle = IdleSocketsOf(socket.Family);
         if (isReusable && idle.Count < MaxIdle && Sockets.Disconnect(socket.Fd) == 0)
             idle.Push(socket);
         else
@@ -107,11 +107,11 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
         _poll.Dispose();
     }
 
-    private Stack<ConnectSocket> IdleOf(ushort family) => family == SocketName.FamilyIPv6 ? _idleIPv6 : _idleIPv4;
+    private Stack<ConnectSocket> IdleSocketsOf(ushort family) => family == SocketName.FamilyIPv6 ? _idleIPv6 : _idleIPv4;
 
     private ConnectSocket? Rent(ushort family)
     {
-        if (IdleOf(family).TryPop(out var idle))
+        if (IdleSocketsOf(family).TryPop(out var idle))
             return idle;
         var fd = Sockets.Open(family);
         if (fd < 0)
@@ -129,7 +129,7 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
     }
 
     // Edge-triggered, because epoll would otherwise report an idle socket continuously.
-    private bool Watch(ConnectSocket socket) =>
+    private bool TryAddToEpoll(ConnectSocket socket) =>
         socket.IsWatched = epoll.TryAdd(socket.Fd, EpollEvents.Out | EpollEvents.EdgeTriggered, (ulong)socket.Index);
 
     private void Close(ConnectSocket socket)

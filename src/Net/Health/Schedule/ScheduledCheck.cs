@@ -114,10 +114,11 @@ internal abstract class ScheduledCheck(
 
     protected bool IsRunning => _isRunning && !_isDisposed;
 
-    protected void End(ProbeCode code, string detail) => End(new ProbeResult(code, detail, Stopwatch.GetElapsedTime(_startedAt)));
+    protected void CompleteProbe(ProbeCode code, string detail) =>
+        CompleteProbe(new ProbeResult(code, detail, Stopwatch.GetElapsedTime(_startedAt)));
 
     /// <summary>Records the result of the running probe.</summary>
-    protected void End(ProbeResult result)
+    protected void CompleteProbe(ProbeResult result)
     {
         _isRunning = false;
         scheduler.Probes++;
@@ -129,8 +130,8 @@ internal abstract class ScheduledCheck(
                 _failed++;
             _counter = result.Code is ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT or ProbeCode.PROCTOUT
                 ? _counter.AfterTimeout(check)
-                : result.Code == ProbeCode.L7ROLE ? _counter.AfterOtherRole(check)
-                : _counter.After(result.Ok, check, result.Code == ProbeCode.L7OKC);
+                : result.Code == ProbeCode.L7ROLE ? _counter.AfterWrongRole(check)
+                : _counter.AfterCheck(result.Ok, check, result.Code == ProbeCode.L7OKC);
             _runs++;
         }
 
@@ -160,7 +161,7 @@ internal abstract class ScheduledCheck(
 
     private long NextInterval()
     {
-        var interval = _counter.Interval(check).TotalMilliseconds;
+        var interval = _counter.NextInterval(check).TotalMilliseconds;
         var part = check.SpreadPercent == 0 ? 1 : 1 + (check.SpreadPercent * ((2 * Random.Shared.NextDouble()) - 1) / 100);
         if (_phase > 0)
             part += _phase - 1;
@@ -196,7 +197,7 @@ internal abstract class ScheduledCheck(
     /// Returns when to report an unchanged result: about one report interval from now, aligned to this check's phase. The phases spread the
     /// reports, because thousands at the same time would delay the rest of the node.
     /// </summary>
-    private long NextRefresh()
+    private long NextUnchangedReportTime()
     {
         var interval = scheduler.UnchangedReportInterval;
         var offset = (long)(start.Phase * interval);
@@ -209,7 +210,7 @@ internal abstract class ScheduledCheck(
         var changed = _counter.State != _lastReport.State || _last.Code != _lastReport.Last.Code || _last.Detail != _lastReport.Last.Detail;
         if (!changed && scheduler.Now < _refreshAt)
             return;
-        _refreshAt = NextRefresh();
+        _refreshAt = NextUnchangedReportTime();
         if (changed)
             Report();
         else

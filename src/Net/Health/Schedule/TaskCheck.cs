@@ -29,34 +29,35 @@ internal sealed class TaskCheck : ScheduledCheck
         if (_isBusy)
         {
             // The previous probe has timed out but is still running, so this probe cannot start and fails too.
-            Fail();
+            FailWithTimeout();
             return;
         }
 
         (_isBusy, _isLate) = (true, false);
         Volatile.Write(ref _probeStartedAt, NotStarted);
-        WaitFrom(Scheduler.Now);
+        StartTimeoutAt(Scheduler.Now);
         _ = RunAsync(++_attempt);
     }
 
     protected override void OnTimeout()
     {
         // Thread pool starvation is not the server's fault, so the timeout starts when the probe gets a thread.
-        WaitFrom(Math.Min(Volatile.Read(ref _probeStartedAt), Scheduler.Now));
+        StartTimeoutAt(Math.Min(Volatile.Read(ref _probeStartedAt), Scheduler.Now));
         if (Deadline <= Scheduler.Now)
-            Fail();
+            FailWithTimeout();
     }
 
-    private void WaitFrom(long begin)
+    private void StartTimeoutAt(long begin)
     {
         Deadline = begin + (long)(ProbeTimeout + GracePeriod).TotalMilliseconds;
         WaitForDeadline();
     }
 
-    private void Fail()
+    private void FailWithTimeout()
     {
         _isLate = true;
-        End(_probe is ProgramProbe ? ProbeCode.PROCTOUT : ProbeCode.L7TOUT, $"timed out after {ProbeTimeout.TotalMilliseconds:0} ms");
+        CompleteProbe(
+            _probe is ProgramProbe ? ProbeCode.PROCTOUT : ProbeCode.L7TOUT, $"timed out after {ProbeTimeout.TotalMilliseconds:0} ms");
     }
 
     protected override void AbortProbe() => _abort.Cancel();
@@ -78,6 +79,6 @@ internal sealed class TaskCheck : ScheduledCheck
             return;
         _isBusy = false;
         if (IsRunning && !_isLate)
-            End(result);
+            CompleteProbe(result);
     }
 }

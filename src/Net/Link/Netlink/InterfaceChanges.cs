@@ -36,8 +36,8 @@ internal sealed class InterfaceChanges : IDisposable
     /// <exception cref="LinuxException">No file descriptor is available.</exception>
     public static IReadOnlyList<(string Interface, string Address)> ListInterfaces()
     {
-        var addresses = OwnAddresses();
-        return [.. Macvlan.All().Where(link => link.Name != Loopback && link.Name.All(IsSafeCharacter) && !VirtualLinks.IsOurs(link))
+        var addresses = ReadOwnAddresses();
+        return [.. Macvlan.ListLinks().Where(link => link.Name != Loopback && link.Name.All(IsSafeCharacter) && !VirtualLinks.IsOurs(link))
             .Select(link => (link.Name, addresses.TryGetValue(link.Index, out var address) ? $"{address}" : ""))];
     }
 
@@ -46,7 +46,7 @@ internal sealed class InterfaceChanges : IDisposable
     // Names are inserted into scripts, and the kernel allows quotation marks and asterisks in them.
     private static bool IsSafeCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-' or '@';
 
-    private static Dictionary<int, IPAddress> OwnAddresses()
+    private static Dictionary<int, IPAddress> ReadOwnAddresses()
     {
         using var socket = new NetlinkSocket();
         var buffer = new byte[32 * 1024];
@@ -64,7 +64,7 @@ internal sealed class InterfaceChanges : IDisposable
             {
                 // struct ifaddrmsg: family, prefix length, flags, scope, index.
                 if (type == NetlinkMessage.NewAddress && body[3] != NetlinkMessage.HostScope
-                    && NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal) is { Length: 4 } address)
+                    && NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal) is { Length: 4 } address)
                 {
                     found.TryAdd(MemoryMarshal.Read<int>(body[4..]), new IPAddress(address));
                 }

@@ -33,11 +33,11 @@ internal sealed class LinkWatcher : IDisposable
 
     public LinkWatcher() => _socket.FilterOutRenewals();
 
-    /// <summary>Readable when <see cref="TryNext"/> has something.</summary>
+    /// <summary>Readable when <see cref="TryReadNext"/> has something.</summary>
     public int Fd => _socket.Fd;
 
     /// <summary>The next notice; false if none is waiting.</summary>
-    public bool TryNext(out LinkNotice notice)
+    public bool TryReadNext(out LinkNotice notice)
     {
         notice = default;
         while (true)
@@ -47,7 +47,7 @@ internal sealed class LinkWatcher : IDisposable
             {
                 _start = _end - rest.Length;
                 if (type == NetlinkMessage.DelAddress && body.Length >= NetlinkMessage.AddressSize
-                    && NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal)
+                    && NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal)
                         is { Length: WireAddress.V4Size } address)
                 {
                     notice = new LinkNotice(MemoryMarshal.Read<int>(body[4..]), HasCarrier: true, IsGone: false)
@@ -61,10 +61,10 @@ internal sealed class LinkWatcher : IDisposable
                     continue;
                 if (body[0] != AnyFamily)
                     continue;   // a bridge uses the same messages for its ports, and a port that left the bridge still exists
-                var carrier = type == NetlinkMessage.NewLink && InterfaceInfo.HasCarrierIn(body);
+                var carrier = type == NetlinkMessage.NewLink && InterfaceInfo.ParseCarrier(body);
                 notice = new LinkNotice(MemoryMarshal.Read<int>(body[4..]), carrier, type == NetlinkMessage.DelLink)
                 {
-                    Mac = InterfaceInfo.MacIn(body),
+                    Mac = InterfaceInfo.ParseMac(body),
                 };
                 return true;
             }

@@ -30,13 +30,13 @@ internal static class Macvlan
         LinkDescription? found = null;
         Span<byte> message = stackalloc byte[MaxMessageLength];
         var end = NetlinkMessage.Begin(message, NetlinkMessage.GetLink, NetlinkMessage.Request, NetlinkMessage.LinkSize);
-        end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, Text(name));
+        end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, ToCString(name));
         _ = Execute(message, end, link => found = link);
         return found;
     }
 
     /// <summary>Every link.</summary>
-    public static IReadOnlyList<LinkDescription> All()
+    public static IReadOnlyList<LinkDescription> ListLinks()
     {
         var all = new List<LinkDescription>();
         Span<byte> message = stackalloc byte[MaxMessageLength];
@@ -69,7 +69,7 @@ internal static class Macvlan
             NetlinkMessage.Request | NetlinkMessage.Acknowledge | NetlinkMessage.Create | NetlinkMessage.Exclusive,
             NetlinkMessage.LinkSize);
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkParent, MemoryMarshal.AsBytes(link));
-        end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, Text(name));
+        end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkName, ToCString(name));
         end = NetlinkMessage.Append(message, end, NetlinkMessage.LinkAddress, address);
         return Execute(message, NetlinkMessage.Append(message, end, NetlinkMessage.LinkKind, kind), null);
     }
@@ -81,7 +81,7 @@ internal static class Macvlan
         return Execute(
             message,
             NetlinkMessage.Append(
-                message, Begin(message, NetlinkMessage.NewLink, index), NetlinkMessage.LinkAlias, Encoding.UTF8.GetBytes(alias)),
+                message, BeginMessage(message, NetlinkMessage.NewLink, index), NetlinkMessage.LinkAlias, Encoding.UTF8.GetBytes(alias)),
             null);
     }
 
@@ -95,17 +95,17 @@ internal static class Macvlan
     public static int Delete(int index)
     {
         Span<byte> message = stackalloc byte[MaxMessageLength];
-        return Execute(message, Begin(message, NetlinkMessage.DelLink, index), null);
+        return Execute(message, BeginMessage(message, NetlinkMessage.DelLink, index), null);
     }
 
-    private static int Begin(Span<byte> message, ushort type, int index)
+    private static int BeginMessage(Span<byte> message, ushort type, int index)
     {
         var end = NetlinkMessage.Begin(message, type, NetlinkMessage.Request | NetlinkMessage.Acknowledge, NetlinkMessage.LinkSize);
         MemoryMarshal.Write(message[(NetlinkMessage.HeaderSize + 4)..], index);
         return end;
     }
 
-    private static byte[] Text(string name) => Encoding.UTF8.GetBytes(name + '\0');
+    private static byte[] ToCString(string name) => Encoding.UTF8.GetBytes(name + '\0');
 
     private static int Execute(Span<byte> message, int end, Action<LinkDescription>? onLink)
     {
@@ -120,25 +120,25 @@ internal static class Macvlan
             while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 if (type == NetlinkMessage.Error)
-                    return NetlinkMessage.ErrorOf(body);
+                    return NetlinkMessage.ReadErrno(body);
                 if (type == NetlinkMessage.NewLink)
-                    onLink?.Invoke(Describe(body));
+                    onLink?.Invoke(ParseLink(body));
             }
         }
 
         return 0;
     }
 
-    private static LinkDescription Describe(ReadOnlySpan<byte> body)
+    private static LinkDescription ParseLink(ReadOnlySpan<byte> body)
     {
         var attributes = body[NetlinkMessage.LinkSize..];
         return new LinkDescription(
             MemoryMarshal.Read<int>(body[4..]),
-            TextIn(attributes, NetlinkMessage.LinkName),
-            TextIn(NetlinkMessage.Find(attributes, NetlinkMessage.LinkKind), NetlinkMessage.KindName),
-            TextIn(attributes, NetlinkMessage.LinkAlias));
+            ReadStringAttribute(attributes, NetlinkMessage.LinkName),
+            ReadStringAttribute(NetlinkMessage.FindAttribute(attributes, NetlinkMessage.LinkKind), NetlinkMessage.KindName),
+            ReadStringAttribute(attributes, NetlinkMessage.LinkAlias));
     }
 
-    private static string TextIn(ReadOnlySpan<byte> attributes, ushort type) =>
-        Encoding.UTF8.GetString(NetlinkMessage.Find(attributes, type).TrimEnd((byte)0));
+    private static string ReadStringAttribute(ReadOnlySpan<byte> attributes, ushort type) =>
+        Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(attributes, type).TrimEnd((byte)0));
 }

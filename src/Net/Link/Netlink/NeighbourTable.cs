@@ -41,9 +41,9 @@ internal static class NeighbourTable
         Dump(socket, GetRoute, RouteSize, NewRoute, body =>
         {
             var attributes = body[RouteSize..];
-            if (NetlinkMessage.Find(attributes, RouteInterface) is { Length: sizeof(int) } index
+            if (NetlinkMessage.FindAttribute(attributes, RouteInterface) is { Length: sizeof(int) } index
                 && MemoryMarshal.Read<int>(index) == interfaceIndex
-                && NetlinkMessage.Find(attributes, RouteGateway) is { Length: WireAddress.V4Size or WireAddress.V6Size } gateway)
+                && NetlinkMessage.FindAttribute(attributes, RouteGateway) is { Length: WireAddress.V4Size or WireAddress.V6Size } gateway)
             {
                 gateways.Add(WireAddress.Read(gateway));
             }
@@ -55,8 +55,8 @@ internal static class NeighbourTable
             if (MemoryMarshal.Read<int>(body[4..]) != interfaceIndex || (state & Known) == 0)
                 return;
             var attributes = body[NeighbourSize..];
-            if (NetlinkMessage.Find(attributes, NeighbourAddress) is { Length: WireAddress.V4Size or WireAddress.V6Size } bytes
-                && NetlinkMessage.Find(attributes, NeighbourMac) is { Length: MacAddress.Size } mac)
+            if (NetlinkMessage.FindAttribute(attributes, NeighbourAddress) is { Length: WireAddress.V4Size or WireAddress.V6Size } bytes
+                && NetlinkMessage.FindAttribute(attributes, NeighbourMac) is { Length: MacAddress.Size } mac)
             {
                 neighbours.Add(
                     new NeighbourEntry(WireAddress.Read(bytes), MacAddress.Read(mac), gateways.Contains(WireAddress.Read(bytes))));
@@ -85,7 +85,8 @@ internal static class NeighbourTable
             var message = new byte[NetlinkMessage.HeaderSize + NeighbourSize + 4 + WireAddress.V6Size];
             var end = NetlinkMessage.Begin(message, DelNeighbour, NetlinkMessage.Request | NetlinkMessage.Acknowledge, NeighbourSize);
             body[..NeighbourSize].CopyTo(message.AsSpan(NetlinkMessage.HeaderSize));
-            end = NetlinkMessage.Append(message, end, NeighbourAddress, NetlinkMessage.Find(body[NeighbourSize..], NeighbourAddress));
+            end = NetlinkMessage.Append(
+                message, end, NeighbourAddress, NetlinkMessage.FindAttribute(body[NeighbourSize..], NeighbourAddress));
             NetlinkMessage.End(message, end);
             deletions.Add(message[..end]);
         });

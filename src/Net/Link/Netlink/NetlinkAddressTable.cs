@@ -65,7 +65,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
                 continue;
             var errno = Remove(new ReadOnlySpan<InterfaceAddress>(in address));
             if (errno == 0)
-                errno = AddOwn(address, length, NoDetection | (flags & NoPrefixRoute));
+                errno = AddPermanent(address, length, NoDetection | (flags & NoPrefixRoute));
             if (failure == 0)
                 failure = errno;
         }
@@ -117,7 +117,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         // IFA_ADDRESS is given (inet_rtm_deladdr in net/ipv4/devinet.c).
         if (v6 && !isNew)
             _ = TryFind(address, out prefixLength, out _);
-        var end = Begin(message, type, messageFlags, address, v6 ? prefixLength : HostLength);
+        var end = BeginMessage(message, type, messageFlags, address, v6 ? prefixLength : HostLength);
         if (!v6 && isNew)
             message[NetlinkMessage.HeaderSize + 3] = NetlinkMessage.HostScope;
         end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaLocal, address.Address);
@@ -146,7 +146,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return NetlinkMessage.Append(message, position, NetlinkMessage.IfaLabel, text[..(length + 1)]);
     }
 
-    private static int Begin(Span<byte> message, ushort type, ushort messageFlags, in InterfaceAddress address, byte prefixLength)
+    private static int BeginMessage(Span<byte> message, ushort type, ushort messageFlags, in InterfaceAddress address, byte prefixLength)
     {
         var end = NetlinkMessage.Begin(message, type, messageFlags, NetlinkMessage.AddressSize);
         message[NetlinkMessage.HeaderSize] = address.Address.IsV6 ? NetlinkMessage.Inet6 : NetlinkMessage.Inet;
@@ -156,10 +156,10 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     }
 
     /// <summary>Adds one of the node's own addresses permanently.</summary>
-    private int AddOwn(in InterfaceAddress address, byte prefixLength, uint flags)
+    private int AddPermanent(in InterfaceAddress address, byte prefixLength, uint flags)
     {
         ReadOnlySpan<uint> value = [flags];
-        var end = Begin(
+        var end = BeginMessage(
             _out,
             NetlinkMessage.NewAddress,
             NetlinkMessage.Request | NetlinkMessage.Create | NetlinkMessage.Acknowledge,
@@ -176,7 +176,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private bool TryFind(in InterfaceAddress address, out byte prefixLength, out uint flags)
     {
         Span<byte> request = stackalloc byte[MaxMessageLength];
-        var end = Begin(request, NetlinkMessage.GetAddress, NetlinkMessage.Request, address, 0);
+        var end = BeginMessage(request, NetlinkMessage.GetAddress, NetlinkMessage.Request, address, 0);
         end = NetlinkMessage.Append(request, end, NetlinkMessage.IfaAddress, address.Address);
         NetlinkMessage.End(request, end);
         var length = _socket.Send(request[..end]) == 0 ? _socket.Receive(_in) : 0;
@@ -185,7 +185,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         if (!NetlinkMessage.TryReadNext(ref reply, out var type, out var body) || type != NetlinkMessage.NewAddress)
             return false;
         prefixLength = body[1];
-        if (NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaFlags) is { Length: sizeof(uint) } value)
+        if (NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaFlags) is { Length: sizeof(uint) } value)
             flags = MemoryMarshal.Read<uint>(value);
         return true;
     }
@@ -200,7 +200,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
             ReadOnlySpan<byte> datagram = _in.AsSpan(0, length);
             while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
-                var errno = type == NetlinkMessage.Error ? NetlinkMessage.ErrorOf(body) : 0;
+                var errno = type == NetlinkMessage.Error ? NetlinkMessage.ReadErrno(body) : 0;
                 if (errno == 0)
                     _acknowledged++;
                 if (failure == 0 && errno != Errno.AddressNotAvailable)

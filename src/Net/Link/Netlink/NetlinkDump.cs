@@ -22,7 +22,7 @@ internal static class NetlinkDump
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
             while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
-                if (type == NetlinkMessage.Error && NetlinkMessage.ErrorOf(body) is var error and not 0)
+                if (type == NetlinkMessage.Error && NetlinkMessage.ReadErrno(body) is var error and not 0)
                     throw new LinuxException(name, error);
                 if (type == replyType)
                     read(body);

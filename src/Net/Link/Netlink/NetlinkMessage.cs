@@ -117,7 +117,7 @@ internal static class NetlinkMessage
     }
 
     /// <summary>Value of the first attribute of a type; empty if there is none.</summary>
-    public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> attributes, ushort type)
+    public static ReadOnlySpan<byte> FindAttribute(ReadOnlySpan<byte> attributes, ushort type)
     {
         while (attributes.Length >= 4)
         {
@@ -133,7 +133,7 @@ internal static class NetlinkMessage
     }
 
     /// <summary>errno of an NLMSG_ERROR body; 0 is an acknowledgement.</summary>
-    public static int ErrorOf(ReadOnlySpan<byte> body) => body.Length < 4 ? 0 : -MemoryMarshal.Read<int>(body);
+    public static int ReadErrno(ReadOnlySpan<byte> body) => body.Length < 4 ? 0 : -MemoryMarshal.Read<int>(body);
 
     private static int Align(int length) => (length + 3) & ~3;
 }

@@ -41,8 +41,11 @@ internal sealed class NftObjects(NetlinkSocket socket)
         var counters = new Dictionary<string, long>();
         Dump(NewObject, BeginRequest(NewObject, family, table), attributes =>
         {
-            if (NetlinkMessage.Find(NetlinkMessage.Find(attributes, ObjectData), Packets) is { Length: sizeof(long) } packets)
+            if (NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(attributes, ObjectData),
+                Packets) is { Length: sizeof(long) } packets)
+            {
                 counters[ReadText(attributes, Name)] = BinaryPrimitives.ReadInt64BigEndian(packets);
+            }
         });
         return counters;
     }
@@ -59,10 +62,10 @@ internal sealed class NftObjects(NetlinkSocket socket)
     public void VisitKeys(string family, string table, string set, Action<ReadOnlySpan<byte>> visit) =>
         Dump(NewElement, AppendText(BeginRequest(NewElement, family, table), Name, set), attributes =>
         {
-            var rest = NetlinkMessage.Find(attributes, Elements);
-            while (NetlinkMessage.Find(rest, First) is { IsEmpty: false } element)
+            var rest = NetlinkMessage.FindAttribute(attributes, Elements);
+            while (NetlinkMessage.FindAttribute(rest, First) is { IsEmpty: false } element)
             {
-                visit(NetlinkMessage.Find(NetlinkMessage.Find(element, First), First));
+                visit(NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(element, First), First));
                 // Skip the attribute's header and its value. A nested value is already padded.
                 rest = rest[(4 + element.Length)..];
             }
@@ -91,5 +94,5 @@ internal sealed class NftObjects(NetlinkSocket socket)
         NetlinkDump.Read(socket, _buffer, end, replyType, "nftables query", body => read(body[HeaderSize..]));
 
     private static string ReadText(ReadOnlySpan<byte> attributes, ushort type) =>
-        Encoding.UTF8.GetString(NetlinkMessage.Find(attributes, type).TrimEnd((byte)0));
+        Encoding.UTF8.GetString(NetlinkMessage.FindAttribute(attributes, type).TrimEnd((byte)0));
 }

@@ -52,7 +52,7 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
     public string AccountId => Hash([Directory, Email, EabKeyId]);
 
     /// <summary>The ACME settings of all frontends.</summary>
-    public static IEnumerable<AcmeSettings> AllOf(ServiceSettings settings) =>
+    public static IEnumerable<AcmeSettings> ListAll(ServiceSettings settings) =>
         settings.Frontends.Select(frontend => frontend.Tls?.Acme).OfType<AcmeSettings>();
 
     /// <summary>The challenge types to try, in order. Empty if no frontend listens on a port that CAs use for validation.</summary>

@@ -26,7 +26,7 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
 
     /// <summary>The certificates of frontends, and the client certificates of backends.</summary>
     /// <param name="resolve">Returns the certificate that is in use for a configured one.</param>
-    public static IEnumerable<CertificateExpiry> Of(ServiceSettings settings, Func<TlsCertificate, TlsCertificate>? resolve = null)
+    public static IEnumerable<CertificateExpiry> ListAll(ServiceSettings settings, Func<TlsCertificate, TlsCertificate>? resolve = null)
     {
         foreach (var frontend in settings.Frontends)
         {
@@ -47,7 +47,7 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
     }
 
     /// <summary>A warning if the certificate has expired or expires soon; otherwise null.</summary>
-    public string? Warning(DateTime now) => now < WarnsFrom
+    public string? GetWarning(DateTime now) => now < WarnsFrom
         ? null
         : string.Create(
             CultureInfo.InvariantCulture,

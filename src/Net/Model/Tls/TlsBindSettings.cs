@@ -64,7 +64,7 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
     public string KeyAlgorithm { get; init; } = "";
 
     /// <summary>The certificates of frontends and backends that come from files.</summary>
-    public static IEnumerable<TlsCertificate> FilesOf(ServiceSettings settings) =>
+    public static IEnumerable<TlsCertificate> ListFileBased(ServiceSettings settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.Acme is null)
             .Concat(settings.Backends.Select(backend => backend.Tls?.Certificate).OfType<TlsCertificate>());
 }

@@ -13,7 +13,7 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
     /// already use the whole range up to 254, so the weight is subtracted while the track fails, which gives the same difference between
     /// nodes.
     /// </summary>
-    public static TrackEffect Of(TrackSettings track, bool passed) => (passed, track.Weight) switch
+    public static TrackEffect FromResult(TrackSettings track, bool passed) => (passed, track.Weight) switch
     {
         (true, _) => default,
         (false, 0) => new(true, 0),
@@ -21,7 +21,7 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
     };
 
     /// <summary>The effect of a file track. Reverse negates the number. A product below -253 is a fault.</summary>
-    public static TrackEffect Of(TrackSettings track, long number)
+    public static TrackEffect FromNumber(TrackSettings track, long number)
     {
         if (track.Weight == 0)
             return new(number != 0 != track.Reverse, 0);

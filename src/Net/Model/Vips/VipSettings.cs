@@ -133,7 +133,7 @@ public sealed record VipSettings(
     public VirtualMacSettings? VirtualMac { get; init; }
 
     /// <summary>The hardware address of the virtual router, whether it is used or not.</summary>
-    public MacAddress RouterMac => MacAddress.OfRouter(Id, IsV6 && Protocol != RedundancyProtocol.Carp);
+    public MacAddress RouterMac => MacAddress.ForVirtualRouter(Id, IsV6 && Protocol != RedundancyProtocol.Carp);
 
     /// <summary>The delay from process start until the VIP joins the election, 0-1000 s (keepalived vrrp_startup_delay).</summary>
     public TimeSpan StartupDelay { get; init; }

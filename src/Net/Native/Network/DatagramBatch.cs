@@ -14,7 +14,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
     private readonly int _capacity;
     private readonly int _size;
     private readonly byte* _bytes;
-    private readonly Vector* _vectors;
+    private readonly IoVector* _vectors;
     private readonly Message* _messages;
     private bool _isDisposed;
 
@@ -24,7 +24,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
     {
         (_capacity, _size) = (capacity, size);
         _bytes = (byte*)NativeMemory.Alloc((nuint)capacity, (nuint)size);
-        _vectors = (Vector*)NativeMemory.AllocZeroed((nuint)capacity, (nuint)sizeof(Vector));
+        _vectors = (IoVector*)NativeMemory.AllocZeroed((nuint)capacity, (nuint)sizeof(IoVector));
         _messages = (Message*)NativeMemory.AllocZeroed((nuint)capacity, (nuint)sizeof(Message));
         for (var i = 0; i < capacity; i++)
         {
@@ -66,7 +66,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
     private static partial int sendmmsg(int socket, Message* messages, uint count, int flags);
 
     /// <summary>struct iovec.</summary>
-    private struct Vector
+    private struct IoVector
     {
         public byte* Start;
         public nuint Length;
@@ -77,7 +77,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
     private struct Message
     {
         [FieldOffset(16)]
-        public Vector* Vectors;
+        public IoVector* Vectors;
 
         [FieldOffset(24)]
         public nuint VectorCount;

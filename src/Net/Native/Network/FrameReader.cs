@@ -29,7 +29,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
 
     private readonly int _interface;
     private readonly int _slotSize;
-    private readonly LateClose _late;
+    private readonly CloseLastOnExit _late;
     private int _fd;
     private byte* _ring;
     private int _next;
@@ -41,17 +41,17 @@ internal sealed unsafe partial class FrameReader : IDisposable
         _interface = interfaceIndex;
         _slotSize = (int)BitOperations.RoundUpToPowerOf2((uint)(MaxSlotHeaderSize + size));
         _fd = RawSocket.Open(Family, 0);
-        _late = new LateClose(_fd);
+        _late = new CloseLastOnExit(_fd);
         try
         {
             CreateRing();
-            var name = new PacketSocket.LinkName
+            var name = new PacketSocket.LinkLayerAddress
             {
                 Family = Family,
                 Protocol = BinaryPrimitives.ReverseEndianness(etherType),
                 Interface = interfaceIndex,
             };
-            _ = LinuxException.Check(bind(_fd, &name, (uint)sizeof(PacketSocket.LinkName)), "bind(AF_PACKET)");
+            _ = LinuxException.Check(bind(_fd, &name, (uint)sizeof(PacketSocket.LinkLayerAddress)), "bind(AF_PACKET)");
         }
         catch (LinuxException)
         {
@@ -64,7 +64,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
 
     /// <summary>Makes the NIC receive frames for a six-byte multicast address.</summary>
     /// <exception cref="LinuxException">The interface no longer exists.</exception>
-    public void Join(ReadOnlySpan<byte> group)
+    public void JoinMulticastGroup(ReadOnlySpan<byte> group)
     {
         var membership = new Membership { Interface = _interface, Length = (ushort)group.Length };
         group.CopyTo(new Span<byte>(membership.Address, 8));
@@ -74,7 +74,8 @@ internal sealed unsafe partial class FrameReader : IDisposable
     /// <summary>Accepts only frames with this value, in network order, at this offset.</summary>
     /// <exception cref="LinuxException">The kernel rejected the filter.</exception>
     public void SetFilter(uint offset, ushort value) => SocketFilter.Attach(
-        _fd, [SocketFilter.LoadShort(offset), SocketFilter.SkipIf(value, equal: 0, other: 1), SocketFilter.Accept(), SocketFilter.Drop()]);
+        _fd,
+        [SocketFilter.LoadShort(offset), SocketFilter.JumpIfEqual(value, equal: 0, other: 1), SocketFilter.Accept(), SocketFilter.Drop()]);
 
     /// <summary>Reads one frame.</summary>
     /// <param name="age">
@@ -87,7 +88,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
         age = 0;
         if (_ring == null)
             return 0;
-        var slot = (Header*)(_ring + (nint)_next * _slotSize);
+        var slot = (RingFrameHeader*)(_ring + (nint)_next * _slotSize);
         if (Volatile.Read(ref slot->Status) == StatusKernel)
             return 0;
         var length = Math.Min((int)slot->Length, frame.Length);
@@ -118,11 +119,12 @@ internal sealed unsafe partial class FrameReader : IDisposable
         // The kernel requires whole pages that hold whole slots.
         var block = Math.Max(Environment.SystemPageSize, _slotSize);
         var ring =
-            new Ring { BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize, SlotCount = Slots };
-        SetOption(ReceiveRing, &ring, sizeof(Ring));
+            new RingRequest { BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize,
+                SlotCount = Slots };
+        SetOption(ReceiveRing, &ring, sizeof(RingRequest));
         var memory = mmap(null, (nuint)RingSize, ReadWrite, Shared, _fd, 0);
         if (memory == -1)
-            throw LinuxException.Last("mmap(AF_PACKET)");
+            throw LinuxException.FromLastError("mmap(AF_PACKET)");
         _ring = (byte*)memory;
     }
 
@@ -142,7 +144,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
     private static partial int munmap(void* at, nuint length);
 
     /// <summary>struct tpacket_req.</summary>
-    private struct Ring
+    private struct RingRequest
     {
         public uint BlockSize;
         public uint BlockCount;
@@ -152,7 +154,7 @@ internal sealed unsafe partial class FrameReader : IDisposable
 
     /// <summary>struct tpacket2_hdr: the slot's owner, and the frame's length, offset and arrival time.</summary>
     [StructLayout(LayoutKind.Explicit)]
-    private struct Header
+    private struct RingFrameHeader
     {
         [FieldOffset(0)]
         public uint Status;

@@ -34,7 +34,7 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
         var address = new Address { Family = Family, Groups = groups };
         if (bind(Fd, &address, sizeof(Address)) < 0)
         {
-            var failure = LinuxException.Last("bind(AF_NETLINK)");
+            var failure = LinuxException.FromLastError("bind(AF_NETLINK)");
             Dispose();
             throw failure;
         }
@@ -82,9 +82,9 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
         SocketFilter.Attach(Fd,
         [
             SocketFilter.LoadByte(BitConverter.IsLittleEndian ? type : type + 1),
-            SocketFilter.SkipIf(newAddress, equal: 0, other: 2),
+            SocketFilter.JumpIfEqual(newAddress, equal: 0, other: 2),
             SocketFilter.LoadByte(scope),
-            SocketFilter.SkipIf(host, equal: 1, other: 0),
+            SocketFilter.JumpIfEqual(host, equal: 1, other: 0),
             SocketFilter.Accept(),
             SocketFilter.Drop(),
         ]);

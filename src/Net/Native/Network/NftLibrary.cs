@@ -34,9 +34,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
                 throw new LinuxException("nft_ctx_new", Errno.TooManyFiles);
             }
 
-            var others = Sockets().ToHashSet();
+            var others = FindNetfilterSockets().ToHashSet();
             _context = nft_ctx_new(0);      // NFT_CTX_DEFAULT, nftables/libnftables.h
-            Descriptor = Sockets().Except(others).DefaultIfEmpty(-1).First();
+            Descriptor = FindNetfilterSockets().Except(others).DefaultIfEmpty(-1).First();
             FileDescriptor.SetCloseOnExec(Descriptor);
             _ = nft_ctx_buffer_output(_context);
             _ = nft_ctx_buffer_error(_context);
@@ -63,7 +63,7 @@ internal sealed unsafe partial class NftLibrary : IDisposable
             if (_context == 0)
                 return false;
             var succeeded = nft_run_cmd_from_buffer(_context, script) == 0;
-            output = Text(nft_ctx_get_output_buffer(_context)) + Text(nft_ctx_get_error_buffer(_context));
+            output = ReadCString(nft_ctx_get_output_buffer(_context)) + ReadCString(nft_ctx_get_error_buffer(_context));
             return succeeded;
         }
     }
@@ -80,10 +80,10 @@ internal sealed unsafe partial class NftLibrary : IDisposable
     }
 
     /// <summary>Scans for netfilter sockets, because the library does not expose its own.</summary>
-    private static IEnumerable<int> Sockets() =>
+    private static IEnumerable<int> FindNetfilterSockets() =>
         Enumerable.Range(0, 1024).Where(fd => NetlinkSocket.HasProtocol(NetlinkSocket.Netfilter, fd));
 
-    private static string Text(nint buffer) => Marshal.PtrToStringUTF8(buffer) ?? "";
+    private static string ReadCString(nint buffer) => Marshal.PtrToStringUTF8(buffer) ?? "";
 
     // As nftables/libnftables.h declares them.
     [LibraryImport(Library)]

@@ -12,7 +12,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     private const int LevelPacket = 263;        // SOL_PACKET
     private const int IgnoreOutgoing = 23;      // PACKET_IGNORE_OUTGOING, include/uapi/linux/if_packet.h
 
-    private readonly LateClose _late;
+    private readonly CloseLastOnExit _late;
     private int _fd;
 
     /// <exception cref="LinuxException">CAP_NET_RAW is missing, or the interface has gone.</exception>
@@ -20,11 +20,11 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     {
         // Protocol 0: no frame is ever queued for reading.
         _fd = RawSocket.Open(Family, 0);
-        _late = new LateClose(_fd);
-        var name = new LinkName { Family = Family, Interface = interfaceIndex };
-        if (bind(_fd, &name, (uint)sizeof(LinkName)) >= 0)
+        _late = new CloseLastOnExit(_fd);
+        var name = new LinkLayerAddress { Family = Family, Interface = interfaceIndex };
+        if (bind(_fd, &name, (uint)sizeof(LinkLayerAddress)) >= 0)
             return;
-        var error = LinuxException.Last("bind(AF_PACKET)");
+        var error = LinuxException.FromLastError("bind(AF_PACKET)");
         Dispose();
         throw error;
     }
@@ -57,7 +57,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     }
 
     [LibraryImport(FileDescriptor.Libc)]
-    private static partial int bind(int fd, LinkName* name, uint size);
+    private static partial int bind(int fd, LinkLayerAddress* name, uint size);
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int setsockopt(int fd, int level, int option, void* value, uint size);
@@ -68,7 +68,7 @@ internal sealed unsafe partial class PacketSocket : IDisposable
 
     /// <summary>struct sockaddr_ll.</summary>
     [StructLayout(LayoutKind.Sequential)]
-    internal struct LinkName
+    internal struct LinkLayerAddress
     {
         public ushort Family;
         public ushort Protocol;

@@ -18,10 +18,10 @@ internal static unsafe class PcapCalls
         (delegate* unmanaged<nint, Statistics*, int>)NativeLibrary.GetExport(Library, "pcap_stats");
 
     /// <summary>The capture socket of a handle, which is readable when frames are queued.</summary>
-    public static int Descriptor(SafeHandle capture) => GetFd(capture.DangerousGetHandle());
+    public static int GetDescriptor(SafeHandle capture) => GetFd(capture.DangerousGetHandle());
 
     /// <summary>Frames lost to a full buffer since the capture began; 0 if unknown, for example after the interface was removed.</summary>
-    public static long Lost(SafeHandle capture)
+    public static long CountDroppedFrames(SafeHandle capture)
     {
         Statistics statistics;
         return GetStatistics(capture.DangerousGetHandle(), &statistics) == 0 ? statistics.Dropped : 0;

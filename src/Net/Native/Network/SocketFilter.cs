@@ -15,7 +15,7 @@ internal static unsafe partial class SocketFilter
     public static Instruction LoadShort(uint offset) => new() { Code = 0x28, Value = offset };
 
     /// <summary>Skips a number of instructions, depending on whether the loaded value equals the given one.</summary>
-    public static Instruction SkipIf(uint value, byte equal, byte other) =>
+    public static Instruction JumpIfEqual(uint value, byte equal, byte other) =>
         new() { Code = 0x15, IfTrue = equal, IfFalse = other, Value = value };
 
     public static Instruction Accept() => new() { Code = 0x06, Value = uint.MaxValue };

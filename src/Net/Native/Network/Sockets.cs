@@ -101,7 +101,7 @@ internal static unsafe partial class Sockets
     public static int Peek(int fd, byte* buffer, int size) => (int)recv(fd, buffer, (nuint)size, PeekOnly);
 
     /// <summary>The local endpoint of a connection.</summary>
-    public static SocketName LocalName(int fd)
+    public static SocketName GetLocalName(int fd)
     {
         SocketName name = default;
         uint size = SocketName.Size;
@@ -193,7 +193,7 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>Reads and clears the error of a failed connect; 0 for none.</summary>
-    public static int TakeError(int fd)
+    public static int GetAndClearError(int fd)
     {
         int error;
         uint size = sizeof(int);

@@ -9,10 +9,10 @@ public static class Capabilities
     public const ulong NetAdmin = 1UL << 12;
 
     /// <summary>The effective capabilities of the calling thread.</summary>
-    public static ulong Effective => In(File.ReadLines("/proc/thread-self/status"));
+    public static ulong Effective => ParseEffective(File.ReadLines("/proc/thread-self/status"));
 
     /// <param name="status">Lines of a /proc status file, proc_pid_status(5).</param>
-    public static ulong In(IEnumerable<string> status)
+    public static ulong ParseEffective(IEnumerable<string> status)
     {
         const string field = "CapEff:";
         var line = status.First(line => line.StartsWith(field, StringComparison.Ordinal));

@@ -25,8 +25,8 @@ internal static unsafe partial class TimeSlice
     /// <summary>Requests a short slice and keeps the nice value. Needs no privileges. A failure leaves the default slice.</summary>
     public static void TryShorten()
     {
-        Attributes attributes = default;
-        if (Calls is not { } calls || syscall(calls.Get, 0, &attributes, sizeof(Attributes), 0) < 0 || attributes.Policy != Ordinary)
+        SchedAttributes attributes = default;
+        if (Calls is not { } calls || syscall(calls.Get, 0, &attributes, sizeof(SchedAttributes), 0) < 0 || attributes.Policy != Ordinary)
             return;
         // The runtime may start its JIT compiler thread from this thread, and the compiler must not inherit the short slice.
         (attributes.Flags, attributes.Runtime) = (ResetOnFork, ShortNanoseconds);
@@ -34,11 +34,11 @@ internal static unsafe partial class TimeSlice
     }
 
     [LibraryImport(FileDescriptor.Libc)]
-    private static partial nint syscall(nint number, nint thread, Attributes* attributes, nint sizeOrFlags, nint flags);
+    private static partial nint syscall(nint number, nint thread, SchedAttributes* attributes, nint sizeOrFlags, nint flags);
 
     /// <summary>The first version of struct sched_attr, linux/sched/types.h. The kernel fills in the other fields.</summary>
     [StructLayout(LayoutKind.Explicit, Size = 48)]
-    private struct Attributes
+    private struct SchedAttributes
     {
         [FieldOffset(4)]
         public uint Policy;

@@ -13,14 +13,14 @@ internal static unsafe partial class OpenSsl
         if (certificate.Pem is not { } pem)
             return UseCertificate(context, certificate.ChainFile, certificate.KeyFile);
         ERR_clear_error();
-        var isLoaded = ReadText(pem.Chain, source => TryUseChain(context, source))
-            && ReadText(pem.Key, source => TryUseKey(context, source))
+        var isLoaded = ReadThroughBio(pem.Chain, source => TryUseChain(context, source))
+            && ReadThroughBio(pem.Key, source => TryUseKey(context, source))
             && SSL_CTX_check_private_key(context) == 1;
-        return isLoaded ? null : Reason();
+        return isLoaded ? null : ReadErrorReason();
     }
 
     /// <summary>Replaces the certificates of one handshake with an ECDSA certificate. Both arguments are DER.</summary>
-    public static bool TryPresent(nint connection, ReadOnlySpan<byte> certificate, ReadOnlySpan<byte> key)
+    public static bool TryReplaceCertificate(nint connection, ReadOnlySpan<byte> certificate, ReadOnlySpan<byte> key)
     {
         const int ecKey = 408;      // EVP_PKEY_EC
         SSL_certs_clear(connection);
@@ -42,7 +42,7 @@ internal static unsafe partial class OpenSsl
             : default;
     }
 
-    private static bool ReadText(string text, Func<nint, bool> read)
+    private static bool ReadThroughBio(string text, Func<nint, bool> read)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         fixed (byte* start = bytes)

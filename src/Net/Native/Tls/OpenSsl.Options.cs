@@ -12,10 +12,10 @@ internal static unsafe partial class OpenSsl
         const int setGroupsList = 92;   // SSL_CTRL_SET_GROUPS_LIST
         ERR_clear_error();
         if (algorithms.Ciphers.Length > 0 && SSL_CTX_set_cipher_list(context, algorithms.Ciphers) != 1)
-            return Reason();
+            return ReadErrorReason();
         if (algorithms.CipherSuites.Length > 0 && SSL_CTX_set_ciphersuites(context, algorithms.CipherSuites) != 1)
-            return Reason();
-        return algorithms.Groups.Length > 0 && SetText(context, setGroupsList, 0, algorithms.Groups) != 1 ? Reason() : null;
+            return ReadErrorReason();
+        return algorithms.Groups.Length > 0 && SetText(context, setGroupsList, 0, algorithms.Groups) != 1 ? ReadErrorReason() : null;
     }
 
     /// <summary>Enables OpenSSL's built-in DH parameters. Without parameters a server silently skips the DHE ciphers in its list.</summary>
@@ -39,9 +39,9 @@ internal static unsafe partial class OpenSsl
         var store = SSL_CTX_get_cert_store(context);
         var lookup = X509_STORE_add_lookup(store, X509_LOOKUP_file());
         if (lookup == 0 || (X509_load_crl_file(lookup, file, PemFile) <= 0 && X509_load_crl_file(lookup, file, derFile) <= 0))
-            return Reason();
+            return ReadErrorReason();
         ERR_clear_error();
-        return X509_STORE_set_flags(store, checkWholeChain) == 1 ? null : Reason();
+        return X509_STORE_set_flags(store, checkWholeChain) == 1 ? null : ReadErrorReason();
     }
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]

@@ -46,7 +46,7 @@ internal static unsafe partial class OpenSsl
 
     /// <summary>The negotiated protocol version in wire format: 0x0304 for TLS 1.3.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static int Version(nint connection) => SSL_version(connection);
+    public static int GetTlsVersion(nint connection) => SSL_version(connection);
 
     // Ignores a ticket whose client certificate has expired. Resumption verifies no certificate and issues a new ticket, so the client
     // could otherwise keep resuming forever.

@@ -82,9 +82,9 @@ internal static unsafe partial class OpenSsl
     public static string? UseCertificate(nint context, string chainFile, string keyFile)
     {
         ERR_clear_error();
-        return SSL_CTX_use_certificate_chain_file(context, chainFile) != 1 ? Reason()
-            : SSL_CTX_use_PrivateKey_file(context, keyFile, PemFile) != 1 ? Reason()
-            : SSL_CTX_check_private_key(context) != 1 ? Reason()
+        return SSL_CTX_use_certificate_chain_file(context, chainFile) != 1 ? ReadErrorReason()
+            : SSL_CTX_use_PrivateKey_file(context, keyFile, PemFile) != 1 ? ReadErrorReason()
+            : SSL_CTX_check_private_key(context) != 1 ? ReadErrorReason()
             : null;
     }
 
@@ -95,9 +95,9 @@ internal static unsafe partial class OpenSsl
     {
         ERR_clear_error();
         if (file is null)
-            return SSL_CTX_set_default_verify_paths(context) == 1 ? null : Reason();
+            return SSL_CTX_set_default_verify_paths(context) == 1 ? null : ReadErrorReason();
         if (SSL_CTX_load_verify_locations(context, file, null) != 1)
-            return Reason();
+            return ReadErrorReason();
         if (sendCaNames)
             SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(file));
         return null;
@@ -126,7 +126,7 @@ internal static unsafe partial class OpenSsl
     public static void FreeContext(nint context) => SSL_CTX_free(context);
 
     /// <summary>Creates a server-side TLS connection on a connected socket. Returns 0 if out of memory.</summary>
-    public static nint Accept(nint context, int fd) => New(context, fd, server: true);
+    public static nint Accept(nint context, int fd) => NewConnection(context, fd, server: true);
 
     /// <summary>Like <see cref="Accept"/>, for the client side.</summary>
     /// <param name="serverName">The SNI name; null for none.</param>
@@ -134,7 +134,7 @@ internal static unsafe partial class OpenSsl
     /// <param name="session">A session to resume if the server agrees; 0 for none.</param>
     public static nint Connect(nint context, int fd, string? serverName, string? verifiedName, nint session)
     {
-        var connection = New(context, fd, server: false);
+        var connection = NewConnection(context, fd, server: false);
         if (connection == 0)
             return 0;
         if (serverName is not null)
@@ -214,25 +214,25 @@ internal static unsafe partial class OpenSsl
     public static TlsResult Handshake(nint connection)
     {
         var result = SSL_do_handshake(connection);
-        return result == 1 ? TlsResult.Done : Failure(connection, result);
+        return result == 1 ? TlsResult.Done : ToTlsResult(connection, result);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static TlsResult Read(nint connection, byte* buffer, int size, out int received)
     {
         received = SSL_read(connection, buffer, size);
-        return received > 0 ? TlsResult.Done : Failure(connection, received);
+        return received > 0 ? TlsResult.Done : ToTlsResult(connection, received);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static TlsResult Write(nint connection, byte* buffer, int size, out int sent)
     {
         sent = SSL_write(connection, buffer, size);
-        return sent > 0 ? TlsResult.Done : Failure(connection, sent);
+        return sent > 0 ? TlsResult.Done : ToTlsResult(connection, sent);
     }
 
     /// <summary>The socket under a connection. Valid as long as the connection.</summary>
-    public static TlsSocket* SocketOf(nint connection) => TlsSocket.Of(SSL_get_rbio(connection));
+    public static TlsSocket* SocketOf(nint connection) => TlsSocket.FromBio(SSL_get_rbio(connection));
 
     /// <summary>True if OpenSSL holds received bytes, decrypted or not, that <see cref="Read"/> has not returned.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
@@ -246,7 +246,7 @@ internal static unsafe partial class OpenSsl
             ERR_clear_error();
     }
 
-    private static nint New(nint context, int fd, bool server)
+    private static nint NewConnection(nint context, int fd, bool server)
     {
         var connection = SSL_new(context);
         if (connection == 0)
@@ -267,7 +267,7 @@ internal static unsafe partial class OpenSsl
     }
 
     // The thread's error queue must be empty before the next call, or its result would be misread (SSL_get_error(3)).
-    private static TlsResult Failure(nint connection, int result)
+    private static TlsResult ToTlsResult(nint connection, int result)
     {
         switch (SSL_get_error(connection, result))
         {
@@ -284,7 +284,7 @@ internal static unsafe partial class OpenSsl
         }
     }
 
-    private static string Reason()
+    private static string ReadErrorReason()
     {
         var text = ERR_reason_error_string(ERR_get_error());
         ERR_clear_error();

@@ -10,19 +10,19 @@ internal static unsafe partial class PeerCertificate
     private const int CommonName = 13;      // NID_commonName, include/openssl/obj_mac.h
 
     /// <summary>The negotiated protocol version, such as <c>TLSv1.3</c>.</summary>
-    public static ReadOnlySpan<byte> Protocol(nint connection) =>
+    public static ReadOnlySpan<byte> GetTlsVersion(nint connection) =>
         MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_get_version(connection));
 
     /// <summary>True if the session was resumed, so the client presented its certificate only on an earlier connection.</summary>
     public static bool IsSessionResumed(nint connection) => SSL_session_reused(connection) == 1;
 
     /// <summary>The result of certificate verification; 0 means success.</summary>
-    public static int VerifyResult(nint connection) => (int)SSL_get_verify_result(connection);
+    public static int GetVerifyResult(nint connection) => (int)SSL_get_verify_result(connection);
 
     /// <summary>Reads the certificate's common name.</summary>
     /// <param name="destination">Must have room for a terminating zero.</param>
     /// <returns>The length in bytes; null if there is no certificate.</returns>
-    public static int? Name(nint connection, Span<byte> destination)
+    public static int? ReadCommonName(nint connection, Span<byte> destination)
     {
         var certificate = SSL_get1_peer_certificate(connection);
         if (certificate == 0)

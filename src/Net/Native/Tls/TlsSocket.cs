@@ -44,7 +44,7 @@ internal unsafe partial struct TlsSocket
     }
 
     /// <summary>The state of a BIO from <see cref="CreateBio"/>.</summary>
-    public static TlsSocket* Of(nint bio) => (TlsSocket*)BIO_get_data(bio);
+    public static TlsSocket* FromBio(nint bio) => (TlsSocket*)BIO_get_data(bio);
 
     private static nint CreateMethod()
     {
@@ -61,7 +61,7 @@ internal unsafe partial struct TlsSocket
     [UnmanagedCallersOnly]
     private static int OnRead(nint bio, byte* buffer, int size)
     {
-        var socket = Of(bio);
+        var socket = FromBio(bio);
         var received = Sockets.Receive(socket->_fd, buffer, size);
         SetRetry(bio, received, RetryRead);
         socket->IsDrained = received > 0 && received < size;
@@ -72,7 +72,7 @@ internal unsafe partial struct TlsSocket
     [UnmanagedCallersOnly]
     private static int OnWrite(nint bio, byte* buffer, int size)
     {
-        var socket = Of(bio);
+        var socket = FromBio(bio);
         var sent = Sockets.Send(socket->_fd, buffer, size, socket->HoldsBack);
         SetRetry(bio, sent, RetryWrite);
         if (sent > 0)
@@ -83,12 +83,12 @@ internal unsafe partial struct TlsSocket
     // OpenSSL queries the end-of-file state to distinguish a missing close_notify from a socket error.
     [UnmanagedCallersOnly]
     private static nint OnControl(nint bio, int command, nint number, void* pointer) =>
-        command == Flush || (command == AskEndOfFile && Of(bio)->_hasEnded) ? 1 : 0;
+        command == Flush || (command == AskEndOfFile && FromBio(bio)->_hasEnded) ? 1 : 0;
 
     [UnmanagedCallersOnly]
     private static int OnDestroy(nint bio)
     {
-        NativeMemory.Free(Of(bio));
+        NativeMemory.Free(FromBio(bio));
         return 1;
     }
 

@@ -30,8 +30,11 @@ internal sealed class ConnectionReuse
         {
             _private = null;
             // Do not reuse the connection if the server now expects a PROXY header or source address that it was opened without.
-            if (own.CanReuse && ReferenceEquals(own.Server, server) && (own.PinsClient || server.IsPrivate) && AttachAndCheck(own, user))
+            if (own.CanReuse && ReferenceEquals(own.Server, server) && (own.PinsClient || server.IsPrivate)
+                && AttachAndCheckIdle(own, user))
+            {
                 return own;
+            }
             own.Close();
         }
 
@@ -42,7 +45,7 @@ internal sealed class ConnectionReuse
             return null;
         while (server.Idle.TakeNewest() is { } idle)
         {
-            if (AttachAndCheck(idle, user))
+            if (AttachAndCheckIdle(idle, user))
                 return idle;
             idle.Close();
         }
@@ -56,21 +59,21 @@ internal sealed class ConnectionReuse
     {
         if (!connection.IsPrivate)
             connection.Release();
-        else if (clientKeepAlive && connection.TryKeep())
+        else if (clientKeepAlive && connection.TryKeepForClient())
             _private = connection;
         else
             connection.Close();
     }
 
     /// <summary>Closes the client's private connection, because the server has closed it or the session has ended.</summary>
-    public void ClosePrivate()
+    public void ClosePrivateConnection()
     {
         _private?.Close();
         _private = null;
     }
 
     // Checks that the connection is still idle. This costs a system call, so it is done only for a request that cannot be resent.
-    private bool AttachAndCheck(ServerConnection connection, Exchange user)
+    private bool AttachAndCheckIdle(ServerConnection connection, Exchange user)
     {
         connection.AssignTo(user);
         return IsRepeatable || Sockets.IsIdle(connection.Fd);

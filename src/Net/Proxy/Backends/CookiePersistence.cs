@@ -21,15 +21,15 @@ internal sealed class CookiePersistence(CookieSettings settings)
     public LoopServer? ProcessRequest(
         RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend, scoped ref HeadWriter writer, ref HttpRecord record)
     {
-        (record.ClientCookie, record.ServerCookie) = (CookieFromClient.None, CookieToClient.None);
+        (record.ClientCookie, record.ServerCookie) = (RequestCookieState.None, ResponseCookieState.None);
         if (!Cookies.TryFind(bytes, head, _name, out var field, out var value))
             return null;
         var bound = backend.FindByCookie(value);
-        record.ClientCookie = bound is null ? CookieFromClient.Invalid : CookieFromClient.Valid;
+        record.ClientCookie = bound is null ? RequestCookieState.Invalid : RequestCookieState.Valid;
         if (settings.Indirect)
         {
             head.Fields[field].Dropped = true;
-            WriteOtherCookies(ref writer, head.Value(bytes, head.Fields[field]));
+            WriteOtherCookies(ref writer, head.GetValue(bytes, head.Fields[field]));
         }
 
         return bound;
@@ -57,7 +57,7 @@ internal sealed class CookiePersistence(CookieSettings settings)
     {
         foreach (ref var field in head.Fields)
         {
-            if (field.Name == FieldName.SetCookie && IsPersistenceCookie(head.Value(bytes, field)))
+            if (field.Name == FieldName.SetCookie && IsPersistenceCookie(head.GetValue(bytes, field)))
                 field.Dropped = true;
         }
     }
@@ -68,10 +68,10 @@ internal sealed class CookiePersistence(CookieSettings settings)
     {
         if (ReferenceEquals(bound, server))
             return;
-        record.ServerCookie = CookieToClient.Inserted;
+        record.ServerCookie = ResponseCookieState.Inserted;
         // The session used another server because the bound one was unavailable.
         if (bound is not null)
-            record.ClientCookie = CookieFromClient.Down;
+            record.ClientCookie = RequestCookieState.Down;
         writer.Add("Set-Cookie: "u8);
         writer.Add(_name);
         writer.Add((byte)'=');

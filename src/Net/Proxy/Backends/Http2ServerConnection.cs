@@ -50,7 +50,7 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
         (Generation, _lastWritten, _silentSince) = (socket.Server.Generation, 0, long.MaxValue);
         Begin(socket, default, InitialWindow);
         FrameHeader.Preface.CopyTo(Output.GetSpan(FrameHeader.Preface.Length));
-        Output.Add(FrameHeader.Preface.Length);
+        Output.Advance(FrameHeader.Preface.Length);
         WriteSettings(InitialWindow, (Http2Setting.EnablePush, 0u), (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize));
     }
 

@@ -54,7 +54,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// <summary>
     /// Replaces the servers for new sessions and dispatches queued sessions if slots are now free. Existing sessions keep their server.
     /// </summary>
-    public void Replace(PoolPlan plan)
+    public void ReplacePool(PoolPlan plan)
     {
         if (_queueState is null)
         {
@@ -87,7 +87,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
 
         foreach (var removed in former.Where(server => !server.InPool))
         {
-            Redistribute(removed);
+            RequeueWaiters(removed);
             removed.Idle.Clear();
             removed.Http2Connections.ForEach(streams => streams.Retire());
         }
@@ -103,7 +103,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     public LoopServer? FindByName(string server) => _known.TryGetValue(server, out var local) && local.InPool ? local : null;
 
     /// <summary>Like <see cref="FindByName"/>, but looks up a key in the stick table, which must exist.</summary>
-    /// <param name="needsRefresh">True if calling <see cref="Bind"/> with the same server would update the entry.</param>
+    /// <param name="needsRefresh">True if calling <see cref="StoreStickEntry"/> with the same server would update the entry.</param>
     public LoopServer? FindByStickKey(ReadOnlySpan<byte> key, out bool needsRefresh)
     {
         var number = Stick!.Find(key, StickTable.UnixNow, out needsRefresh);
@@ -119,7 +119,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     /// <summary>Stores a key's server in the stick table, if the backend still has one.</summary>
-    public void Bind(ReadOnlySpan<byte> key, LoopServer server)
+    public void StoreStickEntry(ReadOnlySpan<byte> key, LoopServer server)
     {
         if (Stick is { } table && server.StickId >= 0 && key.Length == table.KeyLength)
             table.Put(key, server.StickId, StickTable.UnixNow);
@@ -210,7 +210,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     /// <summary>Assigns a server slot, handed over by any loop, to this loop's oldest waiter.</summary>
-    public void Grant(LoopServer server)
+    public void GrantSlot(LoopServer server)
     {
         var own = server.Queue.First;
         var any = server.AcceptsNewSessions ? _backendQueue!.First : null;
@@ -218,10 +218,10 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         if (next is null)
             ReleaseSlot(server);
         else
-            GrantTo(server, next);
+            GrantSlotTo(server, next);
     }
 
-    private static void GrantTo(LoopServer server, QueueTicket ticket)
+    private static void GrantSlotTo(LoopServer server, QueueTicket ticket)
     {
         ticket.Cancel();
         ticket.Exchange.OnSlotGranted(server);
@@ -251,7 +251,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     // Moves the waiters of a removed server to the backend's queue.
-    private void Redistribute(LoopServer removed)
+    private void RequeueWaiters(LoopServer removed)
     {
         while (removed.Queue.First is { } ticket)
         {
@@ -265,13 +265,13 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         foreach (var server in _pool)
         {
             while (server.Queue.First is { } ticket && server.TryAcquireSlot())
-                GrantTo(server, ticket);
+                GrantSlotTo(server, ticket);
         }
 
         while (_backendQueue!.First is { } ticket
             && (TryAcquireSlot(ticket.Exchange.Hash, null, null, out _) ?? TryAcquireAnySlot()) is { } server)
         {
-            GrantTo(server, ticket);
+            GrantSlotTo(server, ticket);
         }
     }
 

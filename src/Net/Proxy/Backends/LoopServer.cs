@@ -17,7 +17,7 @@ internal sealed class LoopServer
         (Backend, Name, Load, Counters) = (backend, name, load, counters);
         Queue = new WaitQueue(load.Waiting, loop);
         Idle = new IdleConnectionPool(backend);
-        GrantSlotCallback = _ => Backend.Grant(this);
+        GrantSlotCallback = _ => Backend.GrantSlot(this);
     }
 
     public LoopBackend Backend { get; }
@@ -83,7 +83,7 @@ internal sealed class LoopServer
     public bool HasFreeSlot => Load.Open < MaxConnections;
 
     /// <summary>The TLS client configuration; null without TLS.</summary>
-    public TlsPeer? Tls { get; private set; }
+    public TlsClientState? Tls { get; private set; }
 
     /// <param name="tls">Null: without TLS.</param>
     public void Apply(PoolServer settings, TlsConnector? tls)
@@ -92,7 +92,7 @@ internal sealed class LoopServer
         var protocolChanged = tls != Tls?.Connector || settings.Host != former?.Host || UsesHttp2 != Backend.Settings.Http.UsesHttp2;
         UsesHttp2 = Backend.Settings.Http.UsesHttp2;
         if (protocolChanged)
-            Tls = tls is null ? null : new TlsPeer(tls, settings.HostName);
+            Tls = tls is null ? null : new TlsClientState(tls, settings.HostName);
         if (former is not null && (protocolChanged || !former.Endpoint.Equals(settings.Endpoint) || former.SendProxy != settings.SendProxy))
         {
             Generation++;

@@ -35,7 +35,8 @@ internal enum ConnectResult
 /// runs over a stream for one exchange. Reused for successive connections.
 /// </summary>
 /// <param name="index">The index in <see cref="EventLoop.ServerConnections"/>.</param>
-internal sealed class ServerConnection(EventLoop loop, int index) : Connection(loop, EventLoop.Token(TokenKind.Server, index)), IStreamOwner
+internal sealed class ServerConnection(EventLoop loop, int index)
+    : Connection(loop, EventLoop.CreateToken(TokenKind.Server, index)), IStreamOwner
 {
     private LoopServer? _server;
     private Exchange? _user;
@@ -104,7 +105,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
             0 or Errno.InProgress => TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources,
             // The kernel may return either error (connect(2)). HAProxy reports "no free ports".
             Errno.AddressNotAvailable or Errno.Again => ConnectResult.NoPort,
-            var error => Errno.IsShortage(error) ? ConnectResult.NoResources : ConnectResult.Refused,
+            var error => Errno.IsOutOfResources(error) ? ConnectResult.NoResources : ConnectResult.Refused,
         };
     }
 
@@ -173,10 +174,10 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     }
 
     private bool TakeSocketError(EpollEvents events) =>
-        (events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 && Sockets.TakeError(Fd) != 0;
+        (events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 && Sockets.GetAndClearError(Fd) != 0;
 
     /// <summary>Starts or continues the TLS handshake.</summary>
-    private ConnectResult ContinueHandshake(TlsPeer peer)
+    private ConnectResult ContinueHandshake(TlsClientState peer)
     {
         if (!_isHandshaking && !ConnectTls(peer))
             return ConnectResult.NoResources;
@@ -217,7 +218,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
     }
 
     /// <summary>Keeps the connection for its client's next request. Returns false if it is not reusable.</summary>
-    public bool TryKeep() => _isKept = CanReuse;
+    public bool TryKeepForClient() => _isKept = CanReuse;
 
     /// <summary>Returns the connection to the idle pool if it is reusable, and closes it otherwise.</summary>
     public void Release()
@@ -272,7 +273,7 @@ internal sealed class ServerConnection(EventLoop loop, int index) : Connection(l
         if (isQuiet)
             return;
         if (_user is not null)
-            _user.Reuse!.ClosePrivate();
+            _user.Reuse!.ClosePrivateConnection();
         else
             Close();
     }

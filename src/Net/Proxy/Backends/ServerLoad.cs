@@ -67,7 +67,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// </summary>
     public bool TryAcquire(int max)
     {
-        var open = max == NoLimit ? Interlocked.Increment(ref _open) : IncrementBelow(max);
+        var open = max == NoLimit ? Interlocked.Increment(ref _open) : IncrementIfBelow(max);
         // Two loops may overwrite each other's peak. It is only informational, and off by at most one.
         if (open > _peak)
         {
@@ -82,7 +82,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public void Release() => Interlocked.Decrement(ref _open);
 
     // Returns the new count, or 0 if there is no free slot.
-    private long IncrementBelow(int max)
+    private long IncrementIfBelow(int max)
     {
         var open = Volatile.Read(ref _open);
         while (open < max)

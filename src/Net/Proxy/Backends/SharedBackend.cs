@@ -43,7 +43,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _tls = pool.Tls is null ? null : new TlsConnector(pool.Name, pool.Tls);
         // Rebuilt only on a change, because compiling regular expressions is slow.
         if (!ReferenceEquals(pool.Http, _http.Settings))
-            _http = (pool.Http, [.. loops.Select(loop => HttpStage.Of(pool.Http, loop))]);
+            _http = (pool.Http, [.. loops.Select(loop => HttpStage.Create(pool.Http, loop))]);
         ImmutableArray<PlannedServer> servers =
         [
             .. pool.Servers.Select(server => PlanServer(server, stick, false)),
@@ -75,13 +75,13 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     }
 
     /// <summary>Samples the rates. Called once a second.</summary>
-    public void Sample()
+    public void SampleRates()
     {
         if (!Volatile.Read(ref _wasUsed.Value))
             return;
         long total = 0;
         foreach (var server in _sortedServers)
-            total += server.Sample();
+            total += server.SampleRate();
 
         _rate.Sample(total);
     }
@@ -97,20 +97,20 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     }
 
     /// <summary>Returns the current counters, with servers sorted by name.</summary>
-    public BackendCounters Read() => new(name, _waiting.Count)
+    public BackendCounters ReadCounters() => new(name, _waiting.Count)
     {
         Servers = ReadServers(),
         MostWaiting = _waiting.Peak,
         Rate = _rate.Current,
         MostRate = _rate.Peak,
-        Exchanges = ExchangeCounters.Of(_cells, 0),
+        Exchanges = ExchangeCounters.FromCells(_cells, 0),
     };
 
     private ImmutableArray<ServerCounters> ReadServers()
     {
         if (!Volatile.Read(ref _wasUsed.Value) && _cachedCounters.Length == _sortedServers.Length)
             return _cachedCounters;
-        return _cachedCounters = [.. _sortedServers.Select(server => server.Read())];
+        return _cachedCounters = [.. _sortedServers.Select(server => server.ReadCounters())];
     }
 
     private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>

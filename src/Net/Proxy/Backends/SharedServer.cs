@@ -37,7 +37,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
 
     /// <summary>Samples the rate. Called once a second.</summary>
     /// <returns>The total number of sessions.</returns>
-    public long Sample()
+    public long SampleRate()
     {
         if (!Load.WasUsed)
             return 0;
@@ -58,7 +58,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
     /// Returns the current counters. For a server that this node has never used, as is typical with thousands of servers, it returns a
     /// cached object.
     /// </summary>
-    public ServerCounters Read()
+    public ServerCounters ReadCounters()
     {
         if (!Load.WasUsed)
             return _unused ??= new ServerCounters(backend, server, 0, 0, 0, 0, 0);
@@ -73,7 +73,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
             Cells.Sum(ServerCounter.BytesIn),
             Cells.Sum(ServerCounter.BytesOut))
         {
-            Exchanges = ExchangeCounters.Of(Cells, ServerCounter.Exchange),
+            Exchanges = ExchangeCounters.FromCells(Cells, ServerCounter.Exchange),
             MostWaiting = Load.Waiting.Peak,
             Rate = _rate.Current,
             MostRate = _rate.Peak,

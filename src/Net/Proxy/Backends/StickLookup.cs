@@ -48,6 +48,6 @@ internal sealed class StickLookup
         if (_length == 0 || (!_needsRefresh && ReferenceEquals(Server, server)))
             return;
         (_needsRefresh, Server) = (false, server);
-        server.Backend.Bind(_key.AsSpan(0, _length), server);
+        server.Backend.StoreStickEntry(_key.AsSpan(0, _length), server);
     }
 }

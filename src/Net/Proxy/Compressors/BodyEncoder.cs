@@ -51,7 +51,7 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
             var content = room[(end + ChunkHead)..^ChunkTail];
             var length = _coding == ContentCoding.Gzip
                 ? WriteGzip(bytes, count, content, isEnd)
-                : loop.Messages.Compressors.Brotli(new ReadOnlySpan<byte>(bytes, count), content, _isFirst, isEnd);
+                : loop.Messages.Compressors.CompressBrotli(new ReadOnlySpan<byte>(bytes, count), content, _isFirst, isEnd);
             _isFirst = false;
             if (length > 0)
             {

@@ -20,7 +20,7 @@ internal sealed class Compression
         (_codings, _types) = (codings, [.. types.Select(Encoding.ASCII.GetBytes)]);
 
     /// <summary>Returns null if compression is off, so that it costs nothing.</summary>
-    public static Compression? Of(CompressionSettings settings)
+    public static Compression? Create(CompressionSettings settings)
     {
         var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
         return codings.IsEmpty ? null : new Compression(codings, settings.Types);
@@ -38,7 +38,7 @@ internal sealed class Compression
             foreach (ref readonly var field in head.Fields)
             {
                 if (MessageHead.IsNamed(bytes, field, "accept-encoding"u8))
-                    quality = Math.Max(quality, QualityOf(NameOf(coding), head.Value(bytes, field)));
+                    quality = Math.Max(quality, QualityOf(NameOf(coding), head.GetValue(bytes, field)));
             }
 
             if (quality > best)
@@ -65,11 +65,11 @@ internal sealed class Compression
         {
             if (field.Removed)
                 continue;
-            var value = head.Value(bytes, field);
+            var value = head.GetValue(bytes, field);
             // Compression turns the ETag into a weak one, which is possible only for a single, quoted tag.
             if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || IsWeak(value))))
                 return false;
-            if (!Allows(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
+            if (!AllowsCompression(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
                 return false;
         }
 
@@ -80,8 +80,11 @@ internal sealed class Compression
                 continue;
             var value = HeadSyntax.Trim(line[(colon + 1)..]);
             // An ETag set by a rule is sent unchanged, so it must be weak: compressed and plain content must not share a strong ETag.
-            if ((Ascii.EqualsIgnoreCase(line[..colon], "etag"u8) && !IsWeak(value)) || !Allows(line[..colon], value, ref hasType))
+            if ((Ascii.EqualsIgnoreCase(line[..colon], "etag"u8) && !IsWeak(value))
+                || !AllowsCompression(line[..colon], value, ref hasType))
+            {
                 return false;
+            }
         }
 
         return hasType || _types.Length == 0;
@@ -90,15 +93,15 @@ internal sealed class Compression
     /// <summary>Writes the headers of a compressed response and drops those that no longer apply.</summary>
     public static void WriteHeaders(scoped ref HeadWriter writer, ContentCoding coding, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        head.Drop(FieldName.ContentLength);
-        head.Drop(FieldName.TransferEncoding);
+        head.DropFields(FieldName.ContentLength);
+        head.DropFields(FieldName.TransferEncoding);
         foreach (ref var field in head.Fields)
         {
-            if (field.Removed || !MessageHead.IsNamed(bytes, field, "etag"u8) || head.Value(bytes, field)[0] != '"')
+            if (field.Removed || !MessageHead.IsNamed(bytes, field, "etag"u8) || head.GetValue(bytes, field)[0] != '"')
                 continue;
             field.Dropped = true;
             writer.Add("ETag: W/"u8);
-            writer.Add(head.Value(bytes, field));
+            writer.Add(head.GetValue(bytes, field));
             writer.Add("\r\n"u8);
         }
 
@@ -109,10 +112,10 @@ internal sealed class Compression
     private static bool IsWeak(ReadOnlySpan<byte> tag) => tag.StartsWith("W/\""u8);
 
     /// <summary>Returns false if this header rules out compression.</summary>
-    private bool Allows(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ref bool hasType)
+    private bool AllowsCompression(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ref bool hasType)
     {
         if (Ascii.EqualsIgnoreCase(name, "cache-control"u8))
-            return !Contains(value, "no-transform"u8);
+            return !ContainsToken(value, "no-transform"u8);
         if (!Ascii.EqualsIgnoreCase(name, "content-type"u8))
             return !Ascii.EqualsIgnoreCase(name, "content-encoding"u8);
         hasType = true;
@@ -160,7 +163,7 @@ internal sealed class Compression
     private static bool StartsWithIgnoreCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> start) =>
         text.Length >= start.Length && Ascii.EqualsIgnoreCase(text[..start.Length], start);
 
-    private static bool Contains(ReadOnlySpan<byte> list, ReadOnlySpan<byte> word)
+    private static bool ContainsToken(ReadOnlySpan<byte> list, ReadOnlySpan<byte> word)
     {
         while (HeadSyntax.TryReadElement(ref list, out var element))
         {

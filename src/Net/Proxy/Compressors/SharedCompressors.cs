@@ -34,11 +34,11 @@ internal sealed unsafe class SharedCompressors : IDisposable
         if (isFirst || _windowOwner != owner)
             _deflate.Reset();
         _windowOwner = owner;
-        return _deflate.Write(bytes, count, into, isLast);
+        return _deflate.Compress(bytes, count, into, isLast);
     }
 
     /// <summary>Writes brotli meta-blocks, with the stream header before the first part and the end marker after the last.</summary>
-    public int Brotli(ReadOnlySpan<byte> bytes, Span<byte> into, bool isFirst, bool isLast)
+    public int CompressBrotli(ReadOnlySpan<byte> bytes, Span<byte> into, bool isFirst, bool isLast)
     {
         if (_brotliHeader is null)
         {

@@ -10,7 +10,7 @@ internal static class StreamingContent
     public static bool IsGrpc(MessageHead head, ReadOnlySpan<byte> bytes) => HasContentType(head, bytes, "application/grpc"u8);
 
     /// <summary>True for a gRPC response or server-sent events.</summary>
-    public static bool IsStream(ResponseHead head, ReadOnlySpan<byte> bytes) =>
+    public static bool IsStreamingResponse(ResponseHead head, ReadOnlySpan<byte> bytes) =>
         IsGrpc(head, bytes) || HasContentType(head, bytes, "text/event-stream"u8);
 
     private static bool HasContentType(MessageHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> prefix)
@@ -18,7 +18,7 @@ internal static class StreamingContent
         foreach (ref readonly var field in head.Fields)
         {
             if (MessageHead.IsNamed(bytes, field, "content-type"u8))
-                return field.ValueLength >= prefix.Length && Ascii.EqualsIgnoreCase(head.Value(bytes, field)[..prefix.Length], prefix);
+                return field.ValueLength >= prefix.Length && Ascii.EqualsIgnoreCase(head.GetValue(bytes, field)[..prefix.Length], prefix);
         }
 
         return false;

@@ -8,7 +8,7 @@ internal struct RequestExcerpt
 {
     private const int MaxLength = 95;
 
-    private Bytes _bytes;
+    private InlineBuffer _bytes;
     private byte _length;
 
     public void Set(ReadOnlySpan<byte> line)
@@ -26,7 +26,7 @@ internal struct RequestExcerpt
     }
 
     [InlineArray(MaxLength)]
-    private struct Bytes
+    private struct InlineBuffer
     {
         private byte _first;
     }

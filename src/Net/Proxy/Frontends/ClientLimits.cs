@@ -43,10 +43,10 @@ internal sealed class ClientLimits
             var limit = _limits[i];
             if (!limit.IsForConnections || !limit.Applies(new MessageView(default, null!, null, 0, session, null)))
                 continue;
-            var source = LimitSource.Of(client.AddressBytes, limit.Settings.Key);
+            var source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
             if (limit.Settings.Count == LimitCount.Connections)
                 limit.Table.Count(source, now, 1);
-            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryEnter(source))
+            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
                 entered |= 1u << i;
             if (!decision.Blocks && limit.Table.IsExceeded(source, now) && !_guard.IsAllowed(client.AddressBytes))
                 decision = limit.Refuse(source, now);
@@ -61,7 +61,7 @@ internal sealed class ClientLimits
         for (var i = 0; entered != 0; i++, entered >>= 1)
         {
             if ((entered & 1) != 0)
-                _limits[i].Table.Leave(LimitSource.Of(client.AddressBytes, _limits[i].Table.Settings.Key));
+                _limits[i].Table.RemoveConnection(LimitSource.FromAddress(client.AddressBytes, _limits[i].Table.Settings.Key));
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ClientLimits
             if (!limit.IsForRequests || !limit.Applies(new MessageView(bytes, head, head, 0, session, null)))
                 continue;
             if (limit.Settings.Key.On == StickKey.Source)
-                source = LimitSource.Of(client.AddressBytes, limit.Settings.Key);
+                source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
             else if (!LimitSource.TryRead(head, bytes, limit.Table.Key, out source))
                 continue;
             if (limit.Settings.Count == LimitCount.Requests)
@@ -108,7 +108,7 @@ internal sealed class ClientLimits
         foreach (var limit in _limits)
         {
             if (limit.Settings.Count == kind)
-                limit.Table.Count(LimitSource.Of(client.AddressBytes, limit.Settings.Key), now, amount);
+                limit.Table.Count(LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key), now, amount);
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class ClientLimits
         public Limit(LimitTable table, bool isHttp, EventLoop loop)
         {
             (Table, Settings) = (table, table.Settings);
-            _when = Settings.When is null ? null : CompiledCondition.Of(Settings.When, loop);
+            _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop);
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
             IsForConnections = !IsForRequests

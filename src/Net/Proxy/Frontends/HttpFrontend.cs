@@ -18,12 +18,12 @@ internal sealed class HttpFrontend : HttpStage
     {
         Settings = settings;
         RequestIdHeader = Encoding.ASCII.GetBytes(settings.RequestIdHeader);
-        Reserved = ReservedHeaders.Of(settings.Rules.SelectMany(rule => rule.IdentityHeaders())
+        Reserved = ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders())
             .Concat(settings.SharedIdentityHeaders)
             .Append(settings.RequestIdHeader)
             .Where(name => name.Length > 0));
         MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
-        MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Of(settings.MonitorFail, loop);
+        MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop);
         RequestCaptures = new HeaderCaptures(settings.RequestCaptures);
         ResponseCaptures = new HeaderCaptures(settings.ResponseCaptures);
     }
@@ -52,6 +52,6 @@ internal sealed class HttpFrontend : HttpStage
     /// Returns the complete error response, preferring the backend's. Empty means that the connection closes without a response.
     /// </summary>
     /// <param name="backend">The backend selected for the request, or null.</param>
-    public ReadOnlySpan<byte> ErrorPage(int status, LoopBackend? backend) =>
-        backend?.Http is { } own && own.Errors.HasFile(status) ? own.Errors.Of(status) : Errors.Of(status);
+    public ReadOnlySpan<byte> GetErrorPage(int status, LoopBackend? backend) =>
+        backend?.Http is { } own && own.Errors.HasFile(status) ? own.Errors.Get(status) : Errors.Get(status);
 }

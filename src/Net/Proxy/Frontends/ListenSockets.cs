@@ -19,7 +19,7 @@ internal static class ListenSockets
     {
         var name = new SocketName(endpoint);
         var sockets = new List<int>(loops);
-        var errno = isOwn ? 0 : Probe(name);
+        var errno = isOwn ? 0 : CheckPortIsFree(name);
         while (errno == 0 && sockets.Count < loops)
         {
             errno = TryOpen(name, shared: true, listens: true, out var socket);
@@ -37,7 +37,7 @@ internal static class ListenSockets
             return [.. sockets];
         foreach (var socket in sockets)
             _ = FileDescriptor.Close(socket);
-        throw new ListenException($"ha.frontends.{frontend.Name}.bind = {Text(endpoint)}: {Reason(errno)}", errno);
+        throw new ListenException($"ha.frontends.{frontend.Name}.bind = {FormatEndpoint(endpoint)}: {DescribeErrno(errno)}", errno);
     }
 
     /// <summary>Applies the socket options that a reload may change.</summary>
@@ -51,7 +51,7 @@ internal static class ListenSockets
     /// Checks that the port is free by binding without SO_REUSEPORT. With that option, the proxy could share the port with another process
     /// of the same user and take half of its connections. The check also fails if the proxy itself already listens on the port.
     /// </summary>
-    private static int Probe(in SocketName name)
+    private static int CheckPortIsFree(in SocketName name)
     {
         var errno = TryOpen(name, shared: false, listens: false, out var probe);
         if (errno == 0)
@@ -72,10 +72,10 @@ internal static class ListenSockets
         return errno;
     }
 
-    private static string Text(IPEndPoint endpoint) =>
+    private static string FormatEndpoint(IPEndPoint endpoint) =>
         endpoint.Address.Equals(IPAddress.Any) ? $"*:{endpoint.Port}" : endpoint.ToString();
 
-    private static string Reason(int errno) => errno switch
+    private static string DescribeErrno(int errno) => errno switch
     {
         Errno.AddressInUse => "the port is in use (another program listens on it)",
         Errno.AccessDenied or Errno.NotPermitted =>

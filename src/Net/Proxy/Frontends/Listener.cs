@@ -58,7 +58,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
                 if (error == Errno.Again)
                     return;
                 // Any other error concerns only the next queued connection, which has been removed (accept(2), error handling).
-                if (Errno.IsShortage(error))
+                if (Errno.IsOutOfResources(error))
                     PauseForResources(FrontendCounter.AcceptPauses);
                 continue;
             }
@@ -86,10 +86,10 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     public void MoveTo(LoopFrontend next)
     {
         frontend = next;
-        ResumeAtLimit();
+        ResumeIfPausedAtLimit();
     }
 
-    public void ResumeAtLimit()
+    public void ResumeIfPausedAtLimit()
     {
         if (_atLimit)
             Expire();

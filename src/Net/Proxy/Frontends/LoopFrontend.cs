@@ -31,16 +31,16 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public bool IsClosed => Listeners.Count == 0;
 
     // The timeouts in milliseconds.
-    public long ConnectTimeout => Milliseconds(Settings.Timeouts.Connect);
-    public long ClientTimeout => Milliseconds(Settings.Timeouts.Client);
-    public long ServerTimeout => Milliseconds(Settings.Timeouts.Server);
+    public long ConnectTimeout => ToMilliseconds(Settings.Timeouts.Connect);
+    public long ClientTimeout => ToMilliseconds(Settings.Timeouts.Client);
+    public long ServerTimeout => ToMilliseconds(Settings.Timeouts.Server);
 
     /// <summary>0 if no separate tunnel timeout is configured.</summary>
-    public long TunnelTimeout => Milliseconds(Settings.Timeouts.Tunnel);
+    public long TunnelTimeout => ToMilliseconds(Settings.Timeouts.Tunnel);
 
-    public long GreetingDelay => Milliseconds(Settings.GreetingDelay);
+    public long GreetingDelay => ToMilliseconds(Settings.GreetingDelay);
 
-    public long InspectTimeout => Milliseconds(Settings.InspectTimeout);
+    public long InspectTimeout => ToMilliseconds(Settings.InspectTimeout);
 
     /// <summary>The compiled HTTP settings; null in mode tcp.</summary>
     public HttpFrontend? Http { get; private set; }
@@ -74,11 +74,11 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public void Apply(
         FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
     {
-        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backend(settings.Backend), tls, http, rules, limits);
+        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.GetBackend(settings.Backend), tls, http, rules, limits);
         ServerNames = settings.ServerNames.IsEmpty
             ? null
-            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backend(rule.Backend)))]);
-        Format = LogFormat.Of(settings.LogFormat, isHttp: http is not null);
+            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.GetBackend(rule.Backend)))]);
+        Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
     }
 
     /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
@@ -100,11 +100,11 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         {
             if (outcome == SessionOutcome.NoServer)
                 backend.Counters.Add(ExchangeCounter.NoServer, 1);
-            Count(backend.Counters, 0, exchange, outcome, loop.Now);
+            CountExchange(backend.Counters, 0, exchange, outcome, loop.Now);
         }
 
         if (exchange.Server is { } server)
-            Count(server.Counters, ServerCounter.Exchange, exchange, outcome, loop.Now);
+            CountExchange(server.Counters, ServerCounter.Exchange, exchange, outcome, loop.Now);
         // A client that is rejected repeatedly must not fill the log.
         if (IsLogging
             && exchange.Session.LimitDecision is not { Blocks: true, ShouldLog: false }
@@ -151,7 +151,7 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         new(name, exchange.Backend?.Name ?? "", exchange.Server?.Name ?? "", status, outcome, isDenied);
 
     /// <summary>Counts the end of a request in mode http.</summary>
-    /// <param name="statusClass">See <see cref="ExchangeCounter.ClassOf"/>.</param>
+    /// <param name="statusClass">See <see cref="ExchangeCounter.StatusClassOf"/>.</param>
     public void CountRequest(int statusClass, SessionOutcome outcome, bool isIntercepted, bool denied)
     {
         counters.Add(FrontendCounter.Requests, 1);
@@ -171,17 +171,17 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         counters.Add(FrontendCounter.Ended, 1);
         counters.Add(FrontendCounter.Outcome + (int)outcome, 1);
         foreach (var listener in Listeners)
-            listener.ResumeAtLimit();
+            listener.ResumeIfPausedAtLimit();
     }
 
-    private static long Milliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
+    private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 
-    private static void Count(CounterCell cell, int first, Exchange exchange, SessionOutcome outcome, long now)
+    private static void CountExchange(CounterCell cell, int first, Exchange exchange, SessionOutcome outcome, long now)
     {
         var accepted = exchange.Session.Accepted;
         var waited = SessionRecord.Elapsed(accepted, exchange.Search.Assigned);
         var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
-        ExchangeCounter.AddEnd(cell, first, outcome);
+        ExchangeCounter.CountOutcome(cell, first, outcome);
         ExchangeCounter.AddTimes(cell, first, waited, connect, 0, SessionRecord.Elapsed(accepted, now));
     }
 }

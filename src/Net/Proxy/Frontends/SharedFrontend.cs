@@ -32,7 +32,7 @@ internal sealed class SharedFrontend
     public Dictionary<IPEndPoint, int[]> Binds { get; } = [];
 
     /// <summary>Samples the rates and checks the accept queues. Called once a second.</summary>
-    public void Sample()
+    public void SampleRates()
     {
         foreach (var socket in Binds.Values.SelectMany(sockets => sockets))
         {
@@ -52,7 +52,7 @@ internal sealed class SharedFrontend
         _requestRate.ResetPeak();
     }
 
-    public FrontendCounters Read(string name)
+    public FrontendCounters ReadCounters(string name)
     {
         // Read the count of ended sessions before the count of started ones, so that their difference is never negative.
         var ended = Sum(FrontendCounter.Ended);

@@ -115,7 +115,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         Loop.Streams.Violations.Add(isServer: false, _owner.Frontend.Name, violation, _owner.Endpoints.Source, CurrentFrame);
     }
 
-    protected override void OnWritingHead(Http2Stream stream) => _resets.Earn(1);
+    protected override void OnWritingHead(Http2Stream stream) => _resets.EarnTokens(1);
 
     // REFUSED_STREAM and STREAM_CLOSED count less towards the flood limit, because the request reaches no server and the client may be
     // innocent. It may exceed the stream limit before it has received SETTINGS, and its frames may have been in flight when the stream was

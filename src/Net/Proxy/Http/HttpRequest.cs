@@ -124,14 +124,14 @@ internal sealed unsafe class HttpRequest(Session session)
         if (!variables.TryCopyTo(buffer[_initialLength..]))
             return 431;
         _variablesLength = variables.Length;
-        StoreExcess();
+        StorePipelinedInput();
         AwaitsContinue = !Body.IsAllRead && available == head.Length && head.TryFind(FieldName.Expect, out _);
         return 0;
     }
 
     /// <summary>Serializes a request to a login service in place of the client's, whose body stays unread.</summary>
     /// <returns>0 on success, otherwise the error status for the client.</returns>
-    public int SerializeLogin(LoginService service, scoped in MessageView request, FieldLines added)
+    public int SerializeAuthRequest(ForwardAuthService service, scoped in MessageView request, FieldLines added)
     {
         (_isLogin, Upgrades, IsGrpc, Coding, CookieServer) = (true, false, false, ContentCoding.None, null);
         var writer = new HeadWriter(
@@ -150,7 +150,7 @@ internal sealed unsafe class HttpRequest(Session session)
         exchange.CountBytes(moved, 0);
         AwaitsContinue &= moved == 0;
         if (Body.ExcessLength > 0)
-            StoreExcess();
+            StorePipelinedInput();
         if (state == PumpState.Yielded)
             session.ScheduleResume();
         return state;
@@ -171,7 +171,7 @@ internal sealed unsafe class HttpRequest(Session session)
     }
 
     /// <summary>Stores the bytes after the body, which are pipelined requests.</summary>
-    public void StoreExcess() => Unread.Store(Body.ExcessStart - LoopMemory.BufferMargin, Body.ExcessLength, isUnread: true);
+    public void StorePipelinedInput() => Unread.Store(Body.ExcessStart - LoopMemory.BufferMargin, Body.ExcessLength, isUnread: true);
 
     /// <summary>Releases the data that was kept for resending the request.</summary>
     public void ReleaseBuffers()
@@ -201,7 +201,7 @@ internal sealed unsafe class HttpRequest(Session session)
     {
         if (!head.RequestsUpgrade || head.IsHttp10 || head.Body != BodyKind.None || !head.TryFind(FieldName.Upgrade, out var field))
             return false;
-        var list = head.Value(bytes, head.Fields[field]);
+        var list = head.GetValue(bytes, head.Fields[field]);
         while (HeadSyntax.TryReadElement(ref list, out var protocol))
         {
             if (protocol.Length >= 2 && (protocol[0] | 0x20) == 'h' && protocol[1] == '2')
@@ -234,21 +234,21 @@ internal sealed unsafe class HttpRequest(Session session)
         writer.Add(hasHost ? " HTTP/1.1\r\n"u8 : " HTTP/1.0\r\n"u8);
         if (head.IsAbsolute)
         {
-            head.Drop(FieldName.Host);
+            head.DropFields(FieldName.Host);
             if (!setsHost)
                 writer.AddField("Host"u8, head.Authority(bytes));
         }
 
         CookieServer = backend.Cookie?.ProcessRequest(head, bytes, backend, ref writer, ref record);
         if (!Upgrades)
-            head.Drop(FieldName.Upgrade);
+            head.DropFields(FieldName.Upgrade);
         // RFC 9110 section 10.1.1: Expect is ignored in HTTP/1.0.
         if (IsHttp10)
-            head.Drop(FieldName.Expect);
+            head.DropFields(FieldName.Expect);
         var backendHttp = backend.Settings.Http;
         var addsForwardedProto = http.ForwardedFor ? http.ForwardedProto : backendHttp is { ForwardedFor: true, ForwardedProto: true };
         if (addsForwardedProto)
-            head.Drop(FieldName.XForwardedProto);
+            head.DropFields(FieldName.XForwardedProto);
         writer.AddFields(bytes, head);
         if (Upgrades)
             writer.Add("Connection: upgrade\r\n"u8);
@@ -257,7 +257,7 @@ internal sealed unsafe class HttpRequest(Session session)
         var addsForwardedFor = http.ForwardedFor || backendHttp.ForwardedFor;
         var addsForwarded = http.Forwarded || backendHttp.Forwarded;
         if (addsForwardedFor || addsForwarded)
-            AddForwarded(ref writer, addsForwardedFor, addsForwardedProto && changes is not { SetsProtocol: true }, addsForwarded);
+            AddForwardedHeaders(ref writer, addsForwardedFor, addsForwardedProto && changes is not { SetsProtocol: true }, addsForwarded);
         if (frontend.RequestIdHeader.Length > 0 && changes?.Headers.Contains(frontend.RequestIdHeader) != true)
             writer.AddField(frontend.RequestIdHeader, record.Id.Format(stackalloc byte[RequestId.Length]));
         if (changes is not null)
@@ -265,7 +265,7 @@ internal sealed unsafe class HttpRequest(Session session)
         writer.Add("\r\n"u8);
     }
 
-    private void AddForwarded(scoped ref HeadWriter writer, bool addsForwardedFor, bool addsForwardedProto, bool addsForwarded)
+    private void AddForwardedHeaders(scoped ref HeadWriter writer, bool addsForwardedFor, bool addsForwardedProto, bool addsForwarded)
     {
         Span<byte> text = stackalloc byte[AddressText.MaxLength];
         var address = session.Endpoints.Source.AddressBytes;

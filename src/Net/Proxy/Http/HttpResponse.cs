@@ -113,7 +113,7 @@ internal sealed unsafe class HttpResponse(Session session)
             {
                 _pending.Clear();
                 if (transaction.Authentication is { AwaitedLogin: not null } authentication && head.Status is >= 200 and < 300)
-                    return AcceptLogin(authentication, server, head, bytes);
+                    return AcceptAuthResponse(authentication, server, head, bytes);
                 if (head.Status >= 400 && server.Server.Backend.Settings.Http.RetryStatuses.Contains(head.Status) && transaction.CanRetry)
                 {
                     server.Server.RecordResponse(head.Status);
@@ -179,10 +179,10 @@ internal sealed unsafe class HttpResponse(Session session)
         _file = default;
     }
 
-    private ResponseState AcceptLogin(
+    private ResponseState AcceptAuthResponse(
         RequestAuthentication authentication, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        if (!authentication.TryGrantLogin(head, bytes))
+        if (!authentication.TryStoreAuthResponse(head, bytes))
             return ReportBadResponse(server, "the headers of the login service do not fit their buffer");
         server.Server.RecordResponse(head.Status);
         // Discard the response body. If it did not arrive with the head, close the connection, which is quicker than waiting for the rest.
@@ -227,15 +227,15 @@ internal sealed unsafe class HttpResponse(Session session)
         if (!request.Body.IsAllRead || head.Body == BodyKind.UntilClose || decodes || !transaction.AllowsKeepAlive)
             transaction.ClientKeepAlive = false;
         transaction.Accounting.OnResponse(head, bytes);
-        IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStream(head, bytes);
+        IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
         ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !server.Server.Backend.Settings.Http.ServerClose;
         if (UsesConnectionAuth(head, bytes))
             server.PinToClient();
         // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
         if (request.IsHttp10)
-            head.Drop(FieldName.TransferEncoding);
+            head.DropFields(FieldName.TransferEncoding);
         if (!AdvertisesUpgrade(head))
-            head.Drop(FieldName.Upgrade);
+            head.DropFields(FieldName.Upgrade);
 
         var compression = request.Coding == ContentCoding.None
             ? null
@@ -285,8 +285,8 @@ internal sealed unsafe class HttpResponse(Session session)
     {
         MessageChanges? changes = null;
         if (transaction.Server!.Server.Backend.Http is { } backend)
-            Apply(backend.ResponseRules, ref changes, transaction.Request, head, bytes);
-        Apply(transaction.Http.ResponseRules, ref changes, transaction.Request, head, bytes);
+            ApplyRuleSet(backend.ResponseRules, ref changes, transaction.Request, head, bytes);
+        ApplyRuleSet(transaction.Http.ResponseRules, ref changes, transaction.Request, head, bytes);
         return changes;
     }
 
@@ -318,7 +318,7 @@ internal sealed unsafe class HttpResponse(Session session)
         return !writer.Overflowed && changes is not { Failed: true };
     }
 
-    private void Apply(RuleSet rules, ref MessageChanges? changes, HttpRequest request, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private void ApplyRuleSet(RuleSet rules, ref MessageChanges? changes, HttpRequest request, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         if (rules.IsEmpty)
             return;
@@ -340,7 +340,7 @@ internal sealed unsafe class HttpResponse(Session session)
         {
             if (!MessageHead.IsNamed(bytes, field, "www-authenticate"u8) && !MessageHead.IsNamed(bytes, field, "proxy-authenticate"u8))
                 continue;
-            var list = head.Value(bytes, field);
+            var list = head.GetValue(bytes, field);
             while (HeadSyntax.TryReadElement(ref list, out var scheme))
             {
                 if (IsScheme(scheme, "ntlm"u8) || IsScheme(scheme, "negotiate"u8))

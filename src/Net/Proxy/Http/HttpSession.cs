@@ -57,7 +57,7 @@ internal class HttpSession : Session
 
     /// <param name="index">The index in <see cref="EventLoop.HttpSessions"/>.</param>
     public HttpSession(EventLoop loop, int index)
-        : this(new Connection(loop, EventLoop.Token(TokenKind.HttpClient, index)))
+        : this(new Connection(loop, EventLoop.CreateToken(TokenKind.HttpClient, index)))
     {
     }
 
@@ -167,7 +167,7 @@ internal class HttpSession : Session
                 _transaction.OnTimeout();
                 break;
             case Phase.Tunnel:
-                EndWith(_tunnel!.OnTimeout());
+                EndIfFinished(_tunnel!.OnTimeout());
                 break;
             case Phase.Streams:
                 if (_streams!.OnTimeout() is not { } outcome)
@@ -202,7 +202,7 @@ internal class HttpSession : Session
             {
                 Phase.Idle => ReadRequest(),
                 Phase.Transaction => ProcessTransaction(),
-                Phase.Tunnel => EndWith(_tunnel!.Process()),
+                Phase.Tunnel => EndIfFinished(_tunnel!.Process()),
                 Phase.Streams => ProcessHttp2(),
                 Phase.Lingering => Linger(),
                 _ => false,
@@ -240,7 +240,7 @@ internal class HttpSession : Session
             if (error == HeadError.None)
                 RequestRouting.Route(_transaction, this, available, isFirst: ++_requests == 1 && !Client.IsStream);
             else
-                _transaction.Fail(error.Status(), SessionOutcome.BadRequest);
+                _transaction.Fail(error.ToStatusCode(), SessionOutcome.BadRequest);
             return true;
         }
 
@@ -273,7 +273,7 @@ internal class HttpSession : Session
     /// </summary>
     private bool TryAdmitAndStartTls()
     {
-        EndWith(
+        EndIfFinished(
             !TryAdmit(default)
                 ? SessionOutcome.BadRequest
                 : Frontend.Tls is { } tls && !Client.AcceptTls(tls) ? SessionOutcome.NoResources : null);
@@ -380,14 +380,14 @@ internal class HttpSession : Session
     /// <summary>Discards input from a client that already has its response, until the client closes.</summary>
     private bool Linger()
     {
-        if (Client.Discard())
+        if (Client.DiscardInput())
             End(_outcome, abort: false);
         else if (Client.Readable)
             ScheduleResume();
         return false;
     }
 
-    private bool EndWith(SessionOutcome? outcome)
+    private bool EndIfFinished(SessionOutcome? outcome)
     {
         if (outcome is { } how)
             End(how, abort: how is not (SessionOutcome.ClientClosed or SessionOutcome.ServerClosed));

@@ -234,7 +234,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         Exchange.Release();
         (Server, Outcome, ClientKeepAlive, _hasFailed) = (null, outcome, false, true);
         ReleaseBuffers();
-        var page = Http.ErrorPage(status, Exchange.Backend);
+        var page = Http.GetErrorPage(status, Exchange.Backend);
         if (page.IsEmpty)
         {
             Abort(outcome, abort: false);
@@ -257,7 +257,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             phase = SessionPhase.Data;
         Exchange.Release();
         (Server, _tarpitUntil) = (null, 0);
-        _reuse.ClosePrivate();
+        _reuse.ClosePrivateConnection();
         Accounting.End(outcome, phase);
         Authentication?.Reset();
         Request.Body.Release();
@@ -309,7 +309,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
                 Authentication?.Release();
                 break;
             case ResponseState.Granted:
-                FinishLogin();
+                FinishForwardAuth();
                 break;
             case ResponseState.Retryable:
                 Retry(SessionOutcome.NoServer);
@@ -327,7 +327,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     }
 
     /// <summary>Releases the login service, after which the client's request is routed again.</summary>
-    private void FinishLogin()
+    private void FinishForwardAuth()
     {
         if (Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
             Exchange.Finish(clientKeepAlive: false);

@@ -45,11 +45,11 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         Begin();
         _http = http;
         _headAt = Loop.Now;
-        _excerpt.Set(head.Line(bytes));
+        _excerpt.Set(head.RequestLine(bytes));
         if (!exchange.Session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.RentLogText();
-        _logText.Begin(head.Line(bytes));
+        _logText.Begin(head.RequestLine(bytes));
         if (exchange.Session.Frontend.Format.NeedsDetails)
             _logText.AddDetails(head, bytes);
         if (!http.RequestCaptures.IsEmpty)
@@ -95,7 +95,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
         var total = (int)(Loop.Now - StartedAt);
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
-        var statusClass = ExchangeCounter.ClassOf(_record.Status);
+        var statusClass = ExchangeCounter.StatusClassOf(_record.Status);
         exchange.Session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, isDenied);
         if (FailureRecorder.IsFailure(_record.Status, outcome))
             RecordFailure(outcome, isDenied);
@@ -105,7 +105,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
             backend.Counters.Add(ExchangeCounter.Requests, 1);
             if (outcome == SessionOutcome.NoServer)
                 backend.Counters.Add(ExchangeCounter.NoServer, 1);
-            ExchangeCounter.AddEnd(backend.Counters, 0, outcome);
+            ExchangeCounter.CountOutcome(backend.Counters, 0, outcome);
             ExchangeCounter.AddTimes(backend.Counters, 0, wait, connect, response, total);
         }
 
@@ -115,7 +115,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
             if (_responseAt >= 0)
                 server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Responses + statusClass, 1);
             server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Requests, 1);
-            ExchangeCounter.AddEnd(server.Counters, ServerCounter.Exchange, outcome);
+            ExchangeCounter.CountOutcome(server.Counters, ServerCounter.Exchange, outcome);
             ExchangeCounter.AddTimes(server.Counters, ServerCounter.Exchange, wait, connect, response, total);
         }
 

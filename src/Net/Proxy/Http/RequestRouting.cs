@@ -124,7 +124,7 @@ internal static class RequestRouting
             session.Client.QuickAck();
         transaction.Exchange.CountBytes(head.Length + transaction.Request.Body.TakeByteCount(), 0);
         transaction.AwaitResponse(isRepeatable: head.IsIdempotent && transaction.Request.Body.IsAllRead, isFirst);
-        transaction.Exchange.AcquireServer(HashOf(backend, session, head, bytes), transaction.Request.CookieServer);
+        transaction.Exchange.AcquireServer(ComputeBalanceHash(backend, session, head, bytes), transaction.Request.CookieServer);
     }
 
     /// <summary>
@@ -137,7 +137,7 @@ internal static class RequestRouting
         // hdr(host) matches each comma-separated item, so any of them can select a backend.
         for (var at = 0; at <= hosts.Length;)
         {
-            var host = head.NormalizeHost(HeaderItems.Next(hosts, ref at), out var nameLength);
+            var host = head.NormalizeHost(HeaderItems.ReadNextItem(hosts, ref at), out var nameLength);
             if (!tls.PolicyFor(host[..nameLength]).IsSatisfiedBy(established))
                 return false;
         }
@@ -150,7 +150,7 @@ internal static class RequestRouting
         HttpTransaction transaction, ChallengeResponses challenges, RequestHead head, ReadOnlySpan<byte> bytes)
     {
         head.TryGetValue(bytes, "host"u8, out var host);
-        if (head.Method != RequestMethod.Get || !challenges.TryFindHttp(host, head.Path(bytes), out var token, out var thumbprint))
+        if (head.Method != RequestMethod.Get || !challenges.TryFindHttpChallenge(host, head.Path(bytes), out var token, out var thumbprint))
             return false;
         var body = new HeadWriter(stackalloc byte[token.Length + 1 + thumbprint.Length]);
         body.Add(token);
@@ -186,7 +186,7 @@ internal static class RequestRouting
         // instead of applying the rule.
         if (changes.Failed && transaction.Authentication is { HasVerdicts: true })
             rule = null;
-        if (rule?.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth && TryRequestVerdict(transaction, rule, view, changes))
+        if (rule?.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth && TryStartAuthentication(transaction, rule, view, changes))
             return true;
         transaction.Accounting.Record.IsLocal = rule?.Action is HttpAction.Return or HttpAction.ReturnFile or HttpAction.BasicAuth
             or HttpAction.Redirect;
@@ -201,7 +201,7 @@ internal static class RequestRouting
     }
 
     /// <summary>Starts a password check or asks a login service. Returns false if the client must be asked for a password.</summary>
-    private static bool TryRequestVerdict(
+    private static bool TryStartAuthentication(
         HttpTransaction transaction, CompiledRule rule, scoped in MessageView view, MessageChanges changes)
     {
         var (authentication, exchange) = (transaction.Authentication!, transaction.Exchange);
@@ -210,12 +210,12 @@ internal static class RequestRouting
         {
             exchange.Backend = rule.Login.Backend;
             exchange.FindStickyServer(view.Request, view.Bytes);
-            hash = HashOf(exchange.Backend, exchange.Session, view.Request!, view.Bytes);
+            hash = ComputeBalanceHash(exchange.Backend, exchange.Session, view.Request!, view.Bytes);
         }
 
         var status = rule.Login is null
             ? authentication.StartPasswordCheck(rule, view)
-            : transaction.Request.SerializeLogin(rule.Login, view, changes.Headers);
+            : transaction.Request.SerializeAuthRequest(rule.Login, view, changes.Headers);
         if (status == 401)
             return false;
         if (status != 0)
@@ -237,12 +237,12 @@ internal static class RequestRouting
         return true;
     }
 
-    private static ulong HashOf(LoopBackend backend, Session session, RequestHead head, ReadOnlySpan<byte> bytes) =>
+    private static ulong ComputeBalanceHash(LoopBackend backend, Session session, RequestHead head, ReadOnlySpan<byte> bytes) =>
         backend.Settings.Balance switch
         {
-            BalanceAlgorithm.Uri => StableHash.Of(head.Path(bytes)),
-            BalanceAlgorithm.Header when head.TryGetValue(bytes, backend.HashHeader, out var value) => StableHash.Of(value),
-            BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Of(session.Endpoints.Source),
+            BalanceAlgorithm.Uri => StableHash.Compute(head.Path(bytes)),
+            BalanceAlgorithm.Header when head.TryGetValue(bytes, backend.HashHeader, out var value) => StableHash.Compute(value),
+            BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Compute(session.Endpoints.Source),
             _ => 0,
         };
 
@@ -261,12 +261,13 @@ internal static class RequestRouting
         if (!request.Body.IsAllRead || !transaction.AllowsKeepAlive)
             transaction.ClientKeepAlive = false;
         if (transaction.ClientKeepAlive)
-            request.StoreExcess();
+            request.StorePipelinedInput();
         transaction.Authentication?.WriteCookies(ref writer);
         HttpResponse.WriteConnectionHeader(ref writer, transaction);
         writer.Add("\r\n"u8);
         writer.Add(body);
         Utf8Parser.TryParse(writer.Written[9..12], out transaction.Accounting.Record.Status, out _);
-        transaction.SendLocalResponse(writer.Overflowed ? ErrorResponses.Default(500) : writer.Written, writer.Overflowed ? default : file);
+        transaction.SendLocalResponse(
+            writer.Overflowed ? ErrorResponses.GetBuiltIn(500) : writer.Written, writer.Overflowed ? default : file);
     }
 }

@@ -27,7 +27,7 @@ internal struct FloodMeter
     public void Begin(long now) => (_refilledAt, _balance) = (now, Burst);
 
     /// <summary>Adds tokens for useful traffic: enough for the given number of <see cref="Expensive"/> frames.</summary>
-    public void Earn(int frames) => _balance = Math.Min(_balance + (frames * Expensive), MaxBalance);
+    public void EarnTokens(int frames) => _balance = Math.Min(_balance + (frames * Expensive), MaxBalance);
 
     /// <returns>False if the peer has exceeded the limit.</returns>
     public bool TrySpend(int cost, long now)

@@ -34,7 +34,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     // The size of a buffer from the loop's pool.
     private int PooledSize => memory.BufferSize + LoopMemory.BufferMargin;
 
-    /// <summary>Returns space for the next frames. Call <see cref="Add(int)"/> with the number of bytes written.</summary>
+    /// <summary>Returns space for the next frames. Call <see cref="Advance(int)"/> with the number of bytes written.</summary>
     /// <param name="count">The minimum size.</param>
     public Span<byte> GetSpan(int count)
     {
@@ -55,10 +55,10 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
         return new Span<byte>(_bytes + _end, _size - _end);
     }
 
-    public void Add(int count) => _end += count;
+    public void Advance(int count) => _end += count;
 
     /// <summary>Adds a frame with a payload of 0, 4 or 8 bytes.</summary>
-    public void Add(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
+    public void AddFrame(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
     {
         var buffer = GetSpan(FrameHeader.Size + length);
         new FrameHeader(length, type, flags, stream).Write(buffer);
@@ -66,7 +66,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
             BinaryPrimitives.WriteUInt32BigEndian(buffer[FrameHeader.Size..], first);
         if (length >= 8)
             BinaryPrimitives.WriteUInt32BigEndian(buffer[(FrameHeader.Size + 4)..], second);
-        Add(FrameHeader.Size + length);
+        Advance(FrameHeader.Size + length);
     }
 
     /// <summary>Returns room for a header block, to be followed by <see cref="AddHeaders"/>.</summary>
@@ -92,7 +92,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
             new FrameHeader(fragment.Length, i == 0 ? FrameType.Headers : FrameType.Continuation, flags, stream).Write(frame);
         }
 
-        Add(length + ((last + 1) * FrameHeader.Size));
+        Advance(length + ((last + 1) * FrameHeader.Size));
     }
 
     /// <summary>Sends as much as the socket accepts. Returns false if the socket has failed.</summary>

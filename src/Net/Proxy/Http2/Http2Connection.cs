@@ -355,7 +355,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     {
         // Window updates are never withheld from a server. Its connection carries the responses of many clients, and those that have
         // stopped reading must not stall the others.
-        if (!HasFailed && Window.TakeCredit(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
+        if (!HasFailed && Window.TakeWindowIncrement(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
             WriteFrame(FrameType.WindowUpdate, 0, (uint)credit);
     }
 
@@ -367,7 +367,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
             Fail(increment == 0 ? Http2Violation.ZeroWindowUpdate : Http2Violation.WindowOverflow);
         else if (id > 0 && Streams.Find(id) is { } stream && (increment == 0 || !stream.TryIncreaseWindow(increment)))
             FailStream(stream, increment == 0 ? Http2Error.Protocol : Http2Error.FlowControl);
-        WakeWaiting();
+        WakeBlockedStreams();
     }
 
     private void ProcessSettings(ReadOnlySpan<byte> payload)
@@ -388,7 +388,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
                     break;
                 case Http2Setting.InitialWindowSize:
                     InitialSendWindow = (int)value;
-                    WakeWaiting();
+                    WakeBlockedStreams();
                     break;
                 case Http2Setting.HeaderTableSize:
                     MustResizeTable |= value < TableSize;

@@ -72,15 +72,15 @@ internal abstract class Http2Sender(EventLoop loop)
     /// The round trip in microseconds: the time until the peer acknowledged our SETTINGS, or the time so far. Unlike the kernel's
     /// estimate it includes TCP proxies on the way, and unlike PING it cannot trip the peer's own flood limit.
     /// </summary>
-    public long RoundTrip(long now) => Math.Min(_roundTrip >= 0 ? _roundTrip : now - _settingsSentAt, MaxRoundTripMicroseconds);
+    public long GetRoundTripTime(long now) => Math.Min(_roundTrip >= 0 ? _roundTrip : now - _settingsSentAt, MaxRoundTripMicroseconds);
 
-    protected void OnSettingsAcknowledged() => _roundTrip = RoundTrip(Microseconds);
+    protected void OnSettingsAcknowledged() => _roundTrip = GetRoundTripTime(Microseconds);
 
     /// <summary>
     /// Raises the allowance for control frames after a HEADERS or DATA frame in either direction. gRPC follows each such frame with a PING,
     /// and sometimes with SETTINGS, to measure the bandwidth.
     /// </summary>
-    protected void OnPayloadFrame() => _controlFrames.Earn(2);
+    protected void OnPayloadFrame() => _controlFrames.EarnTokens(2);
 
     /// <summary>Sends the header block that was written to <see cref="FrameWriter.GetHeaderBlockSpan"/>.</summary>
     public void WriteHeaders(Http2Stream stream, int length, bool isEnd)
@@ -119,16 +119,16 @@ internal abstract class Http2Sender(EventLoop loop)
             BinaryPrimitives.WriteUInt32BigEndian(frame[(FrameHeader.Size + (6 * i) + 2)..], settings[i].Value);
         }
 
-        Output.Add(FrameHeader.Size + length);
+        Output.Advance(FrameHeader.Size + length);
         WriteFrame(FrameType.WindowUpdate, 0, (uint)(window - StreamMemory.InitialWindow));
     }
 
-    /// <summary>Queues a small frame. See <see cref="FrameWriter.Add(FrameType, int, uint, uint, int, FrameFlags)"/>.</summary>
+    /// <summary>Queues a small frame. See <see cref="FrameWriter.AddFrame(FrameType, int, uint, uint, int, FrameFlags)"/>.</summary>
     public void WriteFrame(FrameType type, int stream, uint first = 0, uint second = 0, int length = 4, FrameFlags flags = FrameFlags.None)
     {
         if (HasFailed)
             return;
-        Output.Add(type, stream, first, second, length, flags);
+        Output.AddFrame(type, stream, first, second, length, flags);
         ScheduleFlush();
     }
 
@@ -150,7 +150,7 @@ internal abstract class Http2Sender(EventLoop loop)
         TryMakeRoom(FrameHeader.Size + count);
         count = Math.Max(Math.Min(count, Output.Available - FrameHeader.Size), 0);
         stream.SendWindow -= count;
-        _window.Send(count);
+        _window.DeductSent(count);
         if (count > 0)
             OnPayloadFrame();
         return count;
@@ -177,11 +177,11 @@ internal abstract class Http2Sender(EventLoop loop)
         if (HasFailed || (wasBackedUp && !Output.IsBackedUp) || (IsDone && Output.IsEmpty))
             WakeOwner();
         if (Output.IsEmpty)
-            WakeWaiting();
+            WakeBlockedStreams();
     }
 
     /// <summary>Wakes blocked streams in FIFO order while there is buffer space.</summary>
-    protected void WakeWaiting()
+    protected void WakeBlockedStreams()
     {
         for (var left = Streams.BlockedCount; left > 0 && !HasFailed && Output.Available > FrameHeader.DefaultMaxFrameSize / 2; left--)
             Streams.DequeueBlocked()?.Wake();

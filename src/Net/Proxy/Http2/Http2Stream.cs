@@ -155,7 +155,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         if (_input.IsEnded || !_window.Consume(count))
             return;
         var (now, before) = (Http2Sender.Microseconds, _window.Extra);
-        var increment = _window.Update(now, Parent.RoundTrip(now), _input.UnreadBody, Parent.MaxWindowGrowth);
+        var increment = _window.Update(now, Parent.GetRoundTripTime(now), _input.UnreadBody, Parent.MaxWindowGrowth);
         Parent.OnWindowResized(_window.Extra - before);
         if (increment > 0)
             Parent.WriteFrame(FrameType.WindowUpdate, Id, (uint)increment);
@@ -190,7 +190,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// </summary>
     public void Detach()
     {
-        LeaveParent();
+        LeaveConnection();
         OnResetAfterResponse();
     }
 
@@ -203,9 +203,9 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     }
 
     /// <summary>If <see cref="Source"/> has ended, forwards its trailers or its end of stream.</summary>
-    public void RelayEnd()
+    public void ForwardEndOfStream()
     {
-        if (AwaitsSource && _output.TryRelayEnd(this))
+        if (AwaitsSource && _output.TryForwardEnd(this))
             Parent.ScheduleFlush();
     }
 
@@ -235,7 +235,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     public int Receive(byte* buffer, int size)
     {
         if ((_isReset || IsWebSocketDenied) && !_input.IsEnded)
-            return Fail(Errno.ConnectionReset);
+            return FailWithErrno(Errno.ConnectionReset);
         var received = _input.Read(buffer, size, out var consumed);
         if (consumed > 0 && !_isDetached)
         {
@@ -243,7 +243,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
             Parent.CountUnread(-consumed);
         }
 
-        return received > 0 || _input.IsEnded ? received : Fail(Errno.Again);
+        return received > 0 || _input.IsEnded ? received : FailWithErrno(Errno.Again);
     }
 
     /// <summary>See <see cref="Connection.Send"/>.</summary>
@@ -252,7 +252,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         var taken = _isReset ? 0 : _output.Write(this, new ReadOnlySpan<byte>(bytes, count), isLast);
         if (taken > 0)
             Parent.ScheduleFlush();
-        return _isReset || _output.IsBroken ? Fail(Errno.ConnectionReset) : taken > 0 ? taken : Fail(Errno.Again);
+        return _isReset || _output.IsBroken ? FailWithErrno(Errno.ConnectionReset) : taken > 0 ? taken : FailWithErrno(Errno.Again);
     }
 
     /// <summary>Ends the outgoing message.</summary>
@@ -277,8 +277,8 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
             if (_output.IsEnded && !_input.IsEnded && _remainingBody == 0)
                 Parent.RememberClosed(Id);
             else if (!_isReset && !_output.IsUnknownToPeer && !(_output.IsEnded && _input.IsEnded))
-                Parent.SendReset(Id, _output.ResetCode(abort));
-            LeaveParent();
+                Parent.SendReset(Id, _output.GetResetCode(abort));
+            LeaveConnection();
         }
 
         _input.Clear();
@@ -286,7 +286,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         (Id, Source) = (0, null);
     }
 
-    private void LeaveParent()
+    private void LeaveConnection()
     {
         _isDetached = true;
         Parent.OnWindowResized(-_window.Extra);
@@ -298,10 +298,10 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     {
         owner.OnStreamEvent(events);
         if (Id != 0)
-            _input.CopyBorrowed();
+            _input.QueueUnreadBytes();
     }
 
-    private static int Fail(int error)
+    private static int FailWithErrno(int error)
     {
         Marshal.SetLastSystemError(error);
         return -1;

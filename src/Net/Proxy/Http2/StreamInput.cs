@@ -62,7 +62,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
     {
         if (count > 0)
             Add(bytes, count);
-        End(isEnd);
+        EndIfLast(isEnd);
     }
 
     /// <summary>Adds the trailers, which end the body.</summary>
@@ -75,11 +75,11 @@ internal unsafe struct StreamInput(StreamMemory memory)
             Buffer.MemoryCopy(bytes, _trailers, StreamMemory.BlockSize, count);
         }
 
-        End(isEnd: true);
+        EndIfLast(isEnd: true);
     }
 
     /// <summary>Queues the unread bytes at the end of the event that delivered them.</summary>
-    public void CopyBorrowed()
+    public void QueueUnreadBytes()
     {
         _queue.Enqueue(_borrowed, _borrowedCount);
         _borrowedCount = 0;
@@ -147,7 +147,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
         _isEnded = _isEndDelivered = true;
     }
 
-    private void End(bool isEnd)
+    private void EndIfLast(bool isEnd)
     {
         if (!isEnd || _isEnded)
             return;
@@ -157,7 +157,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
 
     private void Add(byte* bytes, int count)
     {
-        CopyBorrowed();
+        QueueUnreadBytes();
         _borrowed = bytes;
         _borrowedCount = count;
     }

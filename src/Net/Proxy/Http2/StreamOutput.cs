@@ -79,7 +79,7 @@ internal struct StreamOutput
             {
                 WriteState.Head => WriteHead(stream, rest, isLast),
                 WriteState.Data => WriteData(stream, rest, isLast),
-                WriteState.ChunkSize => ReadSize(rest),
+                WriteState.ChunkSize => ReadChunkSize(rest),
                 WriteState.ChunkEnd => EndChunk(rest),
                 WriteState.Trailers => WriteTrailers(stream, rest),
                 // Discard body bytes when no body is expected.
@@ -98,7 +98,7 @@ internal struct StreamOutput
     {
         if (_state == WriteState.Data && _kind == BodyKind.UntilClose)
         {
-            stream.Parent.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            stream.Parent.Output.AddFrame(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
             _state = WriteState.Done;
         }
 
@@ -107,7 +107,7 @@ internal struct StreamOutput
 
     /// <summary>The error code for closing the stream before both sides have ended it.</summary>
     /// <param name="abort">True if the outgoing message is incomplete.</param>
-    public readonly Http2Error ResetCode(bool abort) =>
+    public readonly Http2Error GetResetCode(bool abort) =>
         _messageKind == OutgoingMessageKind.Request ? Http2Error.Cancel
         // RFC 9113 section 8.1: a client that has the whole response need not finish its request.
         : IsEnded ? Http2Error.None
@@ -115,7 +115,7 @@ internal struct StreamOutput
 
     /// <summary>Writes the trailers or the end of the source stream. Needs no window and does not wait for room.</summary>
     /// <returns>False if the source has not ended yet.</returns>
-    public bool TryRelayEnd(Http2Stream stream)
+    public bool TryForwardEnd(Http2Stream stream)
     {
         if (stream.Source is not { HasEnded: true } source)
             return false;
@@ -150,7 +150,7 @@ internal struct StreamOutput
             IsWebSocketDenied = !isSupported;
             block = new HeaderBlockEncoder(room, stream.Parent.FieldCache, stream.Parent.MustResizeTable);
             block.AddRequest(text[..length], isSecure, isWebSocket: true);
-            stream.WebSocketAccept = WebSocketAcceptKey.Of(block.WebSocketKey);
+            stream.WebSocketAccept = WebSocketAcceptKey.Compute(block.WebSocketKey);
         }
 
         if (block.Overflowed || IsWebSocketDenied)
@@ -205,7 +205,7 @@ internal struct StreamOutput
         var frame = output.GetSpan(FrameHeader.Size + count);
         new FrameHeader(count, FrameType.Data, isEnd ? FrameFlags.EndStream : 0, stream.Id).Write(frame);
         text[..count].CopyTo(frame[FrameHeader.Size..]);
-        output.Add(FrameHeader.Size + count);
+        output.Advance(FrameHeader.Size + count);
         _remaining -= count;
         if (isEnd)
             _state = WriteState.Done;
@@ -216,7 +216,7 @@ internal struct StreamOutput
         return count + terminatorLength;
     }
 
-    private int ReadSize(ReadOnlySpan<byte> text)
+    private int ReadChunkSize(ReadOnlySpan<byte> text)
     {
         var end = text.IndexOf("\r\n"u8);
         if (end <= 0 || !System.Buffers.Text.Utf8Parser.TryParse(text[..end], out _remaining, out var used, 'x') || used != end)
@@ -256,7 +256,7 @@ internal struct StreamOutput
         _state = WriteState.Done;
         if (trailers.IsEmpty)
         {
-            connection.Output.Add(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            connection.Output.AddFrame(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
             return;
         }
 

@@ -23,14 +23,14 @@ public sealed class BanTable
     /// <param name="endUnixMs">Unix milliseconds. A time in the past removes the ban.</param>
     public void Set(IPNetwork network, long endUnixMs)
     {
-        var length = Networks.LengthOf(network);
+        var length = Networks.MappedPrefixLength(network);
         Changed?.Invoke(network, endUnixMs);
         lock (_lock)
         {
             var ends = _byLength.FirstOrDefault(each => each.Length == length).Ends;
             if (endUnixMs <= UnixNow)
             {
-                ends?.TryRemove(Networks.NumberOf(network), out _);
+                ends?.TryRemove(Networks.ToUInt128(network), out _);
                 if (ends is { IsEmpty: true })
                     _byLength = _byLength.RemoveAll(each => each.Length == length);
                 return;
@@ -38,7 +38,7 @@ public sealed class BanTable
 
             if (ends is null)
                 _byLength = _byLength.Add((length, ends = new ConcurrentDictionary<UInt128, long>()));
-            ends[Networks.NumberOf(network)] = endUnixMs;
+            ends[Networks.ToUInt128(network)] = endUnixMs;
         }
     }
 
@@ -51,7 +51,7 @@ public sealed class BanTable
 
     /// <summary>All banned networks with their expiry times.</summary>
     public IEnumerable<(IPNetwork Network, long EndUnixMs)> All() =>
-        _byLength.SelectMany(each => each.Ends, (each, ban) => (Networks.Of(ban.Key, each.Length - 96, each.Length), ban.Value));
+        _byLength.SelectMany(each => each.Ends, (each, ban) => (Networks.FromUInt128(ban.Key, each.Length - 96, each.Length), ban.Value));
 
     /// <param name="address">4 or 16 bytes.</param>
     public bool Contains(ReadOnlySpan<byte> address)

@@ -29,7 +29,7 @@ internal sealed class ChangedSources(int slots)
     }
 
     /// <summary>Enumerates and clears the marked slots.</summary>
-    public IEnumerable<int> Take()
+    public IEnumerable<int> TakeChangedSlots()
     {
         for (var word = 0; word < _changed.Length; word++)
         {

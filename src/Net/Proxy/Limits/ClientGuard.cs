@@ -13,7 +13,7 @@ public sealed class ClientGuard
     private const int PrefixBytes = 8;
 
     private readonly Lock _lock = new();
-    private volatile Lists _lists = new(new AddressRanges([]), new AddressRanges([]));
+    private volatile AddressLists _lists = new(new AddressRanges([]), new AddressRanges([]));
     private readonly LimitHitQueue _hitQueue = new();
     private readonly SortedDictionary<string, ImmutableArray<LimitTable>> _limits = new(StringComparer.Ordinal);
 
@@ -39,7 +39,7 @@ public sealed class ClientGuard
     /// <summary>Applies the allow and ban lists.</summary>
     public void ApplyLists(ClientLists lists)
     {
-        _lists = new Lists(new AddressRanges(lists.Allowed), new AddressRanges(lists.Banned));
+        _lists = new AddressLists(new AddressRanges(lists.Allowed), new AddressRanges(lists.Banned));
         // Send all bans to the kernel again, because the allow list may have changed.
         Bans.RepublishAll();
     }
@@ -63,7 +63,7 @@ public sealed class ClientGuard
             {
                 hits.Add(
                     new LimitHit(
-                        table.Frontend, table.Settings, NetworkOf(source, table.Settings.Key), TextOf(source, table.Settings.Key)));
+                        table.Frontend, table.Settings, NetworkOf(source, table.Settings.Key), FormatSource(source, table.Settings.Key)));
             }
 
             return hits.ToImmutable();
@@ -73,10 +73,10 @@ public sealed class ClientGuard
     /// <summary>
     /// This node's changed counts, to be sent to its peers. The methods that replicate counts must not be called concurrently.
     /// </summary>
-    public IEnumerable<LimitCountBatch> TakeChangedCounts() => Tables().SelectMany(table => table.Counters.TakeChanges(Clock));
+    public IEnumerable<LimitCountBatch> TakeChangedCounts() => GetTables().SelectMany(table => table.Counters.TakeChanges(GetNowMs));
 
     /// <summary>The counts of all nodes, read lazily.</summary>
-    public IEnumerable<LimitCountBatch> ReadCounts() => Tables().SelectMany(table => table.Counters.ReadAll(Clock));
+    public IEnumerable<LimitCountBatch> ReadCounts() => GetTables().SelectMany(table => table.Counters.ReadAll(GetNowMs));
 
     /// <summary>Merges counts from a peer. Returns false if this node has no such limit.</summary>
     public bool TryMergeCounts(LimitCountBatch batch)
@@ -86,7 +86,7 @@ public sealed class ClientGuard
             tables = _limits.GetValueOrDefault(batch.Frontend, []);
 
         var counters = tables.FirstOrDefault(table => table.Settings.Name == batch.Limit && table.Counters.Rule == batch.Rule)?.Counters;
-        counters?.Merge(batch, Clock());
+        counters?.Merge(batch, GetNowMs());
         return counters is not null;
     }
 
@@ -94,10 +94,10 @@ public sealed class ClientGuard
     public List<(string Frontend, LimitSettings Limit)> SweepCounts()
     {
         var full = new List<(string, LimitSettings)>();
-        foreach (var table in Tables())
+        foreach (var table in GetTables())
         {
-            table.Counters.Sweep(Clock());
-            if (table.Counters.TakeDropped() > 0)
+            table.Counters.RemoveExpired(GetNowMs());
+            if (table.Counters.TakeOverflowCount() > 0)
                 full.Add((table.Frontend, table.Settings));
         }
 
@@ -105,7 +105,7 @@ public sealed class ClientGuard
     }
 
     /// <summary>All limits by frontend, with the number of connections and requests that each has refused.</summary>
-    public ImmutableArray<LimitInfo> Read()
+    public ImmutableArray<LimitInfo> ReadLimits()
     {
         lock (_lock)
         {
@@ -140,24 +140,24 @@ public sealed class ClientGuard
     }
 
     // The clock of the event loops.
-    private static long Clock() => Environment.TickCount64;
+    private static long GetNowMs() => Environment.TickCount64;
 
-    private LimitTable[] Tables()
+    private LimitTable[] GetTables()
     {
         lock (_lock)
             return [.. _limits.Values.SelectMany(tables => tables)];
     }
 
-    private sealed record Lists(AddressRanges Allowed, AddressRanges Banned);
+    private sealed record AddressLists(AddressRanges Allowed, AddressRanges Banned);
 
     private static IPNetwork? NetworkOf(in LimitSource source, LimitKey key) =>
-        key.On == StickKey.Source ? Networks.Of(source.Number, key.Length4, key.Length6) : null;
+        key.On == StickKey.Source ? Networks.FromUInt128(source.Number, key.Length4, key.Length6) : null;
 
     // The value may be a secret, so show only enough for its owner to recognize it.
-    private static string TextOf(in LimitSource source, LimitKey key)
+    private static string FormatSource(in LimitSource source, LimitKey key)
     {
         if (key.On == StickKey.Source)
-            return Networks.TextOf(Networks.Of(source.Number, key.Length4, key.Length6));
+            return Networks.Format(Networks.FromUInt128(source.Number, key.Length4, key.Length6));
         var start = source.Start;
         var characters = Enumerable.Range(1, PrefixBytes)
             .Select(index => (char)(byte)(start >> (8 * (PrefixBytes - index))))

@@ -85,11 +85,11 @@ public sealed partial class KernelBans : IDisposable
     {
         if (_hasTable)
             return true;
-        if (_nft.Run(TableScript(_nft.Flags)) is { } error)
+        if (_nft.Run(BuildTableScript(_nft.Flags)) is { } error)
             return Disable(error);
         _hasTable = true;
         if (!_nft.OwnsTables)
-            _states.Add(new KernelState($"nftables table {Table}", () => _nft.HasTable("inet", Table), Restore));
+            _states.Add(new KernelState($"nftables table {Table}", () => _nft.HasTable("inet", Table), RestoreTable));
         return true;
     }
 
@@ -115,7 +115,7 @@ public sealed partial class KernelBans : IDisposable
             var changes = new List<(IPNetwork, long)>();
             while (changes.Count < MaxBatchSize && _changes.TryDequeue(out var change))
                 changes.Add(change);
-            if (_nft.Run(ElementsScript(changes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard)) is { } error)
+            if (_nft.Run(BuildElementsScript(changes, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _guard)) is { } error)
                 return Disable(error);
         }
 
@@ -123,10 +123,10 @@ public sealed partial class KernelBans : IDisposable
     }
 
     /// <summary>Recreates the table after another program has removed it, and adds all current bans again.</summary>
-    private string? Restore()
+    private string? RestoreTable()
     {
         _ports = "";
-        if (_nft.Run(TableScript(_nft.Flags)) is { } error)
+        if (_nft.Run(BuildTableScript(_nft.Flags)) is { } error)
             return error;
         foreach (var (network, end) in _guard.Bans.All())
             OnBanChanged(network, end);
@@ -141,7 +141,7 @@ public sealed partial class KernelBans : IDisposable
     }
 
     /// <summary>The script that creates the table without any bans. Its rules do not affect established connections.</summary>
-    internal static string TableScript(string flags) => $$"""
+    internal static string BuildTableScript(string flags) => $$"""
         add table inet {{Table}}{{flags}}
         delete table inet {{Table}}
         add table inet {{Table}}{{flags}}
@@ -158,7 +158,7 @@ public sealed partial class KernelBans : IDisposable
     /// The script for one transaction. Each client is first added, so that deleting it cannot fail, and then added again with its new
     /// timeout.
     /// </summary>
-    internal static string ElementsScript(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
+    internal static string BuildElementsScript(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
     {
         var text = new StringBuilder();
         foreach (var (network, end) in changes)

@@ -4,7 +4,7 @@ namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>Counts of one limit, as nodes exchange them. Times are sent as ages, so the nodes' clocks need not agree.</summary>
 /// <param name="Rule">What the limit counts, by which key and over which period. Counts merge only if this is equal on both nodes.</param>
-/// <param name="Origin">See <see cref="NodeCount"/>, also for <paramref name="Window"/> and <paramref name="Version"/>.</param>
+/// <param name="Origin">See <see cref="PerNodeCount"/>, also for <paramref name="Window"/> and <paramref name="Version"/>.</param>
 /// <param name="Counts">
 /// Little-endian records of 32 bytes: the source (16), the amount (8), and the age in milliseconds of the first (4) and last count (4).
 /// </param>
@@ -19,7 +19,7 @@ public sealed record LimitCountBatch(
     // The maximum age of a count in milliseconds: two windows of the longest period, one hour.
     private const long MaxAge = 2 * 60 * 60 * 1000;
 
-    internal static byte[] Pack(List<(UInt128 Source, CountSpan Span)> counts, long now)
+    internal static byte[] Pack(List<(UInt128 Source, IntervalCount Span)> counts, long now)
     {
         var bytes = new byte[counts.Count * RecordBytes];
         var rest = bytes.AsSpan();
@@ -36,16 +36,16 @@ public sealed record LimitCountBatch(
     }
 
     /// <summary>Reads the records. Values out of range are clamped.</summary>
-    internal IEnumerable<(UInt128 Source, CountSpan Span)> Unpack(long now)
+    internal IEnumerable<(UInt128 Source, IntervalCount Span)> Unpack(long now)
     {
         for (var rest = Counts; rest.Length >= RecordBytes; rest = rest[RecordBytes..])
             yield return Read(rest.Span, now);
     }
 
-    private static (UInt128 Source, CountSpan Span) Read(ReadOnlySpan<byte> record, long now) => (
+    private static (UInt128 Source, IntervalCount Span) Read(ReadOnlySpan<byte> record, long now) => (
         BinaryPrimitives.ReadUInt128LittleEndian(record),
-        new CountSpan(
-            Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(record[16..]), 0, CountSpan.MaxAmount),
+        new IntervalCount(
+            Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(record[16..]), 0, IntervalCount.MaxAmount),
             now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[24..]), 0, MaxAge),
             now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[28..]), 0, MaxAge)));
 }

@@ -36,7 +36,7 @@ internal sealed class LimitCounters
 
     public LimitCounters(string frontend, LimitSettings settings)
     {
-        (_frontend, _limit, _period, Rule) = (frontend, settings.Name, (long)settings.Period.TotalMilliseconds, RuleOf(settings));
+        (_frontend, _limit, _period, Rule) = (frontend, settings.Name, (long)settings.Period.TotalMilliseconds, FormatRuleKey(settings));
         if (settings.Count == LimitCount.OpenConnections)
             _open = new OpenConnections(settings.Size);
         else
@@ -51,7 +51,7 @@ internal sealed class LimitCounters
     public ulong KeyOf(UInt128 source) => StableHash.Mix((ulong)source ^ StableHash.Mix((ulong)(source >> 64) ^ _seed));
 
     /// <summary>Counts an open connection. Returns false if the table has no room for its source.</summary>
-    public bool TryEnter(UInt128 source)
+    public bool TryAddConnection(UInt128 source)
     {
         var key = KeyOf(source);
         if (!_open!.TryIncrement(key))
@@ -65,33 +65,33 @@ internal sealed class LimitCounters
         return true;
     }
 
-    public void Leave(UInt128 source) => _open!.Decrement(KeyOf(source));
+    public void RemoveConnection(UInt128 source) => _open!.Decrement(KeyOf(source));
 
     public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
 
     /// <summary>A source's count on all nodes together.</summary>
-    public long Total(UInt128 source, long now) =>
+    public long GetClusterTotal(UInt128 source, long now) =>
         (_rates?.Get(KeyOf(source), now) ?? _open!.GetCount(KeyOf(source))) + _remote.Get(source, now);
 
     /// <summary>Returns how many counts were lost since the last call because a table was full.</summary>
-    public long TakeDropped() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
+    public long TakeOverflowCount() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
 
     /// <summary>
     /// This node's counts that changed since the last call, and the counts of open connections whose lease is due for renewal.
     /// </summary>
     public IEnumerable<LimitCountBatch> TakeChanges(Func<long> clock) =>
-        Batches(_open is null ? LocalRates(_changed.Take(), clock) : Leases(clock()), clock);
+        ToBatches(_open is null ? LocalRates(_changed.TakeChangedSlots(), clock) : Leases(clock()), clock);
 
     /// <summary>The rates of all nodes. The counts may change during the enumeration.</summary>
     public IEnumerable<LimitCountBatch> ReadAll(Func<long> clock) =>
-        _rates is null ? [] : Batches(LocalRates(Enumerable.Range(0, _rates.Slots), clock).Concat(_remote.All), clock);
+        _rates is null ? [] : ToBatches(LocalRates(Enumerable.Range(0, _rates.Slots), clock).Concat(_remote.All), clock);
 
     public void Merge(LimitCountBatch batch, long now)
     {
         if (batch.Origin == _origin)
             return;
         foreach (var (source, span) in batch.Unpack(now))
-            _remote.Merge(source, new NodeCount(batch.Origin, batch.Window, batch.Version, span), now);
+            _remote.Merge(source, new PerNodeCount(batch.Origin, batch.Window, batch.Version, span), now);
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class LimitCounters
     }
 
     /// <summary>Frees the memory of expired counts. Cheap enough to call often.</summary>
-    public void Sweep(long now)
+    public void RemoveExpired(long now)
     {
         if (now < _sweepAt)
             return;
@@ -112,10 +112,10 @@ internal sealed class LimitCounters
         _remote.RemoveExpired(now);
     }
 
-    private static string RuleOf(LimitSettings limit) =>
+    private static string FormatRuleKey(LimitSettings limit) =>
         $"{(int)limit.Count} {(int)limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6} {limit.Period.Ticks}";
 
-    private IEnumerable<(UInt128 Source, NodeCount Count)> LocalRates(IEnumerable<int> slots, Func<long> clock)
+    private IEnumerable<(UInt128 Source, PerNodeCount Count)> LocalRates(IEnumerable<int> slots, Func<long> clock)
     {
         foreach (var slot in slots)
         {
@@ -127,28 +127,28 @@ internal sealed class LimitCounters
             var now = clock();
             for (var window = (now / _period) - 1; window <= now / _period; window++)
             {
-                var span = _rates.SpanAt(slot, window);
-                if (span.After(now - _period) > 0)
-                    yield return (source, new NodeCount(_origin, window, 0, span));
+                var span = _rates.GetWindowCount(slot, window);
+                if (span.AmountAfter(now - _period) > 0)
+                    yield return (source, new PerNodeCount(_origin, window, 0, span));
             }
         }
     }
 
-    private List<(UInt128 Source, NodeCount Count)> Leases(long now)
+    private List<(UInt128 Source, PerNodeCount Count)> Leases(long now)
     {
-        foreach (var slot in _changed.Take())
+        foreach (var slot in _changed.TakeChangedSlots())
             _leased.TryAdd(_changed[slot], 0);
 
         var isRenewal = now >= _renewAt;
         if (isRenewal)
             _renewAt = now + LeaseRenewal;
         _version++;
-        var leases = new List<(UInt128 Source, NodeCount Count)>();
+        var leases = new List<(UInt128 Source, PerNodeCount Count)>();
         foreach (var (source, sent) in _leased)
         {
             var open = _open!.GetCount(KeyOf(source));
             if (open != sent || (isRenewal && open > 0))
-                leases.Add((source, new NodeCount(_origin, 0, _version, new CountSpan(open, now, now))));
+                leases.Add((source, new PerNodeCount(_origin, 0, _version, new IntervalCount(open, now, now))));
             if (open == 0)
                 _leased.Remove(source);
             else
@@ -158,7 +158,7 @@ internal sealed class LimitCounters
         return leases;
     }
 
-    private IEnumerable<LimitCountBatch> Batches(IEnumerable<(UInt128 Source, NodeCount Count)> counts, Func<long> clock) =>
+    private IEnumerable<LimitCountBatch> ToBatches(IEnumerable<(UInt128 Source, PerNodeCount Count)> counts, Func<long> clock) =>
         from chunk in counts.Chunk(LimitCountBatch.MaxRecords)
         from same in chunk.GroupBy(
             each => (each.Count.Origin, each.Count.Window, each.Count.Version), each => (each.Source, each.Count.Span))

@@ -11,10 +11,10 @@ namespace HaActors.Net.Proxy.Limits;
 internal readonly record struct LimitSource(UInt128 Number, ulong Start)
 {
     /// <param name="address">4 or 16 bytes.</param>
-    public static LimitSource Of(ReadOnlySpan<byte> address, LimitKey key)
+    public static LimitSource FromAddress(ReadOnlySpan<byte> address, LimitKey key)
     {
         var number = AddressRanges.ToUInt128(address);
-        return new LimitSource(number & (UInt128.MaxValue << (128 - Networks.PrefixLength(number, key.Length4, key.Length6))), 0);
+        return new LimitSource(number & (UInt128.MaxValue << (128 - Networks.ClientPrefixLength(number, key.Length4, key.Length6))), 0);
     }
 
     /// <summary>Reads the source from a header or cookie. Returns false if the request has none.</summary>
@@ -27,7 +27,8 @@ internal readonly record struct LimitSource(UInt128 Number, ulong Start)
         start.Clear();
         value[..Math.Min(value.Length, start.Length)].CopyTo(start);
         source =
-            new LimitSource(new UInt128(StableHash.Of(value), StableHash.Of(value, seed: 1)), BinaryPrimitives.ReadUInt64BigEndian(start));
+            new LimitSource(
+                new UInt128(StableHash.Compute(value), StableHash.Compute(value, seed: 1)), BinaryPrimitives.ReadUInt64BigEndian(start));
         return true;
     }
 }

@@ -33,7 +33,7 @@ internal sealed class LimitTable
         (Frontend, Settings, _hitQueue) = (frontend, settings, hitQueue);
         Key = new RequestKey(settings.Key.On, settings.Key.Name);
         _refused = former?.Refused ?? 0;
-        Counters = former is not null && former.HasSameCounting(settings) ? former.Counters : new LimitCounters(frontend, settings);
+        Counters = former is not null && former.CountsSameThingAs(settings) ? former.Counters : new LimitCounters(frontend, settings);
         if (former is not null && former.Counters != Counters && former.Counters.Rule == Counters.Rule)
             Counters.CopyFrom(former.Counters, Environment.TickCount64);
         _reportInterval = settings.Then is LimitAction.Ban ? BanReportInterval
@@ -55,16 +55,16 @@ internal sealed class LimitTable
     public long Refused => Volatile.Read(ref _refused);
 
     /// <summary>Counts an open connection. Returns false if there is no free slot.</summary>
-    public bool TryEnter(in LimitSource source) => Counters.TryEnter(source.Number);
+    public bool TryAddConnection(in LimitSource source) => Counters.TryAddConnection(source.Number);
 
-    /// <summary>Removes a connection that <see cref="TryEnter"/> has counted.</summary>
-    public void Leave(in LimitSource source) => Counters.Leave(source.Number);
+    /// <summary>Removes a connection that <see cref="TryAddConnection"/> has counted.</summary>
+    public void RemoveConnection(in LimitSource source) => Counters.RemoveConnection(source.Number);
 
     /// <param name="now">Loop time in milliseconds.</param>
     public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number, now, amount);
 
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
-    public bool IsExceeded(in LimitSource source, long now) => Counters.Total(source.Number, now) > Settings.Max;
+    public bool IsExceeded(in LimitSource source, long now) => Counters.GetClusterTotal(source.Number, now) > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
     /// <returns>True if it is the source's first in the report interval and should be logged.</returns>
@@ -87,6 +87,6 @@ internal sealed class LimitTable
         return false;
     }
 
-    private bool HasSameCounting(LimitSettings settings) =>
+    private bool CountsSameThingAs(LimitSettings settings) =>
         (settings.Key, settings.Count, settings.Period, settings.Size) == (Settings.Key, Settings.Count, Settings.Period, Settings.Size);
 }

@@ -14,13 +14,13 @@ public static class Networks
     private const int Bits6 = 128;
 
     /// <summary>The prefix length in the 128-bit form.</summary>
-    public static int LengthOf(IPNetwork network) =>
+    public static int MappedPrefixLength(IPNetwork network) =>
         network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? network.PrefixLength + Bits6 - Bits4 : network.PrefixLength;
 
-    public static UInt128 NumberOf(IPNetwork network) => AddressRanges.ToUInt128(network.BaseAddress.GetAddressBytes());
+    public static UInt128 ToUInt128(IPNetwork network) => AddressRanges.ToUInt128(network.BaseAddress.GetAddressBytes());
 
     /// <summary>Formats a single address without a prefix length, and a network with one.</summary>
-    public static string TextOf(IPNetwork network) =>
+    public static string Format(IPNetwork network) =>
         network.PrefixLength == (network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? Bits4 : Bits6)
             ? $"{network.BaseAddress}"
             : $"{network}";
@@ -34,13 +34,13 @@ public static class Networks
             : null;
 
     /// <param name="length4">The prefix length to use for an IPv4 network.</param>
-    internal static IPNetwork Of(UInt128 number, int length4, int length6)
+    internal static IPNetwork FromUInt128(UInt128 number, int length4, int length6)
     {
         Span<byte> bytes = stackalloc byte[16];
         BinaryPrimitives.WriteUInt128BigEndian(bytes, number);
         return number >> Bits4 == 0xFFFF
             ? new IPNetwork(new IPAddress(bytes[12..]), length4)
-            : new IPNetwork(new IPAddress(bytes), PrefixLength(number, length4, length6));
+            : new IPNetwork(new IPAddress(bytes), ClientPrefixLength(number, length4, length6));
     }
 
     /// <summary>
@@ -48,6 +48,6 @@ public static class Networks
     /// subscriber has a prefix. That range holds IPv4 clients, mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so a single
     /// /64 would cover the whole IPv4 Internet.
     /// </summary>
-    internal static int PrefixLength(UInt128 number, int length4, int length6) =>
+    internal static int ClientPrefixLength(UInt128 number, int length4, int length6) =>
         number >> (Bits6 - 8) == 0 ? length4 + Bits6 - Bits4 : length6;
 }

@@ -18,12 +18,12 @@ internal sealed class OpenConnections(int clients = RateTable.DefaultCapacity)
     public int Slots => _cells.Length;
 
     /// <summary>Counts a connection. Returns false if there is no free slot.</summary>
-    public bool TryIncrement(ReadOnlySpan<byte> address) => TryIncrement(StableHash.Of(address, _seed));
+    public bool TryIncrement(ReadOnlySpan<byte> address) => TryIncrement(StableHash.Compute(address, _seed));
 
     /// <summary>Removes a connection that <see cref="TryIncrement(ReadOnlySpan{byte})"/> has counted.</summary>
-    public void Decrement(ReadOnlySpan<byte> address) => Decrement(StableHash.Of(address, _seed));
+    public void Decrement(ReadOnlySpan<byte> address) => Decrement(StableHash.Compute(address, _seed));
 
-    public long GetCount(ReadOnlySpan<byte> address) => GetCount(StableHash.Of(address, _seed));
+    public long GetCount(ReadOnlySpan<byte> address) => GetCount(StableHash.Compute(address, _seed));
 
     /// <param name="key">A hash of the client that attackers cannot predict.</param>
     public bool TryIncrement(ulong key)

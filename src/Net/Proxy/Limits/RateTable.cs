@@ -27,10 +27,10 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
 
     /// <summary>Counts a request.</summary>
     /// <param name="now">Loop time in milliseconds.</param>
-    public void Count(ReadOnlySpan<byte> address, long now) => _ = Count(StableHash.Of(address, _seed), now, 1);
+    public void Count(ReadOnlySpan<byte> address, long now) => _ = Count(StableHash.Compute(address, _seed), now, 1);
 
     /// <summary>Returns the number of requests in the last period.</summary>
-    public long GetRate(ReadOnlySpan<byte> address, long now) => GetRate(StableHash.Of(address, _seed), now);
+    public long GetRate(ReadOnlySpan<byte> address, long now) => GetRate(StableHash.Compute(address, _seed), now);
 
     /// <param name="key">A nonzero hash of the client that attackers cannot predict.</param>
     /// <returns>The total of the current window, including this amount.</returns>

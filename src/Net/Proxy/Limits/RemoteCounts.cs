@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Limits;
 /// </param>
 /// <param name="Window">The origin's window number; 0 for open connections.</param>
 /// <param name="Version">Orders counts of open connections. 0 for rates, which only grow within a window.</param>
-internal readonly record struct NodeCount(long Origin, long Window, long Version, CountSpan Span);
+internal readonly record struct PerNodeCount(long Origin, long Window, long Version, IntervalCount Span);
 
 /// <summary>
 /// The counts of one limit on other nodes. They expire by age, not with their node. Loops read without locks or allocation; there is one
@@ -18,12 +18,12 @@ internal readonly record struct NodeCount(long Origin, long Window, long Version
 /// <param name="maxSources">Beyond this, the sources with the lowest counts are evicted.</param>
 internal sealed class RemoteCounts(long lifetime, int maxSources)
 {
-    private readonly ConcurrentDictionary<UInt128, NodeCount[]> _sources = new(concurrencyLevel: 1, capacity: 31);
+    private readonly ConcurrentDictionary<UInt128, PerNodeCount[]> _sources = new(concurrencyLevel: 1, capacity: 31);
     private volatile int _size;
     private long _evictions;
 
     /// <summary>All counts. The table may change during the enumeration.</summary>
-    public IEnumerable<(UInt128 Source, NodeCount Count)> All =>
+    public IEnumerable<(UInt128 Source, PerNodeCount Count)> All =>
         _sources.SelectMany(each => each.Value, (each, count) => (each.Key, count));
 
     /// <summary>Returns how many sources were evicted since the last call.</summary>
@@ -32,7 +32,7 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
     /// <summary>The sum over all other nodes.</summary>
     public long Get(UInt128 source, long now) => _size > 0 && _sources.TryGetValue(source, out var counts) ? Sum(counts, now) : 0;
 
-    public void Merge(UInt128 source, NodeCount count, long now)
+    public void Merge(UInt128 source, PerNodeCount count, long now)
     {
         if (IsExpired(count, now))
             return;
@@ -46,7 +46,7 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
             return;
         }
 
-        var merged = new List<NodeCount>(counts.Length + 1) { count };
+        var merged = new List<PerNodeCount>(counts.Length + 1) { count };
         foreach (var known in counts)
         {
             var isSame = (known.Origin, known.Window) == (count.Origin, count.Window);
@@ -64,7 +64,7 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
         if (_size == 0)
             return;
 
-        Predicate<NodeCount> isExpired = count => IsExpired(count, now);
+        Predicate<PerNodeCount> isExpired = count => IsExpired(count, now);
         foreach (var (source, counts) in _sources)
         {
             if (Array.TrueForAll(counts, isExpired))
@@ -91,13 +91,13 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
             _size--;
     }
 
-    private bool IsExpired(in NodeCount count, long now) => count.Span.Last <= now - lifetime;
+    private bool IsExpired(in PerNodeCount count, long now) => count.Span.Last <= now - lifetime;
 
-    private long Sum(NodeCount[] counts, long now)
+    private long Sum(PerNodeCount[] counts, long now)
     {
         var sum = 0L;
         foreach (var count in counts)
-            sum += count.Span.After(now - lifetime);
+            sum += count.Span.AmountAfter(now - lifetime);
         return sum;
     }
 }

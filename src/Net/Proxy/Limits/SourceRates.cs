@@ -2,7 +2,7 @@ namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
 /// The rate counters of one limit on this node, shared by all loops without locks or allocation. Time is divided into windows of one
-/// period, and each source has a <see cref="CountSpan"/> for the current and the previous window.
+/// period, and each source has a <see cref="IntervalCount"/> for the current and the previous window.
 /// </summary>
 /// <remarks>
 /// A key goes into the emptier of two buckets. With a quarter more slots than sources, this makes evictions rare until the table is full.
@@ -38,17 +38,17 @@ internal sealed class SourceRates
     /// <param name="key">A seeded hash of the source.</param>
     public int Add(ulong key, long now, long amount)
     {
-        var slot = Claim(key, now);
+        var slot = ClaimSlot(key, now);
         var (window, offset) = Math.DivRem(now, _period);
         ref var counter = ref _counters[(2 * slot) + (int)(window & 1)];
         while (true)
         {
             var value = Volatile.Read(ref counter.Value);
-            var before = AmountOf(value, window);
+            var before = UnpackAmount(value, window);
             if (before == 0)
                 counter.First = (int)offset;
             counter.Last = (int)offset;
-            var next = (window << AmountBits) | Math.Min(before + amount, CountSpan.MaxAmount);
+            var next = (window << AmountBits) | Math.Min(before + amount, IntervalCount.MaxAmount);
             if (Interlocked.CompareExchange(ref counter.Value, next, value) == value)
                 return slot;
         }
@@ -60,29 +60,29 @@ internal sealed class SourceRates
     /// <summary>The key in a slot; 0 if the slot was never used.</summary>
     public ulong KeyAt(int slot) => Volatile.Read(ref _keys[slot]);
 
-    public CountSpan SpanAt(int slot, long window)
+    public IntervalCount GetWindowCount(int slot, long window)
     {
         ref var counter = ref _counters[(2 * slot) + (int)(window & 1)];
         var start = window * _period;
-        return new CountSpan(AmountOf(Volatile.Read(ref counter.Value), window), start + counter.First, start + counter.Last);
+        return new IntervalCount(UnpackAmount(Volatile.Read(ref counter.Value), window), start + counter.First, start + counter.Last);
     }
 
-    private static long AmountOf(long value, long window) =>
-        (value & ~CountSpan.MaxAmount) == window << AmountBits ? value & CountSpan.MaxAmount : 0;
+    private static long UnpackAmount(long value, long window) =>
+        (value & ~IntervalCount.MaxAmount) == window << AmountBits ? value & IntervalCount.MaxAmount : 0;
 
     private long Sum(int slot, long now)
     {
         var window = now / _period;
-        return SpanAt(slot, window).Amount + SpanAt(slot, window - 1).After(now - _period);
+        return GetWindowCount(slot, window).Amount + GetWindowCount(slot, window - 1).AmountAfter(now - _period);
     }
 
     private int Find(ulong key)
     {
-        var slot = FindIn(BucketOf((uint)key), key);
-        return slot >= 0 ? slot : FindIn(BucketOf((uint)(key >> 32)), key);
+        var slot = FindInBucket(BucketOf((uint)key), key);
+        return slot >= 0 ? slot : FindInBucket(BucketOf((uint)(key >> 32)), key);
     }
 
-    private int FindIn(int first, ulong key)
+    private int FindInBucket(int first, ulong key)
     {
         for (var slot = first; slot < first + Ways; slot++)
         {
@@ -93,7 +93,7 @@ internal sealed class SourceRates
         return -1;
     }
 
-    private int Claim(ulong key, long now)
+    private int ClaimSlot(ulong key, long now)
     {
         while (true)
         {

@@ -42,7 +42,7 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
         foreach (ref readonly var field in head.Fields)
         {
             if (MessageHead.IsNamed(bytes, field, name))
-                value = head.Value(bytes, field);
+                value = head.GetValue(bytes, field);
         }
 
         return value;

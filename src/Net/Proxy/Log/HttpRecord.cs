@@ -20,8 +20,8 @@ internal struct HttpRecord
 
     public RequestId Id;
 
-    public CookieFromClient ClientCookie;
-    public CookieToClient ServerCookie;
+    public RequestCookieState ClientCookie;
+    public ResponseCookieState ServerCookie;
 
     /// <summary>True if the frontend captures request headers, even if the message has none of them.</summary>
     public bool CapturesRequest;
@@ -48,7 +48,7 @@ internal struct HttpRecord
 }
 
 /// <summary>The state of the client's persistence cookie (HAProxy configuration.txt, section 8.5, third character).</summary>
-internal enum CookieFromClient
+internal enum RequestCookieState
 {
     /// <summary>The backend does not use cookie persistence.</summary>
     NotUsed,
@@ -63,7 +63,7 @@ internal enum CookieFromClient
 }
 
 /// <summary>The action taken on the response's cookie (fourth character).</summary>
-internal enum CookieToClient
+internal enum ResponseCookieState
 {
     NotUsed,
     None,
@@ -73,7 +73,7 @@ internal enum CookieToClient
 /// <summary>HAProxy's log characters for the cookie states.</summary>
 internal static class CookieCode
 {
-    public static byte Letter(CookieFromClient cookie) => "-NIDV"u8[(int)cookie];
+    public static byte ToLogCharacter(RequestCookieState cookie) => "-NIDV"u8[(int)cookie];
 
-    public static byte Letter(CookieToClient cookie) => "-NI"u8[(int)cookie];
+    public static byte ToLogCharacter(ResponseCookieState cookie) => "-NI"u8[(int)cookie];
 }

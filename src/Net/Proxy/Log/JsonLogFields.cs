@@ -20,36 +20,36 @@ internal static class JsonLogFields
     public static ImmutableArray<LogField> Connection { get; } =
     [
         new("time", "When the connection or request began, in UTC.", "2026-02-06T11:14:14.655Z",
-            Quoted((ref line, in record, _, clock) => clock.AppendIso(ref line, record.Began))),
-        Text("client_ip", "%ci"),
-        Same("client_port", "%cp"),
-        Text("frontend", "%f"),
+            WithQuotes((ref line, in record, _, clock) => clock.AppendIso(ref line, record.Began))),
+        CreateStringField("client_ip", "%ci"),
+        CreateRawField("client_port", "%cp"),
+        CreateStringField("frontend", "%f"),
         new("tls", "Whether the proxy terminated TLS.", "true", (ref line, in record, _, _) => line.Add(record.IsTls ? "true" : "false")),
-        Text("backend", "%b"),
-        new("server", "The server.", "s1", Quoted((ref line, in record, _, _) => line.Add(record.Server))),
-        Same("queue_ms", "%Tw"),
-        Same("connect_ms", "%Tc"),
-        Same("total_ms", "%Ta"),
-        Same("bytes_out", "%B"),
+        CreateStringField("backend", "%b"),
+        new("server", "The server.", "s1", WithQuotes((ref line, in record, _, _) => line.Add(record.Server))),
+        CreateRawField("queue_ms", "%Tw"),
+        CreateRawField("connect_ms", "%Tc"),
+        CreateRawField("total_ms", "%Ta"),
+        CreateRawField("bytes_out", "%B"),
         new("retries", "The number of retries.", "0", (ref line, in record, _, _) => line.Add(record.Retries)),
-        Text("termination", "%ts"),
+        CreateStringField("termination", "%ts"),
     ];
 
     /// <summary>The additional fields of mode http.</summary>
     public static ImmutableArray<LogField> Request { get; } =
     [
-        Text("request_id", "%ID"),
-        Same("status", "%ST"),
-        Same("request_ms", "%TR"),
-        Same("response_ms", "%Tr"),
-        Same("user", "%user") with { Write = Detail(RequestDetail.User) },
-        Same("method", "%HM") with { Write = RequestLinePart(0) },
-        new("host", "The request's host.", "example.com", Detail(RequestDetail.Host)),
-        new("uri", "The path and query.", "/a?b=1", Quoted(WriteUri)),
-        Same("protocol", "%HV") with { Write = RequestLinePart(2) },
-        Same("traceparent", "%traceparent") with { Write = Detail(RequestDetail.TraceParent) },
-        new("user_agent", "The User-Agent header.", "curl/8.5.0", Detail(RequestDetail.UserAgent)),
-        new("referer", "The Referer header.", "https://example.com/", Detail(RequestDetail.Referer)),
+        CreateStringField("request_id", "%ID"),
+        CreateRawField("status", "%ST"),
+        CreateRawField("request_ms", "%TR"),
+        CreateRawField("response_ms", "%Tr"),
+        CreateRawField("user", "%user") with { Write = CreateDetailWriter(RequestDetail.User) },
+        CreateRawField("method", "%HM") with { Write = RequestLinePartWriter(0) },
+        new("host", "The request's host.", "example.com", CreateDetailWriter(RequestDetail.Host)),
+        new("uri", "The path and query.", "/a?b=1", WithQuotes(WriteUri)),
+        CreateRawField("protocol", "%HV") with { Write = RequestLinePartWriter(2) },
+        CreateRawField("traceparent", "%traceparent") with { Write = CreateDetailWriter(RequestDetail.TraceParent) },
+        new("user_agent", "The User-Agent header.", "curl/8.5.0", CreateDetailWriter(RequestDetail.UserAgent)),
+        new("referer", "The Referer header.", "https://example.com/", CreateDetailWriter(RequestDetail.Referer)),
         new("request_headers", "The captured request headers.", """{"Accept":"*/*"}""",
             (ref line, in record, text, _) =>
                 WriteHeaders(ref line, record.HttpSettings?.RequestCaptures ?? [], record.Http.RequestHeaders(text))),
@@ -59,7 +59,7 @@ internal static class JsonLogFields
     ];
 
     /// <summary>Returns a writer for an object with these fields, of which the first must always have a value.</summary>
-    public static LogVariable ObjectOf(ImmutableArray<LogField> fields) => (ref line, in record, text, clock) =>
+    public static LogValueWriter CreateObjectWriter(ImmutableArray<LogField> fields) => (ref line, in record, text, clock) =>
     {
         for (var i = 0; i < fields.Length; i++)
         {
@@ -76,30 +76,30 @@ internal static class JsonLogFields
         line.Add((byte)'}');
     };
 
-    private static LogField Same(string name, string variable)
+    private static LogField CreateRawField(string name, string variable)
     {
         var (_, description, example, write, _) = LogVariables.All.Single(each => each.Name == variable);
         return new LogField(name, description, example, write);
     }
 
-    private static LogField Text(string name, string variable)
+    private static LogField CreateStringField(string name, string variable)
     {
-        var field = Same(name, variable);
-        return field with { Write = Quoted(field.Write) };
+        var field = CreateRawField(name, variable);
+        return field with { Write = WithQuotes(field.Write) };
     }
 
-    private static LogVariable Quoted(LogVariable write) => (ref line, in record, text, clock) =>
+    private static LogValueWriter WithQuotes(LogValueWriter write) => (ref line, in record, text, clock) =>
     {
         line.Add((byte)'"');
         write(ref line, record, text, clock);
         line.Add((byte)'"');
     };
 
-    private static LogVariable Detail(RequestDetail detail) =>
-        Quoted((ref line, in record, text, _) => WriteEscaped(ref line, RequestDetails.Get(record, text, detail)));
+    private static LogValueWriter CreateDetailWriter(RequestDetail detail) =>
+        WithQuotes((ref line, in record, text, _) => WriteEscaped(ref line, RequestDetails.Get(record, text, detail)));
 
-    private static LogVariable RequestLinePart(int index) =>
-        Quoted((ref line, in record, text, _) => WriteEscaped(ref line, LogVariables.RequestLinePart(record, text, index)));
+    private static LogValueWriter RequestLinePartWriter(int index) =>
+        WithQuotes((ref line, in record, text, _) => WriteEscaped(ref line, LogVariables.RequestLinePart(record, text, index)));
 
     private static void WriteUri(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
     {
@@ -131,7 +131,7 @@ internal static class JsonLogFields
     private static void WriteEscaped(ref LogLineWriter line, ReadOnlySpan<byte> text)
     {
         // "Unsafe" refers to embedding in HTML. The default encoder would escape the & and + of every query.
-        JavaScriptEncoder.UnsafeRelaxedJsonEscaping.EncodeUtf8(text, line.FreeUpTo(TextLimit), out _, out var written);
+        JavaScriptEncoder.UnsafeRelaxedJsonEscaping.EncodeUtf8(text, line.GetFreeSpan(TextLimit), out _, out var written);
         line.Advance(written);
     }
 }

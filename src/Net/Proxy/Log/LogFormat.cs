@@ -11,7 +11,7 @@ namespace HaActors.Net.Proxy.Log;
 /// </summary>
 public sealed partial class LogFormat
 {
-    private readonly List<(byte[] Text, LogVariable? Variable, LogFlags Flags)> _parts = [];
+    private readonly List<(byte[] Text, LogValueWriter? Variable, LogFlags Flags)> _parts = [];
 
     private LogFormat()
     {
@@ -37,10 +37,10 @@ public sealed partial class LogFormat
     internal bool NeedsDetails { get; private set; }
 
     /// <summary>Returns the format for a value of <c>log-format</c>.</summary>
-    internal static LogFormat Of(string text, bool isHttp) => text switch
+    internal static LogFormat FromSetting(string text, bool isHttp) => text switch
     {
         "" => isHttp ? Http : Tcp,
-        "json" => Json(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
+        "json" => CreateJson(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
         _ => Parse(text),
     };
 
@@ -49,7 +49,7 @@ public sealed partial class LogFormat
     {
         var format = new LogFormat();
         var literal = new StringBuilder();
-        var defaults = JsonObject().IsMatch(text) ? LogFlags.Json : LogFlags.None;
+        var defaults = JsonObjectPattern().IsMatch(text) ? LogFlags.Json : LogFlags.None;
         for (var i = 0; i < text.Length; i++)
         {
             if (text[i] != '%' || text.AsSpan(i).StartsWith("%%"))
@@ -114,12 +114,12 @@ public sealed partial class LogFormat
         }
     }
 
-    private static LogFormat Json(ImmutableArray<LogField> fields) =>
-        new() { NeedsDetails = true, _parts = { ([], JsonLogFields.ObjectOf(fields), LogFlags.None) } };
+    private static LogFormat CreateJson(ImmutableArray<LogField> fields) =>
+        new() { NeedsDetails = true, _parts = { ([], JsonLogFields.CreateObjectWriter(fields), LogFlags.None) } };
 
     private static LogFlags ApplyFlags(LogFlags flags, string text)
     {
-        if (!FlagList().IsMatch(text))
+        if (!FlagListPattern().IsMatch(text))
             throw new FormatException($"%{{{text}}}: flags must be Q, E, M or X, each after + or -, as in %{{+Q,+E}}r");
         var isSet = true;
         foreach (var character in text)
@@ -140,11 +140,11 @@ public sealed partial class LogFormat
     }
 
     [GeneratedRegex(@"^(?:[+-][QEMX]|[, ])*\z")]
-    private static partial Regex FlagList();
+    private static partial Regex FlagListPattern();
 
     // An opening brace and a quoted key, which may follow a prefix such as "@cee:" or a %{+E}o.
     [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]
-    private static partial Regex JsonObject();
+    private static partial Regex JsonObjectPattern();
 
     private void AddText(StringBuilder literal)
     {

@@ -10,8 +10,8 @@ internal ref struct LogLineWriter(Span<byte> buffer)
 {
     // Like HAProxy, all other bytes are written as # and two hex digits (src/log.c, init_log), so client data cannot break a line or a
     // field.
-    private static readonly SearchValues<byte> PlainInQuotes = Plain("\"#");
-    private static readonly SearchValues<byte> PlainInBraces = Plain("\"#{|}");
+    private static readonly SearchValues<byte> PlainInQuotes = PrintableExcept("\"#");
+    private static readonly SearchValues<byte> PlainInBraces = PrintableExcept("\"#{|}");
 
     private readonly Span<byte> _buffer = buffer;
     private int _length;
@@ -29,7 +29,7 @@ internal ref struct LogLineWriter(Span<byte> buffer)
     }
 
     /// <summary>The unused buffer below a line length. Call <see cref="Advance"/> after writing to it.</summary>
-    public readonly Span<byte> FreeUpTo(int lineLength) => _buffer[_length..Math.Max(_length, lineLength)];
+    public readonly Span<byte> GetFreeSpan(int lineLength) => _buffer[_length..Math.Max(_length, lineLength)];
 
     public void Advance(int count) => _length += count;
 
@@ -132,7 +132,7 @@ internal ref struct LogLineWriter(Span<byte> buffer)
 
     private static byte HexDigit(int value) => (byte)"0123456789ABCDEF"[value];
 
-    private static SearchValues<byte> Plain(string special) =>
+    private static SearchValues<byte> PrintableExcept(string special) =>
         SearchValues.Create(
             [
                 .. Enumerable.Range(' ', 127 - ' ')

@@ -29,13 +29,13 @@ public sealed class StreamSink(Stream stream) : ILogSink
 
     public int Flush()
     {
-        Try(_buffered.Flush);
+        IgnoreWriteFailure(_buffered.Flush);
         return 0;
     }
 
-    public void Dispose() => Try(_buffered.Dispose);
+    public void Dispose() => IgnoreWriteFailure(_buffered.Dispose);
 
-    private static void Try(Action write)
+    private static void IgnoreWriteFailure(Action write)
     {
         try
         {

@@ -5,11 +5,11 @@ namespace HaActors.Net.Proxy.Log;
 
 /// <summary>Writes the value of a log variable.</summary>
 /// <param name="text">The text whose lengths are in <see cref="HttpRecord"/>.</param>
-internal delegate void LogVariable(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock);
+internal delegate void LogValueWriter(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock);
 
 /// <summary>A variable of log formats, or a field of the JSON format. The example shows a typical value.</summary>
 /// <param name="NeedsDetails">True if it reads a <see cref="RequestDetail"/>.</param>
-internal sealed record LogField(string Syntax, string Description, string Example, LogVariable Write, bool NeedsDetails = false)
+internal sealed record LogField(string Syntax, string Description, string Example, LogValueWriter Write, bool NeedsDetails = false)
     : SyntaxEntry(Syntax, Description, Example);
 
 /// <summary>The variables of <see cref="LogFormat"/>, by HAProxy's names (configuration.txt, section 8.2.6).</summary>
@@ -64,13 +64,13 @@ internal static class LogVariables
         new("%CS", "Always a dash; response cookies are not captured.", "-",
             (ref line, in _, _, _) => line.Add((byte)'-')),
         new("%ts", "HAProxy's termination state.", "--",
-            (ref line, in record, _, _) => line.Add(Termination(record))),
+            (ref line, in record, _, _) => line.Add(TerminationCodeOf(record))),
         new("%tsc", "The termination state and the state of the persistence cookie.", "--NI",
             (ref line, in record, _, _) =>
             {
-                line.Add(Termination(record));
-                line.Add(CookieCode.Letter(record.Http.ClientCookie));
-                line.Add(CookieCode.Letter(record.Http.ServerCookie));
+                line.Add(TerminationCodeOf(record));
+                line.Add(CookieCode.ToLogCharacter(record.Http.ClientCookie));
+                line.Add(CookieCode.ToLogCharacter(record.Http.ServerCookie));
             }),
         new("%ac", "Open connections of the node.", "12",
             (ref line, in record, _, _) => line.Add(record.OpenOfNode)),
@@ -128,8 +128,8 @@ internal static class LogVariables
             : (line.Flags & LogFlags.Hex) != 0 ? Convert.ToHexString(server.Address.GetAddressBytes())
             : $"{server.Address}");
 
-    private static string Termination(in SessionRecord record) =>
-        record.Http.IsLocal ? "LR" : TerminationCode.Of(record.Outcome, record.Phase);
+    private static string TerminationCodeOf(in SessionRecord record) =>
+        record.Http.IsLocal ? "LR" : TerminationCode.Format(record.Outcome, record.Phase);
 
     private static void WriteHeaders(ref LogLineWriter line, ReadOnlySpan<byte> values, bool captures)
     {

@@ -42,7 +42,7 @@ internal sealed class SessionRing(int capacity, int textCapacity = 1)
 
         record = _records[_read % _records.Length];
         _records[_read % _records.Length] = default;
-        _text.Take(text[..record.Http.TextLength]);
+        _text.Dequeue(text[..record.Http.TextLength]);
         Volatile.Write(ref _read, _read + 1);
         return true;
     }

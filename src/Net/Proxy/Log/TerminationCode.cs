@@ -7,7 +7,7 @@ namespace HaActors.Net.Proxy.Log;
 /// </summary>
 internal static class TerminationCode
 {
-    public static string Of(SessionOutcome outcome, SessionPhase phase) => Texts[(int)outcome * Phases + (int)phase];
+    public static string Format(SessionOutcome outcome, SessionPhase phase) => Texts[(int)outcome * Phases + (int)phase];
 
     private const int Phases = 6;
 
@@ -15,10 +15,10 @@ internal static class TerminationCode
     [
         .. from outcome in Enum.GetValues<SessionOutcome>()
            from phase in Enum.GetValues<SessionPhase>()
-           select $"{First(outcome)}{Second(outcome, phase)}",
+           select $"{GetCauseCharacter(outcome)}{GetPhaseCharacter(outcome, phase)}",
     ];
 
-    private static char First(SessionOutcome outcome) => outcome switch
+    private static char GetCauseCharacter(SessionOutcome outcome) => outcome switch
     {
         SessionOutcome.ClientClosed or SessionOutcome.ServerClosed => '-',
         SessionOutcome.ClientReset => 'C',
@@ -35,7 +35,7 @@ internal static class TerminationCode
     };
 
     // HAProxy assigns every failure to get a server to the connect phase, even when there is no server.
-    private static char Second(SessionOutcome outcome, SessionPhase phase) => outcome switch
+    private static char GetPhaseCharacter(SessionOutcome outcome, SessionPhase phase) => outcome switch
     {
         SessionOutcome.ClientClosed or SessionOutcome.ServerClosed => '-',
         SessionOutcome.ConnectFailed or SessionOutcome.ConnectTimeout or SessionOutcome.NoServer or SessionOutcome.ServerHandshakeFailed =>

@@ -23,7 +23,7 @@ internal sealed class TextRing(int capacity)
     }
 
     /// <summary>Removes exactly as many bytes as the destination holds.</summary>
-    public void Take(Span<byte> into)
+    public void Dequeue(Span<byte> into)
     {
         var at = (int)(_read % _bytes.Length);
         var first = Math.Min(into.Length, _bytes.Length - at);

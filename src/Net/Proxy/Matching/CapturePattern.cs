@@ -69,7 +69,7 @@ public sealed class CapturePattern
     /// <summary>
     /// Returns a group of the last match; empty if the group did not participate or does not exist. Group 0 is the whole match.
     /// </summary>
-    public ReadOnlySpan<byte> Group(ReadOnlySpan<byte> text, int number) =>
+    public ReadOnlySpan<byte> GetGroup(ReadOnlySpan<byte> text, int number) =>
         2 * number < _slots && _found[2 * number] >= 0 && _found[(2 * number) + 1] >= 0
             ? text[_found[2 * number].._found[(2 * number) + 1]]
             : [];

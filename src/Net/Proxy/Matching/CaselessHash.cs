@@ -11,7 +11,7 @@ internal static class CaselessHash
 
     private const ulong Prime = 0x100000001b3;
 
-    public static ulong Of(ReadOnlySpan<byte> text)
+    public static ulong Compute(ReadOnlySpan<byte> text)
     {
         var hash = Empty;
         for (var i = text.Length - 1; i >= 0; i--)

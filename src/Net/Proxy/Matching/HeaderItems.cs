@@ -21,7 +21,7 @@ internal static class HeaderItems
 
     /// <summary>Returns the trimmed item at a position.</summary>
     /// <param name="at">Start with 0. Exceeds the value's length after the last item.</param>
-    public static ReadOnlySpan<byte> Next(ReadOnlySpan<byte> value, scoped ref int at)
+    public static ReadOnlySpan<byte> ReadNextItem(ReadOnlySpan<byte> value, scoped ref int at)
     {
         var start = at;
         at = FindItemEnd(value, start);
@@ -29,11 +29,11 @@ internal static class HeaderItems
     }
 
     /// <summary>Returns the last item. An empty value counts as one empty item.</summary>
-    public static ReadOnlySpan<byte> Last(ReadOnlySpan<byte> value)
+    public static ReadOnlySpan<byte> GetLastItem(ReadOnlySpan<byte> value)
     {
         ReadOnlySpan<byte> item = default;
         for (var at = 0; at <= value.Length;)
-            item = Next(value, ref at);
+            item = ReadNextItem(value, ref at);
         return item;
     }
 

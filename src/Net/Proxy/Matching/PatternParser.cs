@@ -63,7 +63,7 @@ internal sealed partial class PatternParser
         if (!TrySkip("|"))
             return first;
         var other = ParseAlternation();
-        return CheckSize([Fork(1, first.Length + 2), .. first, Jump(other.Length + 1), .. other]);
+        return CheckSize([CreateFork(1, first.Length + 2), .. first, CreateJump(other.Length + 1), .. other]);
     }
 
     private ImmutableArray<PatternStep> ParseAtom()
@@ -79,7 +79,7 @@ internal sealed partial class PatternParser
             return inner;
         }
 
-        var word = OneByte().Match(_pattern, _at);
+        var word = SingleByteToken().Match(_pattern, _at);
         if (!word.Success)
             throw UnsupportedSyntax();
         var regex = new Regex($@"\A(?:{word.Value})\z", RegexOptions.CultureInvariant);
@@ -92,7 +92,7 @@ internal sealed partial class PatternParser
 
     private ImmutableArray<PatternStep> ParseQuantifier(ImmutableArray<PatternStep> one)
     {
-        var times = Quantifier().Match(_pattern, _at);
+        var times = QuantifierToken().Match(_pattern, _at);
         if (!times.Success)
             return one;
         _at += times.Length;
@@ -104,9 +104,11 @@ internal sealed partial class PatternParser
             '?' => (0, 1),
             _ => (Number("least", 0), Number("most", times.Groups["comma"].Success ? Unbounded : Number("least", 0))),
         };
-        ImmutableArray<PatternStep> all = max == Unbounded ? [Option(isLazy, one.Length + 2), .. one, Jump(-one.Length - 1)] : [];
+        ImmutableArray<PatternStep> all = max == Unbounded
+            ? [CreateOptionalFork(isLazy, one.Length + 2), .. one, CreateJump(-one.Length - 1)]
+            : [];
         for (var i = min; i < max; i++)
-            all = CheckSize([Option(isLazy, one.Length + all.Length + 1), .. one, .. all]);
+            all = CheckSize([CreateOptionalFork(isLazy, one.Length + all.Length + 1), .. one, .. all]);
         for (var i = 0; i < min; i++)
             all = CheckSize([.. one, .. all]);
         return all;
@@ -114,11 +116,12 @@ internal sealed partial class PatternParser
         int Number(string group, int otherwise) => times.Groups[group] is { Success: true } found ? int.Parse(found.Value) : otherwise;
     }
 
-    private static PatternStep Fork(int first, int second) => new(PatternStepKind.Fork, first, second);
+    private static PatternStep CreateFork(int first, int second) => new(PatternStepKind.Fork, first, second);
 
-    private static PatternStep Jump(int distance) => Fork(distance, distance);
+    private static PatternStep CreateJump(int distance) => CreateFork(distance, distance);
 
-    private static PatternStep Option(bool isLazy, int skipDistance) => isLazy ? Fork(skipDistance, 1) : Fork(1, skipDistance);
+    private static PatternStep CreateOptionalFork(bool isLazy, int skipDistance) =>
+        isLazy ? CreateFork(skipDistance, 1) : CreateFork(1, skipDistance);
 
     private bool TrySkip(string text)
     {
@@ -135,8 +138,8 @@ internal sealed partial class PatternParser
 
     // Matches a class, an escape or a literal character. .NET's engine then determines which bytes it accepts.
     [GeneratedRegex(@"\G(?:\[\^?\]?(?:\\.|[^\]\\])*\]|\\x[0-9A-Fa-f]{2}|\\[^0-9xucpPk]|[^\\()|*+?^$\[])", RegexOptions.Singleline)]
-    private static partial Regex OneByte();
+    private static partial Regex SingleByteToken();
 
     [GeneratedRegex(@"\G(?:[*+?]|\{(?<least>[0-9]{1,4})(?:(?<comma>,)(?<most>[0-9]{1,4})?)?\})(?<lazy>\??)")]
-    private static partial Regex Quantifier();
+    private static partial Regex QuantifierToken();
 }

@@ -30,7 +30,7 @@ internal sealed class RequestKey
         if (!head.TryGetValue(bytes, _name, out value, isLast: true))
             return false;
         if (!_isWhole)
-            value = HeaderItems.Last(value);
+            value = HeaderItems.GetLastItem(value);
         if (_isHost && head.NormalizesHost)
             value = head.NormalizeHost(value, out var nameLength)[..nameLength];
         return true;

@@ -54,7 +54,7 @@ internal sealed class TextMap
 
         public bool Equals(ReadOnlySpan<byte> one, byte[] other) => one.SequenceEqual(other);
 
-        public int GetHashCode(ReadOnlySpan<byte> text) => (int)StableHash.Of(text, _seed);
+        public int GetHashCode(ReadOnlySpan<byte> text) => (int)StableHash.Compute(text, _seed);
 
         public byte[] Create(ReadOnlySpan<byte> text) => text.ToArray();
     }

@@ -46,10 +46,10 @@ internal struct ClientEndpoints
 
     /// <summary>The address that the client connected to.</summary>
     /// <param name="client">The client's socket.</param>
-    public readonly SocketName Destination(int client) => _hasDestination ? _destination![0] : Sockets.LocalName(client);
+    public readonly SocketName GetDestination(int client) => _hasDestination ? _destination![0] : Sockets.GetLocalName(client);
 
     /// <summary>Sends a PROXY header on a new server connection, if the server requires one. Returns false if the send fails.</summary>
     public readonly bool TrySendProxyHeader(LoopServer server, int connection, Connection client) =>
         server.Settings!.SendProxy == ProxyHeader.None
-        || ProxyProtocol.TrySend(connection, server.Settings!.SendProxy, Source, Destination(client.Fd), client);
+        || ProxyProtocol.TrySend(connection, server.Settings!.SendProxy, Source, GetDestination(client.Fd), client);
 }

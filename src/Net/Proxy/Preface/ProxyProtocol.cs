@@ -96,16 +96,16 @@ internal static class ProxyProtocol
     public static int WriteV1(Span<byte> to, in SocketName source, in SocketName destination)
     {
         if (source.AddressBytes.Length != destination.AddressBytes.Length)
-            return Put(to, 0, "PROXY UNKNOWN\r\n"u8);
-        var at = Put(to, 0, source.AddressBytes.Length == IPv4Size ? "PROXY TCP4 "u8 : "PROXY TCP6 "u8);
+            return WriteBytes(to, 0, "PROXY UNKNOWN\r\n"u8);
+        var at = WriteBytes(to, 0, source.AddressBytes.Length == IPv4Size ? "PROXY TCP4 "u8 : "PROXY TCP6 "u8);
         at += AddressText.Write(source.AddressBytes, to[at..]);
-        at = Put(to, at, " "u8);
+        at = WriteBytes(to, at, " "u8);
         at += AddressText.Write(destination.AddressBytes, to[at..]);
-        at = Put(to, at, " "u8);
-        at = PutNumber(to, at, source.Port);
-        at = Put(to, at, " "u8);
-        at = PutNumber(to, at, destination.Port);
-        return Put(to, at, "\r\n"u8);
+        at = WriteBytes(to, at, " "u8);
+        at = WriteNumber(to, at, source.Port);
+        at = WriteBytes(to, at, " "u8);
+        at = WriteNumber(to, at, destination.Port);
+        return WriteBytes(to, at, "\r\n"u8);
     }
 
     /// <summary>Writes a version 2 header without TLVs.</summary>
@@ -116,15 +116,15 @@ internal static class ProxyProtocol
         var target = destination.AddressBytes;
         var known = from.Length == target.Length;
         var size = known ? (2 * from.Length) + 4 : 0;
-        var at = Put(to, 0, Signature);
+        var at = WriteBytes(to, 0, Signature);
         to[at++] = known ? CommandProxy : CommandLocal;
         to[at++] = !known ? (byte)0 : from.Length == IPv4Size ? OverTcp4 : OverTcp6;
         BinaryPrimitives.WriteUInt16BigEndian(to[at..], (ushort)size);
         at += 2;
         if (!known)
             return at;
-        at = Put(to, at, from);
-        at = Put(to, at, target);
+        at = WriteBytes(to, at, from);
+        at = WriteBytes(to, at, target);
         BinaryPrimitives.WriteUInt16BigEndian(to[at..], (ushort)source.Port);
         BinaryPrimitives.WriteUInt16BigEndian(to[(at + 2)..], (ushort)destination.Port);
         return at + 4;
@@ -189,13 +189,13 @@ internal static class ProxyProtocol
         && port is >= 0 and <= 65535
         && word[0] is not ((byte)'+' or (byte)'-');
 
-    private static int Put(Span<byte> to, int at, ReadOnlySpan<byte> bytes)
+    private static int WriteBytes(Span<byte> to, int at, ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(to[at..]);
         return at + bytes.Length;
     }
 
-    private static int PutNumber(Span<byte> to, int at, int number)
+    private static int WriteNumber(Span<byte> to, int at, int number)
     {
         Utf8Formatter.TryFormat(number, to[at..], out var written);
         return at + written;

@@ -33,16 +33,16 @@ internal static class ProxyProtocolTls
         if (connection != 0)
         {
             Span<byte> name = stackalloc byte[MaxNameLength + 1];
-            var named = PeerCertificate.Name(connection, name);
+            var named = PeerCertificate.ReadCommonName(connection, name);
             entry[TlvHeaderLength] = named is null ? HasTls
                 : PeerCertificate.IsSessionResumed(connection)
                     ? (byte)(HasTls | HasCertificate)
                     : (byte)(HasTls | HasCertificate | HasCertificateNow);
             if (named is not null)
-                BinaryPrimitives.WriteInt32BigEndian(entry[(TlvHeaderLength + 1)..], PeerCertificate.VerifyResult(connection));
-            end += Put(entry[end..], TlsVersion, PeerCertificate.Protocol(connection));
+                BinaryPrimitives.WriteInt32BigEndian(entry[(TlvHeaderLength + 1)..], PeerCertificate.GetVerifyResult(connection));
+            end += WriteTlv(entry[end..], TlsVersion, PeerCertificate.GetTlsVersion(connection));
             if (withName && named is { } size)
-                end += Put(entry[end..], CertificateName, name[..size]);
+                end += WriteTlv(entry[end..], CertificateName, name[..size]);
         }
 
         entry[0] = Tls;
@@ -52,7 +52,7 @@ internal static class ProxyProtocolTls
         return length + end;
     }
 
-    private static int Put(Span<byte> to, byte type, ReadOnlySpan<byte> value)
+    private static int WriteTlv(Span<byte> to, byte type, ReadOnlySpan<byte> value)
     {
         to[0] = type;
         BinaryPrimitives.WriteUInt16BigEndian(to[1..], (ushort)value.Length);

@@ -16,23 +16,23 @@ namespace HaActors.Net.Proxy.Rules;
 internal abstract class CompiledCondition
 {
     /// <param name="loop">The loop that evaluates the condition.</param>
-    public static CompiledCondition Of(HttpCondition condition, EventLoop loop) => condition switch
+    public static CompiledCondition Compile(HttpCondition condition, EventLoop loop) => condition switch
     {
-        HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Of(part, loop))]),
-        HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Of(part, loop))]),
-        HttpCondition.Not not => new Negation(Of(not.Part, loop)),
+        HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Compile(part, loop))]),
+        HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Compile(part, loop))]),
+        HttpCondition.Not not => new Negation(Compile(not.Part, loop)),
         HttpCondition.Text text => new TextCondition(text, loop.Messages.ConditionBuffer),
-        HttpCondition.HeaderCount count => new HeaderCountTest(count),
-        HttpCondition.Percent percent => new PercentTest(percent, loop.Messages.ConditionBuffer),
-        HttpCondition.Source source => new SourceTest(source.Networks),
-        HttpCondition.ServersBelow below => new ServersTest(loop.Backend(below.Backend), below.Count),
-        HttpCondition.Rate rate => new RateTest(loop.Rates.GetRates(rate.Table, rate.Period), rate.Above),
-        HttpCondition.Connections open => new ConnectionsTest(loop.Rates.GetConnectionCounts(open.Table), open.Above),
-        HttpCondition.Stopping => new StoppingTest(loop),
-        HttpCondition.FirstBytes first => new FirstBytesTest(first.IsClientHello),
-        HttpCondition.Tls => new TlsTest(),
-        HttpCondition.Port port => new PortTest(port.First, port.Last),
-        HttpCondition.Status status => new StatusTest(status.First, status.Last),
+        HttpCondition.HeaderCount count => new HeaderCountCondition(count),
+        HttpCondition.Percent percent => new PercentCondition(percent, loop.Messages.ConditionBuffer),
+        HttpCondition.Source source => new SourceAddressCondition(source.Networks),
+        HttpCondition.ServersBelow below => new ServerCountCondition(loop.GetBackend(below.Backend), below.Count),
+        HttpCondition.Rate rate => new RateCondition(loop.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.Connections open => new ConnectionCountCondition(loop.Rates.GetConnectionCounts(open.Table), open.Above),
+        HttpCondition.Stopping => new NodeStoppingCondition(loop),
+        HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
+        HttpCondition.Tls => new TlsCondition(),
+        HttpCondition.Port port => new PortCondition(port.First, port.Last),
+        HttpCondition.Status status => new StatusCondition(status.First, status.Last),
         _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
     };
 
@@ -82,12 +82,12 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message) => !part.Evaluate(message);
     }
 
-    private sealed class StatusTest(int first, int last) : CompiledCondition
+    private sealed class StatusCondition(int first, int last) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => message.Status >= first && message.Status <= last;
     }
 
-    private sealed class HeaderCountTest(HttpCondition.HeaderCount test) : CompiledCondition
+    private sealed class HeaderCountCondition(HttpCondition.HeaderCount test) : CompiledCondition
     {
         private readonly byte[] _name = Encoding.ASCII.GetBytes(test.Name.ToLowerInvariant());
 
@@ -99,14 +99,14 @@ internal abstract class CompiledCondition
                 if (!test.SplitsAtCommas)
                     count++;
                 for (var at = 0; test.SplitsAtCommas && at <= value.Length; count++)
-                    HeaderItems.Next(value, ref at);
+                    HeaderItems.ReadNextItem(value, ref at);
             }
 
             return count >= test.First && count <= test.Last;
         }
     }
 
-    private sealed class PercentTest(HttpCondition.Percent test, byte[] buffer) : CompiledCondition
+    private sealed class PercentCondition(HttpCondition.Percent test, byte[] buffer) : CompiledCondition
     {
         // A fixed seed, so that all nodes select the same requests. It differs from the balancers' seed; otherwise the selected requests
         // would hash to only some of the servers.
@@ -118,28 +118,28 @@ internal abstract class CompiledCondition
         {
             var key = new HeadWriter(buffer);
             _key.Write(ref key, message, form: UriForm.Normalized);
-            var position = (key.Length == 0 ? message.Draw : (uint)StableHash.Of(key.Written, Seed)) * 100.0 / (1L << 32);
+            var position = (key.Length == 0 ? message.Draw : (uint)StableHash.Compute(key.Written, Seed)) * 100.0 / (1L << 32);
             return position >= test.From && position < test.To;
         }
     }
 
-    private sealed class FirstBytesTest(bool isClientHello) : CompiledCondition
+    private sealed class FirstBytesCondition(bool isClientHello) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) =>
             isClientHello ? message.FirstBytes.IsClientHello : message.FirstBytes.Exist;
     }
 
-    private sealed class TlsTest : CompiledCondition
+    private sealed class TlsCondition : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => message.IsTls;
     }
 
-    private sealed class PortTest(int first, int last) : CompiledCondition
+    private sealed class PortCondition(int first, int last) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => message.Destination.Port is var port && port >= first && port <= last;
     }
 
-    private sealed class RateTest(RateTable rates, int above) : CompiledCondition
+    private sealed class RateCondition(RateTable rates, int above) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message)
         {
@@ -148,7 +148,7 @@ internal abstract class CompiledCondition
         }
     }
 
-    private sealed class ConnectionsTest(OpenConnections open, int above) : CompiledCondition
+    private sealed class ConnectionCountCondition(OpenConnections open, int above) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message)
         {
@@ -157,17 +157,17 @@ internal abstract class CompiledCondition
         }
     }
 
-    private sealed class ServersTest(LoopBackend backend, int below) : CompiledCondition
+    private sealed class ServerCountCondition(LoopBackend backend, int below) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => backend.ServerCount < below;
     }
 
-    private sealed class StoppingTest(EventLoop loop) : CompiledCondition
+    private sealed class NodeStoppingCondition(EventLoop loop) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => loop.IsNodeStopping;
     }
 
-    private sealed class SourceTest(ImmutableArray<IPNetwork> networks) : CompiledCondition
+    private sealed class SourceAddressCondition(ImmutableArray<IPNetwork> networks) : CompiledCondition
     {
         private readonly AddressRanges _ranges = new(networks);
 

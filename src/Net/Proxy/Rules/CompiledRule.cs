@@ -14,7 +14,7 @@ internal sealed class CompiledRule
     public CompiledRule(HttpRule rule, EventLoop loop)
     {
         (Source, Action) = (rule, rule.Action);
-        When = rule.When is null ? null : CompiledCondition.Of(rule.When, loop);
+        When = rule.When is null ? null : CompiledCondition.Compile(rule.When, loop);
         (var name, var text) = rule.Action switch
         {
             HttpAction.SetHeader set => (set.Name, set.Value),
@@ -29,9 +29,9 @@ internal sealed class CompiledRule
         };
         Name = Encoding.ASCII.GetBytes(name);
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
-        Field = FieldNames.Of(Name);
+        Field = FieldNames.Identify(Name);
         Text = TextFormat.Parse(text, hasGroups: rule.Action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
-        Backend = rule.Action is HttpAction.UseBackend use ? loop.Backend(use.Backend) : null;
+        Backend = rule.Action is HttpAction.UseBackend use ? loop.GetBackend(use.Backend) : null;
         Pattern = rule.Action switch
         {
             HttpAction.ReplacePath path => new CapturePattern(path.Regex),
@@ -40,7 +40,7 @@ internal sealed class CompiledRule
         };
         Rates = rule.Action is HttpAction.Track track ? loop.Rates.GetRates(track.Table, track.Period) : null;
         ConnectionCounts = rule.Action is HttpAction.Track connections ? loop.Rates.GetConnectionCounts(connections.Table) : null;
-        Login = rule.Action is HttpAction.ForwardAuth login ? new LoginService(login, loop.Backend(login.Backend)) : null;
+        Login = rule.Action is HttpAction.ForwardAuth login ? new ForwardAuthService(login, loop.GetBackend(login.Backend)) : null;
         Response = LocalResponses.Serialize(rule.Action);
     }
 
@@ -70,7 +70,7 @@ internal sealed class CompiledRule
     public OpenConnections? ConnectionCounts { get; }
 
     /// <summary>For <see cref="HttpAction.ForwardAuth"/>: the service.</summary>
-    public LoginService? Login { get; }
+    public ForwardAuthService? Login { get; }
 
     /// <summary>For rules with a fixed response: its head and, unless that comes from a file, its body.</summary>
     public byte[] Response { get; }

@@ -23,7 +23,7 @@ internal sealed class ConnectionRules
     public bool NeedsServerName { get; }
 
     /// <summary>Returns null if there are no rules, so that they cost nothing.</summary>
-    public static ConnectionRules? Of(FrontendSettings frontend, EventLoop loop) =>
+    public static ConnectionRules? Create(FrontendSettings frontend, EventLoop loop) =>
         frontend.ConnectionRules.IsEmpty ? null : new ConnectionRules(frontend.ConnectionRules, loop);
 
     /// <summary>Applies the rules to a connection.</summary>
@@ -61,7 +61,7 @@ internal sealed class ConnectionRules
                 case HttpAction.Track:
                     var source = view.Source;
                     rule.Rates!.Count(source.AddressBytes, view.Now);
-                    session.Track(rule.ConnectionCounts!);
+                    session.TrackConnection(rule.ConnectionCounts!);
                     break;
             }
         }

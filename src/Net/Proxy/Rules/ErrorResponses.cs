@@ -34,19 +34,19 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
     };
 
     private static readonly FrozenDictionary<int, byte[]> BuiltIn =
-        Reasons.ToFrozenDictionary(each => each.Key, each => BuiltInPage(each.Key, each.Value));
+        Reasons.ToFrozenDictionary(each => each.Key, each => CreateBuiltInPage(each.Key, each.Value));
 
     private static readonly FrozenDictionary<int, byte[]> BuiltInWithId =
-        Reasons.ToFrozenDictionary(each => each.Key, each => BuiltInPage(each.Key, each.Value, "<p>Request ID: %[unique-id]</p>"));
+        Reasons.ToFrozenDictionary(each => each.Key, each => CreateBuiltInPage(each.Key, each.Value, "<p>Request ID: %[unique-id]</p>"));
 
     /// <summary>Returns the complete response, including the head. Empty means that the connection closes without a response.</summary>
-    public ReadOnlySpan<byte> Of(int status) => files.TryGetValue(status, out var file) ? file.AsSpan() : BuiltIn[status];
+    public ReadOnlySpan<byte> Get(int status) => files.TryGetValue(status, out var file) ? file.AsSpan() : BuiltIn[status];
 
     /// <summary>True if an error file is configured for the status.</summary>
     public bool HasFile(int status) => files.ContainsKey(status);
 
     /// <summary>Returns the built-in response, ignoring error files.</summary>
-    public static ReadOnlySpan<byte> Default(int status) => BuiltIn[status];
+    public static ReadOnlySpan<byte> GetBuiltIn(int status) => BuiltIn[status];
 
     /// <summary>Adds a Retry-After header to a response.</summary>
     /// <param name="buffer">The output buffer. If it is too small, the response is returned unchanged.</param>
@@ -70,7 +70,7 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         var placeholder = "%[unique-id]"u8;
         var lengthName = "Content-Length:"u8;
         var text = id.Format(stackalloc byte[RequestId.Length]);
-        var page = response == Default(status) ? BuiltInWithId[status] : response;
+        var page = response == GetBuiltIn(status) ? BuiltInWithId[status] : response;
         var headLength = page.IndexOf("\r\n\r\n"u8) + 2;
         var body = page[(headLength + 2)..];
         var writer = new HeadWriter(buffer);
@@ -114,13 +114,13 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         if (file.IsEmpty)
             return [];
         if (!file.StartsWith("HTTP/"u8))
-            return Page(status, Reasons[status], file);
+            return BuildResponse(status, Reasons[status], file);
         var text = Encoding.Latin1.GetString(file).Replace("\r\n", "\n");
         var end = text.IndexOf("\n\n", StringComparison.Ordinal);
         if (end < 0)
             return null;
         // The body is kept unchanged. Its line endings may differ from those of the head.
-        var body = file[BodyStart(file)..].ToArray();
+        var body = file[FindBodyStart(file)..].ToArray();
         var head = Encoding.Latin1.GetBytes(text[..end].Replace("\n", "\r\n") + "\r\n\r\n");
         if (head.AsSpan().StartsWith("HTTP/1.0"u8))
             head[7] = (byte)'1';
@@ -142,18 +142,18 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         return [.. Encoding.Latin1.GetBytes(fields + "Connection: close\r\n\r\n"), .. body];
     }
 
-    private static int BodyStart(ReadOnlySpan<byte> file)
+    private static int FindBodyStart(ReadOnlySpan<byte> file)
     {
         var crlf = file.IndexOf("\r\n\r\n"u8);
         var lf = file.IndexOf("\n\n"u8);
         return crlf >= 0 && (lf < 0 || crlf < lf) ? crlf + 4 : lf + 2;
     }
 
-    private static byte[] BuiltInPage(int status, string reason, string details = "") =>
-        Page(status, reason, Encoding.ASCII.GetBytes(
+    private static byte[] CreateBuiltInPage(int status, string reason, string details = "") =>
+        BuildResponse(status, reason, Encoding.ASCII.GetBytes(
             $"<!doctype html><title>{status} {reason}</title><h1>{status} {reason}</h1>{details}\n"));
 
-    private static byte[] Page(int status, string reason, ReadOnlySpan<byte> body) =>
+    private static byte[] BuildResponse(int status, string reason, ReadOnlySpan<byte> body) =>
     [
         .. Encoding.ASCII.GetBytes(
             $"HTTP/1.1 {status} {reason}\r\nContent-Length: {body.Length}\r\nContent-Type: text/html\r\nCache-Control: no-cache\r\n"

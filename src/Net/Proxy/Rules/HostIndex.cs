@@ -20,7 +20,8 @@ internal sealed class HostIndex
     /// <param name="conditions">The condition of each rule; null for an unconditional rule.</param>
     public HostIndex(IEnumerable<CompiledCondition?> conditions)
     {
-        var hashes = conditions.Select(condition => condition?.RequiredHosts?.Select(host => CaselessHash.Of(host)).ToHashSet()).ToArray();
+        var hashes =
+            conditions.Select(condition => condition?.RequiredHosts?.Select(host => CaselessHash.Compute(host)).ToHashSet()).ToArray();
         _positions = hashes.SelectMany((ofRule, position) => (ofRule ?? []).Select(hash => (Hash: hash, Position: position)))
             .GroupBy(entry => entry.Hash, entry => entry.Position)
             .ToDictionary(group => group.Key, group => group.ToArray());
@@ -40,11 +41,11 @@ internal sealed class HostIndex
     /// Returns the first position, at or after the given one, whose rule may apply; the number of rules if there is none. Reads the host on
     /// each call, because the previous rule may have changed it.
     /// </summary>
-    public int Next(int position, in MessageView message) =>
-        position == _runEnds.Length || _runEnds[position] == position ? position : Search(position, message);
+    public int FindNextRule(int position, in MessageView message) =>
+        position == _runEnds.Length || _runEnds[position] == position ? position : SearchByHost(position, message);
 
     // This method must look up every form of the host that TextCondition.MatchesHeader compares.
-    private int Search(int start, in MessageView message)
+    private int SearchByHost(int start, in MessageView message)
     {
         var first = _runEnds[start];
         for (var field = 0; message.TryGetNextHeader("host"u8, ref field, out var value);)
@@ -52,34 +53,34 @@ internal sealed class HostIndex
             // hdr(host) also compares each item of a list.
             if (value.Contains((byte)','))
                 return start;
-            first = FirstFor(value, start, first);
+            first = FirstRuleForHost(value, start, first);
             if (message.Request is not { NormalizesHost: true } request)
                 continue;
             var host = request.NormalizeHost(value, out var nameLength);
             if (!host.SequenceEqual(value))
-                first = FirstFor(host, start, first);
+                first = FirstRuleForHost(host, start, first);
             if (nameLength < host.Length)
-                first = FirstFor(host[..nameLength], start, first);
+                first = FirstRuleForHost(host[..nameLength], start, first);
         }
 
         return first;
     }
 
     /// <summary>Returns the first rule in a range that requires the host or one of its domains, or the end of the range.</summary>
-    private int FirstFor(ReadOnlySpan<byte> host, int start, int end)
+    private int FirstRuleForHost(ReadOnlySpan<byte> host, int start, int end)
     {
         var hash = CaselessHash.Empty;
         for (var i = host.Length - 1; i >= 0; i--)
         {
             hash = CaselessHash.Prepend(host[i], hash);
             if (host[i] == '.')
-                end = FirstWith(hash, start, end);
+                end = FirstRuleWithHash(hash, start, end);
         }
 
-        return FirstWith(hash, start, end);
+        return FirstRuleWithHash(hash, start, end);
     }
 
-    private int FirstWith(ulong hash, int start, int end)
+    private int FirstRuleWithHash(ulong hash, int start, int end)
     {
         if (!_positions.TryGetValue(hash, out var positions))
             return end;

@@ -12,11 +12,11 @@ internal static class LocalResponses
     {
         HttpAction.Return reply => Serialize(reply, fileLength: 0),
         HttpAction.ReturnFile file => Serialize(file.Head, file.Content.Length),
-        HttpAction.BasicAuth basic => Serialize(Challenge(basic.Realm), fileLength: 0),
+        HttpAction.BasicAuth basic => Serialize(CreateAuthChallenge(basic.Realm), fileLength: 0),
         _ => [],
     };
 
-    private static HttpAction.Return Challenge(string realm) =>
+    private static HttpAction.Return CreateAuthChallenge(string realm) =>
         new(401, "text/html", "<!doctype html><title>401 Unauthorized</title><h1>401 Unauthorized</h1>\n")
         {
             Fields = $"Cache-Control: no-cache\r\nWWW-Authenticate: Basic realm=\"{realm}\", charset=\"UTF-8\"\r\n",
@@ -30,7 +30,7 @@ internal static class LocalResponses
         var length = reply.Status == 204 ? "" : $"Content-Length: {body.Length + fileLength}\r\n";
         return
         [
-            .. Encoding.Latin1.GetBytes($"HTTP/1.1 {reply.Status} {Reason(reply.Status)}\r\n{length}{type}{reply.Fields}"),
+            .. Encoding.Latin1.GetBytes($"HTTP/1.1 {reply.Status} {GetReasonPhrase(reply.Status)}\r\n{length}{type}{reply.Fields}"),
             .. "\r\n"u8,
             .. body,
         ];
@@ -75,7 +75,7 @@ internal static class LocalResponses
         }
     }
 
-    private static string Reason(int status) => status switch
+    private static string GetReasonPhrase(int status) => status switch
     {
         200 => "OK",
         204 => "No Content",

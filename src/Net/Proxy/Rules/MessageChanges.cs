@@ -71,7 +71,7 @@ internal sealed class MessageChanges(int size)
     /// <summary>Appends a header.</summary>
     public void Add(CompiledRule rule, scoped in MessageView message)
     {
-        TrackHeader(rule.Field, isPresent: true);
+        SetHeaderPresence(rule.Field, isPresent: true);
         Failed |= !Headers.TryAdd(rule, message);
     }
 
@@ -101,14 +101,14 @@ internal sealed class MessageChanges(int size)
         {
             if (field.Removed
                 || !MessageHead.IsNamed(message.Bytes, field, rule.LowerName)
-                || !rule.Pattern!.Match(message.Head.Value(message.Bytes, field)))
+                || !rule.Pattern!.Match(message.Head.GetValue(message.Bytes, field)))
             {
                 continue;
             }
 
-            Failed |= !Headers.TryAdd(rule, message, message.Head.Value(message.Bytes, field));
+            Failed |= !Headers.TryAdd(rule, message, message.Head.GetValue(message.Bytes, field));
             field.Dropped = field.Removed = true;
-            TrackHeader(rule.Field, isPresent: true);
+            SetHeaderPresence(rule.Field, isPresent: true);
         }
 
         Failed |= !Headers.TryReplace(rule, message, before);
@@ -118,11 +118,11 @@ internal sealed class MessageChanges(int size)
     public void Delete(CompiledRule rule, scoped in MessageView message)
     {
         Remove(rule.LowerName, message, Headers.Length);
-        TrackHeader(rule.Field, isPresent: false);
+        SetHeaderPresence(rule.Field, isPresent: false);
     }
 
     /// <summary>Adds the header lines of a login service, in place of any headers with the same names.</summary>
-    public void SetIdentity(ReadOnlySpan<byte> lines, scoped in MessageView message)
+    public void SetAuthHeaders(ReadOnlySpan<byte> lines, scoped in MessageView message)
     {
         for (var rest = lines; !rest.IsEmpty; rest = rest[(rest.IndexOf((byte)'\n') + 1)..])
             Remove(rest[..rest.IndexOf((byte)':')], message, Headers.Length);
@@ -175,7 +175,7 @@ internal sealed class MessageChanges(int size)
         Headers.Remove(name, before);
     }
 
-    private void TrackHeader(FieldName written, bool isPresent)
+    private void SetHeaderPresence(FieldName written, bool isPresent)
     {
         if (written == FieldName.Host)
             SetsHost = isPresent;

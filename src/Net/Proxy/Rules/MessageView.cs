@@ -39,7 +39,7 @@ internal readonly ref struct MessageView(
     public SocketName Source => session.Endpoints.Source;
 
     /// <summary>The address that the client connected to.</summary>
-    public SocketName Destination => session.Endpoints.Destination(session.Client.Fd);
+    public SocketName Destination => session.Endpoints.GetDestination(session.Client.Fd);
 
     /// <summary>The loop time.</summary>
     public long Now => session.Client.Loop.Now;
@@ -114,7 +114,7 @@ internal readonly ref struct MessageView(
             ref readonly var field = ref fields[position];
             if ((changes is not null && field.Removed) || !MessageHead.IsNamed(Bytes, field, name))
                 continue;
-            value = Head.Value(Bytes, field);
+            value = Head.GetValue(Bytes, field);
             position++;
             return true;
         }

@@ -39,7 +39,7 @@ internal sealed class RuleSet
         MessageChanges changes, scoped in MessageView message, ref LoopBackend? backend, Action<HttpRule>? trace = null)
     {
         var isAllowed = false;
-        for (var i = _index.Next(0, message); i < _rules.Length; i = _index.Next(i + 1, message))
+        for (var i = _index.FindNextRule(0, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
             if ((isAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
@@ -56,7 +56,7 @@ internal sealed class RuleSet
                     isAllowed = true;
                     break;
                 case HttpAction.BasicAuth or HttpAction.ForwardAuth:
-                    if (!message.Transaction.BeginAuthentication().TryPass(rule, message, changes))
+                    if (!message.Transaction.BeginAuthentication().TryAuthenticate(rule, message, changes))
                         return rule;
                     break;
                 case HttpAction.Track:

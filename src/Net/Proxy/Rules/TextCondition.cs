@@ -45,7 +45,8 @@ internal sealed class TextCondition : CompiledCondition
         var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
         if (test.Match != HttpMatch.Regex && !_hasConverters && (_isHost || isTarget))
         {
-            var values = test.Values.Select(value => _isHost ? HostValue(value, test.Match) : TargetValue(value, test.Match)).ToArray();
+            var values = test.Values.Select(
+                value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match)).ToArray();
             if (!values.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
                 _normalized = new TextMatcher(test, values, buffer);
         }
@@ -116,7 +117,7 @@ internal sealed class TextCondition : CompiledCondition
         if (message.Query is not [_, .. var query])
             return false;
         return message.Request!.NormalizesPath && query.Contains((byte)'%')
-            ? MatchesInAnyEscapeCase(query) || _asWritten.Matches(_buffer.AsSpan(0, UriNormalizer.Query(query, _buffer)))
+            ? MatchesInAnyEscapeCase(query) || _asWritten.Matches(_buffer.AsSpan(0, UriNormalizer.NormalizeQuery(query, _buffer)))
             : _asWritten.Matches(query);
     }
 
@@ -182,7 +183,7 @@ internal sealed class TextCondition : CompiledCondition
                 continue;
             for (var at = 0; at <= value.Length;)
             {
-                if (MatchesValue(HeaderItems.Next(value, ref at), hostOf))
+                if (MatchesValue(HeaderItems.ReadNextItem(value, ref at), hostOf))
                     return true;
             }
         }
@@ -202,24 +203,24 @@ internal sealed class TextCondition : CompiledCondition
     }
 
     // Normalizes a configured host value. Prefixes and substrings are only lowercased, so that "www." keeps its trailing dot.
-    private static byte[] HostValue(string value, HttpMatch match)
+    private static byte[] NormalizeHostValue(string value, HttpMatch match)
     {
         var bytes = Encoding.Latin1.GetBytes(value.ToLowerInvariant());
         if (match is HttpMatch.Begin or HttpMatch.Contains)
             return bytes;
         var normalized = new byte[bytes.Length];
-        var length = UriNormalizer.Host(bytes, normalized, out _);
+        var length = UriNormalizer.NormalizeHost(bytes, normalized, out _);
         return length == 0 ? bytes : normalized[..length];
     }
 
-    private static byte[] TargetValue(string value, HttpMatch match)
+    private static byte[] NormalizeTargetValue(string value, HttpMatch match)
     {
         var escaped = Encoding.ASCII.GetBytes(string.Concat(
             Encoding.UTF8.GetBytes(value).Select(code => code is > (byte)' ' and <= (byte)'~' ? $"{(char)code}" : $"%{code:X2}")));
         var query = escaped.AsSpan().IndexOf((byte)'?') is >= 0 and var at ? at : escaped.Length;
         var normalized = new byte[escaped.Length];
         var length = UriNormalizer.DecodePath(escaped.AsSpan(0, query), normalized);
-        length += UriNormalizer.Query(escaped.AsSpan(query), normalized.AsSpan(length));
+        length += UriNormalizer.NormalizeQuery(escaped.AsSpan(query), normalized.AsSpan(length));
         // Keep the escapes of a substring or suffix value: "path-sub %2F" must find that spelling. Decoded to "/", it would match every
         // path.
         return length < escaped.Length && match is HttpMatch.Contains or HttpMatch.End ? escaped : normalized[..length];

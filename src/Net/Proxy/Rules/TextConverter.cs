@@ -65,24 +65,24 @@ internal sealed class TextConverter
                 Ascii.ToUpperInPlace(text, out _);
                 break;
             case "url_dec":
-                writer.Keep(start, 0, QueryString.Decode(text, isForm: _index == 1, decodesControls: isOnlyCompared));
+                writer.KeepRange(start, 0, QueryString.Decode(text, isForm: _index == 1, decodesControls: isOnlyCompared));
                 break;
             case "regsub":
                 _substitution!.Apply(ref writer, start);
                 break;
             case "map":
                 var found = _map!.Find(text);
-                writer.Keep(start, 0, 0);
+                writer.KeepRange(start, 0, 0);
                 writer.Add(found ?? _second);
                 return found is not null;
             case "iif":
                 var holds = !text.IsEmpty && !text.SequenceEqual("0"u8);
-                writer.Keep(start, 0, 0);
+                writer.KeepRange(start, 0, 0);
                 writer.Add(holds ? _first : _second);
                 break;
             default:
                 var (at, length) = FindField(text);
-                writer.Keep(start, at, length);
+                writer.KeepRange(start, at, length);
                 break;
         }
 

@@ -104,9 +104,9 @@ public sealed class TextFormat
             if (part == Part.Literal)
                 writer.Add(text);
             else if (part == Part.Group)
-                writer.Add(pattern!.Group(matched, text[0]));
+                writer.Add(pattern!.GetGroup(matched, text[0]));
             else if (message.Request is not null && Array.Exists(converters, static converter => converter.IsMap))
-                WriteMapped(ref writer, message, part, text, converters);
+                WriteMapLookup(ref writer, message, part, text, converters);
             else
                 WriteSample(ref writer, message, part, text, converters, form);
         }
@@ -116,16 +116,16 @@ public sealed class TextFormat
     /// Writes a map lookup of the path or host. It tries the normalized host with its port, then the normalized form without a port, and
     /// finally the text as it was sent.
     /// </summary>
-    private static void WriteMapped(
+    private static void WriteMapLookup(
         scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
     {
         var start = writer.Length;
         if (IsHost(part, name) && WriteSample(ref writer, message, part, name, converters, UriForm.NormalizedWithPort))
             return;
-        writer.Keep(start, 0, 0);
+        writer.KeepRange(start, 0, 0);
         if (WriteSample(ref writer, message, part, name, converters, UriForm.Normalized))
             return;
-        writer.Keep(start, 0, 0);
+        writer.KeepRange(start, 0, 0);
         WriteSample(ref writer, message, part, name, converters, UriForm.Forwarded);
     }
 
@@ -145,13 +145,13 @@ public sealed class TextFormat
         else if (part is Part.Cookie or Part.Parameter)
             WriteNamedValue(ref writer, part, message, name);
         else if (part < Part.Variable)
-            WriteConnection(ref writer, part, message);
+            WriteConnectionSample(ref writer, part, message);
         else if (message.Request is not null)
-            WriteRequest(ref writer, part, message, form);
+            WriteRequestSample(ref writer, part, message, form);
         if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
         {
             var host = request.NormalizeHost(writer.WrittenFrom(start), out var nameLength);
-            writer.Keep(start, 0, 0);
+            writer.KeepRange(start, 0, 0);
             writer.Add(form == UriForm.Normalized ? host[..nameLength] : host);
         }
 
@@ -181,7 +181,7 @@ public sealed class TextFormat
             writer.Add(parameter);
     }
 
-    private static void WriteConnection(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
+    private static void WriteConnectionSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
     {
         if (part == Part.ServerName)
         {
@@ -214,10 +214,10 @@ public sealed class TextFormat
         ReadOnlySpan<byte> last = default;
         for (var place = 0; message.TryGetNextHeader(name, ref place, out var value);)
             last = value;
-        writer.Add(isWhole ? last : HeaderItems.Last(last));
+        writer.Add(isWhole ? last : HeaderItems.GetLastItem(last));
     }
 
-    private static void WriteRequest(scoped ref HeadWriter writer, Part part, scoped in MessageView message, UriForm form)
+    private static void WriteRequestSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message, UriForm form)
     {
         if (part == Part.Method)
             writer.Add(message.Request!.MethodText(message.Bytes));
@@ -245,7 +245,7 @@ public sealed class TextFormat
         var (start, depth) = (0, 0);
         for (var i = 0; i < text.Length; i++)
         {
-            depth += Depth(text[i]);
+            depth += NestingChange(text[i]);
             if (text[i] != ',' || depth > 0)
                 continue;
             calls.Add(text[start..i]);
@@ -261,7 +261,7 @@ public sealed class TextFormat
     {
         for (var depth = 1; at < text.Length; at++)
         {
-            depth += Depth(text[at]);
+            depth += NestingChange(text[at]);
             if (depth == 0)
                 return at;
         }
@@ -269,7 +269,7 @@ public sealed class TextFormat
         return -1;
     }
 
-    private static int Depth(char character) => character is '(' or '[' ? 1 : character is ')' or ']' ? -1 : 0;
+    private static int NestingChange(char character) => character is '(' or '[' ? 1 : character is ')' or ']' ? -1 : 0;
 
     private static (Part Part, string Name) ParseVariable(string call)
     {

@@ -29,7 +29,10 @@ internal sealed class TextMatcher
         var isRegex = test.Match == HttpMatch.Regex;
         _values = isRegex ? [] : [.. values];
         if (_match == HttpMatch.Exact && _values.Length >= MinHashedValues)
-            _valuesByHash = _values.GroupBy(value => CaselessHash.Of(value)).ToDictionary(group => group.Key, group => group.ToArray());
+        {
+            _valuesByHash =
+                _values.GroupBy(value => CaselessHash.Compute(value)).ToDictionary(group => group.Key, group => group.ToArray());
+        }
         _regexes = isRegex ? [.. test.Values.Select(value => Patterns.Compile(value, test.IgnoreCase))] : [];
         _text = isRegex ? new char[buffer.Length] : [];
         _converters = test.Converters.Length == 0 ? [] : [.. TextFormat.SplitAtCommas(test.Converters).Select(TextConverter.Parse)];
@@ -65,7 +68,9 @@ internal sealed class TextMatcher
             return true;
         if (_match == HttpMatch.Regex)
             return MatchesRegex(text);
-        var candidates = _valuesByHash is null ? _values : _valuesByHash.TryGetValue(CaselessHash.Of(text), out var found) ? found : [];
+        var candidates = _valuesByHash is null
+            ? _values
+            : _valuesByHash.TryGetValue(CaselessHash.Compute(text), out var found) ? found : [];
         foreach (var value in candidates)
         {
             if (Compare(text, value))
@@ -108,14 +113,14 @@ internal sealed class TextMatcher
     {
         for (var i = 0; i < text.Length; i++)
         {
-            if (Lower(text[i]) != Lower(value[i]))
+            if (ToLowerAscii(text[i]) != ToLowerAscii(value[i]))
                 return false;
         }
 
         return true;
     }
 
-    private static int Lower(byte character) => character is >= (byte)'A' and <= (byte)'Z' ? character | 0x20 : character;
+    private static int ToLowerAscii(byte character) => character is >= (byte)'A' and <= (byte)'Z' ? character | 0x20 : character;
 
     private bool MatchesRegex(ReadOnlySpan<byte> text)
     {

@@ -20,7 +20,7 @@ internal sealed class TextSubstitution(string regex, string with, bool everywher
         if (!text.TryCopyTo(_text))
             return;
         ReadOnlySpan<byte> rest = _text.AsSpan(0, text.Length);
-        writer.Keep(start, 0, 0);
+        writer.KeepRange(start, 0, 0);
         while (_pattern.Match(rest))
         {
             var (from, to) = _pattern.MatchRange;
@@ -28,7 +28,7 @@ internal sealed class TextSubstitution(string regex, string with, bool everywher
             for (var i = 0; i < _with.Length; i++)
             {
                 if (_with[i] == '\\' && i + 1 < _with.Length && char.IsAsciiDigit((char)_with[i + 1]))
-                    writer.Add(_pattern.Group(rest, _with[++i] - '0'));
+                    writer.Add(_pattern.GetGroup(rest, _with[++i] - '0'));
                 else
                     writer.Add(_with[i]);
             }

@@ -36,7 +36,7 @@ internal static class FrontendCounter
     /// <summary>Requests to which the proxy itself responded because of a rule.</summary>
     public const int Intercepted = 7;
 
-    /// <summary>The first of six counters, indexed by <see cref="ExchangeCounter.ClassOf"/>.</summary>
+    /// <summary>The first of six counters, indexed by <see cref="ExchangeCounter.StatusClassOf"/>.</summary>
     public const int Responses = 8;
     public const int BadRequests = Responses + ExchangeCounter.StatusClasses;
     public const int FullPauses = BadRequests + 1;

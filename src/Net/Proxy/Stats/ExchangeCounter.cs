@@ -44,11 +44,11 @@ internal static class ExchangeCounter
     private const int MaxSamples = 512;
 
     /// <summary>Returns the class of a status. An invalid or missing status belongs to the last class.</summary>
-    public static int ClassOf(int status) => status is >= 100 and < 600 ? (status / 100) - 1 : StatusClasses - 1;
+    public static int StatusClassOf(int status) => status is >= 100 and < 600 ? (status / 100) - 1 : StatusClasses - 1;
 
     /// <summary>Counts how a session or request ended.</summary>
     /// <param name="first">The offset of these counters in the cell.</param>
-    public static void AddEnd(CounterCell cell, int first, SessionOutcome outcome)
+    public static void CountOutcome(CounterCell cell, int first, SessionOutcome outcome)
     {
         switch (outcome)
         {

@@ -47,7 +47,7 @@ public sealed record ExchangeCounters
     /// <summary>The sum of all latencies, in milliseconds.</summary>
     public long LatencyTotal { get; init; }
 
-    internal static ExchangeCounters Of(ImmutableArray<CounterCell> cells, int first)
+    internal static ExchangeCounters FromCells(ImmutableArray<CounterCell> cells, int first)
     {
         if (cells.AreZero(first, ExchangeCounter.Count))
             return None;

@@ -312,7 +312,7 @@ internal sealed class StickTable
 
     private Span<byte> KeyAt(int slot) => _keys.AsSpan(slot * _keyLength, _keyLength);
 
-    private int BucketOf(ReadOnlySpan<byte> key) => (int)(StableHash.Of(key) % (ulong)_buckets);
+    private int BucketOf(ReadOnlySpan<byte> key) => (int)(StableHash.Compute(key) % (ulong)_buckets);
 
     private struct Slot
     {

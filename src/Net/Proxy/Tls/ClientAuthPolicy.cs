@@ -55,7 +55,7 @@ internal sealed class ClientAuthPolicy
     {
         Span<byte> scope = stackalloc byte[_scope.Length];
         _scope.CopyTo(scope);
-        BinaryPrimitives.WriteUInt64LittleEndian(scope, StableHash.Of(serverName));
+        BinaryPrimitives.WriteUInt64LittleEndian(scope, StableHash.Compute(serverName));
         return OpenSsl.TrySetSessionScope(connection, scope)
             && (_trust == 0 || OpenSsl.RequestClientCertificate(connection, _trust, Settings.IsRequired));
     }

@@ -120,7 +120,7 @@ internal sealed unsafe class TlsTerminator
         // client.
         if (settings.Algorithms.Ciphers.Length > 0)
             OpenSsl.UseAutomaticDhParameters(context);
-        OpenSsl.SetProtocolCallback(context, &OnProtocols, GCHandle.ToIntPtr(_self));
+        OpenSsl.SetProtocolCallback(context, &OnAlpnSelect, GCHandle.ToIntPtr(_self));
         if (OpenSsl.UseAlgorithms(context, settings.Algorithms) is { } unsupported)
             throw new ListenException($"ha.frontends.{frontend}.tls: ciphers, ciphersuites or groups: {unsupported}", Errno.Invalid);
         foreach (var certificate in certificates)
@@ -147,7 +147,7 @@ internal sealed unsafe class TlsTerminator
             return InternalError;
         // Answers an ACME TLS-ALPN-01 challenge. The name's client authentication still applies, so a challenge cannot bypass it.
         if (_live.Challenges is { } challenges && OpenSsl.ClientHelloProtocols(connection).SequenceEqual(ChallengeResponses.Protocols)
-            && challenges.FindTls(name) is var (certificate, key) && !OpenSsl.TryPresent(connection, certificate, key))
+            && challenges.FindTls(name) is var (certificate, key) && !OpenSsl.TryReplaceCertificate(connection, certificate, key))
         {
             return InternalError;
         }
@@ -187,11 +187,11 @@ internal sealed unsafe class TlsTerminator
         if (encrypts != 0)
             key.Name.CopyTo(name);
         // Renew the ticket if its key is old, and always with TLS 1.3, whose clients use a ticket only once (RFC 8446 appendix C.4).
-        return encrypts == 0 && (key != current || OpenSsl.Version(connection) == (int)TlsVersion.Tls13) ? renew : done;
+        return encrypts == 0 && (key != current || OpenSsl.GetTlsVersion(connection) == (int)TlsVersion.Tls13) ? renew : done;
     }
 
     [UnmanagedCallersOnly]
-    private static int OnProtocols(nint connection, byte** picked, byte* pickedLength, byte* wanted, uint length, nint self)
+    private static int OnAlpnSelect(nint connection, byte** picked, byte* pickedLength, byte* wanted, uint length, nint self)
     {
         if (GCHandle.FromIntPtr(self).Target is not TlsTerminator terminator)
             return NoAck;

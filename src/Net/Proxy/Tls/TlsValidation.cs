@@ -8,15 +8,17 @@ namespace HaActors.Net.Proxy.Tls;
 /// </summary>
 public static class TlsValidation
 {
-    public static bool IsSupported(TlsAlgorithms algorithms) => Try(context => OpenSsl.UseAlgorithms(context, algorithms)) is null;
+    public static bool IsSupported(TlsAlgorithms algorithms) =>
+        CheckWithContext(context => OpenSsl.UseAlgorithms(context, algorithms)) is null;
 
     /// <returns>Null if the file holds revocation lists, otherwise OpenSSL's reason.</returns>
-    public static string? CheckRevocationLists(string file) => Try(context => OpenSsl.UseRevocationLists(context, file));
+    public static string? CheckRevocationLists(string file) => CheckWithContext(context => OpenSsl.UseRevocationLists(context, file));
 
     /// <returns>Null if the certificate and its key can be used, otherwise OpenSSL's reason.</returns>
-    public static string? CheckCertificate(TlsCertificate certificate) => Try(context => OpenSsl.UseCertificate(context, certificate));
+    public static string? CheckCertificate(TlsCertificate certificate) =>
+        CheckWithContext(context => OpenSsl.UseCertificate(context, certificate));
 
-    private static string? Try(Func<nint, string?> apply)
+    private static string? CheckWithContext(Func<nint, string?> apply)
     {
         nint context;
         try

@@ -55,10 +55,10 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
     private string? ParseHead(HttpFrontend http)
     {
         if ((_bytes.Length > NodeSettings.MinBufferSize ? HeadError.TooLarge : Head.Parse(_bytes)) is not HeadError.None and var error)
-            return $"The proxy responds with status {error.Status()}, because the request is invalid.";
+            return $"The proxy responds with status {error.ToStatusCode()}, because the request is invalid.";
         (Head.NormalizesPath, Head.NormalizesHost) = (http.Settings.NormalizesPath, http.Settings.NormalizesHost);
         loop.Messages.Changes.Begin(default);
-        return http.MonitorUri.Length > 0 && RequestRouting.IsMonitorRequest(View(null), http.MonitorUri)
+        return http.MonitorUri.Length > 0 && RequestRouting.IsMonitorRequest(CreateMessageView(null), http.MonitorUri)
             ? "The proxy responds itself, because this is the monitor-uri."
             : null;
     }
@@ -68,7 +68,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
     {
         var changes = loop.Messages.Changes;
         stage.Reserved?.RemoveFrom(Head, _bytes);
-        return stage.Rules.Apply(changes, View(stage.Rules.VisibleChanges(changes)), ref _backend, OnRule)?.Action switch
+        return stage.Rules.Apply(changes, CreateMessageView(stage.Rules.VisibleChanges(changes)), ref _backend, OnRule)?.Action switch
         {
             null => changes.Failed ? "The request fails, because a rule cannot rewrite it." : null,
             HttpAction.Deny deny => $"The proxy denies the request with status {deny.Status}.",
@@ -77,7 +77,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
         };
     }
 
-    private MessageView View(MessageChanges? changes) => new(_bytes, Head, Head, 0, _session, changes);
+    private MessageView CreateMessageView(MessageChanges? changes) => new(_bytes, Head, Head, 0, _session, changes);
 
     private void OnRule(HttpRule rule) => _steps.Add(new RouteStep("rule", rule.Description + rule.Action switch
     {

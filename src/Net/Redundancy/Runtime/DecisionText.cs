@@ -4,15 +4,15 @@ namespace HaActors.Net.Redundancy.Runtime;
 internal static class DecisionText
 {
     /// <summary>Describes the event and the resulting state.</summary>
-    public static string Of(in Notification decision, in RedundancyEvent cause)
+    public static string Format(in Notification decision, in RedundancyEvent cause)
     {
         var state = decision.State;
         var owner = state.Master.IsNone ? "" : $", owner {state.Master} with priority {state.MasterPriority}";
         var from = decision.Before.State == state.State ? "" : $"{decision.Before.State} to ";
-        return $"{decision.Vip}: {Of(cause)}: {from}{state.State}, priority {state.Priority}{owner}{PlanOf(state)}";
+        return $"{decision.Vip}: {DescribeEvent(cause)}: {from}{state.State}, priority {state.Priority}{owner}{DescribeTakeover(state)}";
     }
 
-    private static string Of(in RedundancyEvent e) => e.Kind switch
+    private static string DescribeEvent(in RedundancyEvent e) => e.Kind switch
     {
         RedundancyEventKind.AdvertReceived => $"advert from {e.Source} with priority {e.Priority}",
         RedundancyEventKind.TimerFired => e.Lateness < 1000 ? $"timer {e.Timer}" : $"timer {e.Timer}, {e.Lateness / 1000} ms late",
@@ -20,7 +20,7 @@ internal static class DecisionText
         _ => e.Kind.ToString(),
     };
 
-    private static string PlanOf(in RedundancyState state) => state switch
+    private static string DescribeTakeover(in RedundancyState state) => state switch
     {
         { FastTakeoverReason: FastTakeoverReason.Released } => "; the owner released the address, so the best Backup takes over",
         { FastTakeoverReason: FastTakeoverReason.Preempting } => "; preempting the owner, which ranks lower",

@@ -42,7 +42,7 @@ internal sealed class EngineLink
         _source = source;
         Port = port;
         HasCarrier = info.HasCarrier;
-        Accept(info);
+        UpdateInterface(info);
     }
 
     public string Name { get; }
@@ -131,11 +131,11 @@ internal sealed class EngineLink
     /// address that is in the peer list. If there is none and the peers have global IPv6 addresses, returns the first local global address.
     /// Returns default if there is no address yet.
     /// </summary>
-    public WireAddress SourceOf(bool v6, params ReadOnlySpan<WireAddress> peers)
+    public WireAddress SelectSource(bool v6, params ReadOnlySpan<WireAddress> peers)
     {
         foreach (var peer in peers)
         {
-            if (IsOwn(peer))
+            if (IsOwnAddress(peer))
                 return peer;
         }
 
@@ -152,11 +152,11 @@ internal sealed class EngineLink
         _source = source;
         if (!source.IsNone)
             LostV4 = default;
-        SetOwn([_source, .. _ownV4, LinkLocal, .. _globals]);
+        SetOwnAddresses([_source, .. _ownV4, LinkLocal, .. _globals]);
     }
 
     /// <summary>Whether the address is one of the node's own on this interface. Thread-safe.</summary>
-    public bool IsOwn(WireAddress address) => Volatile.Read(ref _own).AsSpan().Contains(address);
+    public bool IsOwnAddress(WireAddress address) => Volatile.Read(ref _own).AsSpan().Contains(address);
 
     /// <summary>Whether the address belongs to a node that sends or has sent heartbeats here.</summary>
     public bool IsPeer(WireAddress address) => MacOf(address) is not null;
@@ -166,7 +166,7 @@ internal sealed class EngineLink
     {
         foreach (var peer in Peers)
         {
-            if (peer.Has(address))
+            if (peer.HasAddress(address))
                 return peer.Mac;
         }
 
@@ -178,7 +178,7 @@ internal sealed class EngineLink
     {
         foreach (var peer in Peers)
         {
-            if (peer.State.IsStalled && peer.Has(address))
+            if (peer.State.IsStalled && peer.HasAddress(address))
                 return true;
         }
 
@@ -186,19 +186,19 @@ internal sealed class EngineLink
     }
 
     /// <summary>Sets the callback that signals a queued frame, and the counter for dropped frames.</summary>
-    public void Connect(Action wake, DropLog drops, Notifier notifier) => (_wake, _drops, _notifier) = (wake, drops, notifier);
+    public void Attach(Action wake, DropLog drops, Notifier notifier) => (_wake, _drops, _notifier) = (wake, drops, notifier);
 
     /// <summary>Call before a new capture thread starts, so that the thread sets its own scheduling priority.</summary>
-    public void ExpectCapture() => _isCapturePrioritySet = false;
+    public void ResetCapturePriority() => _isCapturePrioritySet = false;
 
     /// <summary>Queues a frame for the redundancy thread unless it is irrelevant. Runs on the link's capture thread.</summary>
-    public void Accept(ReadOnlySpan<byte> frame)
+    public void EnqueueFrame(ReadOnlySpan<byte> frame)
     {
         // Normal-priority threads must not delay a frame on its way to the redundancy thread.
         if (!_isCapturePrioritySet && CapturePriority > 0)
             _ = RealtimeThread.TrySetFifo(CapturePriority);
         _isCapturePrioritySet = true;
-        if (IsUnrelatedClaim(frame) || IsEcho(frame))
+        if (IsUnrelatedClaim(frame) || IsIgnoredVirtualMacFrame(frame))
             return;
         if (!Frames.TryWrite(frame))
             Drop(DropReason.QueueFull);
@@ -210,15 +210,15 @@ internal sealed class EngineLink
     public void Drop(DropReason reason)
     {
         // An unknown VRID is counted but not logged. A VIP that is not open here, or belongs to other routers, is not a fault.
-        if (reason != DropReason.None && _drops?.Count(reason, Ticks.Now) == true && reason != DropReason.UnknownVrid)
+        if (reason != DropReason.None && _drops?.RecordDrop(reason, Ticks.Now) == true && reason != DropReason.UnknownVrid)
             _notifier!.Log(RedundancyLog.AdvertDropped, Name, reason);
     }
 
     /// <summary>The state machine for an ID and family.</summary>
-    public ref VipMachine? Find(byte id, bool v6) => ref ByVrid[id + (v6 ? Ids : 0)];
+    public ref VipMachine? FindMachine(byte id, bool v6) => ref ByVrid[id + (v6 ? Ids : 0)];
 
     /// <summary>Updates the properties that can change when an interface is recreated under the same name.</summary>
-    public void Accept(InterfaceInfo info)
+    public void UpdateInterface(InterfaceInfo info)
     {
         Index = info.Index;
         Mac = info.Mac;
@@ -239,10 +239,10 @@ internal sealed class EngineLink
             _globals = [.. info.GlobalsV6];
         }
 
-        SetOwn([.. ((WireAddress[])[_source, .. _ownV4, LinkLocal, .. _globals]).Distinct()]);
+        SetOwnAddresses([.. ((WireAddress[])[_source, .. _ownV4, LinkLocal, .. _globals]).Distinct()]);
     }
 
-    private void SetOwn(WireAddress[] addresses)
+    private void SetOwnAddresses(WireAddress[] addresses)
     {
         Volatile.Write(ref _own, addresses);
         HeartbeatFrameLength = 0;
@@ -259,12 +259,12 @@ internal sealed class EngineLink
     /// True if a frame from a virtual MAC should be ignored. That applies to our own adverts, which the capture filter cannot distinguish
     /// from a peer's. It also applies to ARP and NDP claims for the virtual MAC, because adverts alone decide which node holds that MAC.
     /// </summary>
-    private bool IsEcho(ReadOnlySpan<byte> frame)
+    private bool IsIgnoredVirtualMacFrame(ReadOnlySpan<byte> frame)
     {
         var macs = VirtualMacs;
         if (macs.Length == 0 || !EthernetHeader.TryRead(frame, out var ethernet) || !macs.AsSpan().Contains(ethernet.Source))
             return false;
         return AddressClaim.TryRead(frame, out var claim) ? macs.AsSpan().Contains(claim.Mac)
-            : AdvertPacket.TryRead(frame, out var packet) == DropReason.None && IsOwn(packet.Source);
+            : AdvertPacket.TryRead(frame, out var packet) == DropReason.None && IsOwnAddress(packet.Source);
     }
 }

@@ -54,7 +54,7 @@ internal sealed class LinkStateHandler(
     {
         if (link.IsCaptureStopped)
             return;
-        Change(link, () => link.IsCaptureStopped = true);
+        ApplyLinkChange(link, () => link.IsCaptureStopped = true);
         background.ReopenPort(link);
     }
 
@@ -65,7 +65,7 @@ internal sealed class LinkStateHandler(
     public void Restore(EngineLink link, InterfaceInfo info, ILinkPort port)
     {
         link.Port = port;
-        link.Accept(info);
+        link.UpdateInterface(info);
         foreach (var machine in vips.All)
         {
             if (machine.Link == link)
@@ -84,7 +84,7 @@ internal sealed class LinkStateHandler(
     public void OnV4Available(EngineLink link, WireAddress source)
     {
         link.SetSource(source);
-        Resume(link, isV6: false);
+        ResumeVips(link, isV6: false);
     }
 
     /// <summary>
@@ -93,11 +93,11 @@ internal sealed class LinkStateHandler(
     /// </summary>
     public void OnV4Lost(EngineLink link)
     {
-        link.LostV4 = link.SourceOf(v6: false);
+        link.LostV4 = link.SelectSource(v6: false);
         foreach (var machine in vips.All)
         {
             if (machine.Link == link && !machine.Vip.IsV6)
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
         }
 
         link.SetSource(default);
@@ -112,7 +112,7 @@ internal sealed class LinkStateHandler(
     public void OnV6Available(EngineLink link, InterfaceInfo info)
     {
         link.UpdateAddresses(info);
-        Resume(link, isV6: true);
+        ResumeVips(link, isV6: true);
     }
 
     /// <summary>
@@ -122,21 +122,24 @@ internal sealed class LinkStateHandler(
     {
         foreach (var link in vips.Links)
         {
-            if (notice.Index == link.Index && link.IsOwn(notice.Removed))
+            if (notice.Index == link.Index && link.IsOwnAddress(notice.Removed))
                 background.CheckV4(link);
         }
 
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
-            if (vips.BySlot[slot] is not { State.State: VipState.Master, HasAddresses: true } machine || !Holds(machine, notice))
+            if (vips.BySlot[slot] is not { State.State: VipState.Master, HasAddresses: true } machine
+                || !HasRemovedAddress(machine, notice))
+            {
                 continue;
+            }
             // Leave restoring the address to the next renewal. Restoring it immediately would make "ip addr flush" fail after ten attempts.
             if (!machine.RelabelledAddresses.Remove(notice.Removed) && renewal.IsWithinLifetime)
                 background.ReportAddressRemoved(machine, notice.Removed);
         }
     }
 
-    private static bool Holds(VipMachine machine, in LinkNotice notice)
+    private static bool HasRemovedAddress(VipMachine machine, in LinkNotice notice)
     {
         foreach (var address in machine.Floating)
         {
@@ -147,7 +150,7 @@ internal sealed class LinkStateHandler(
         return false;
     }
 
-    private void Resume(EngineLink link, bool isV6)
+    private void ResumeVips(EngineLink link, bool isV6)
     {
         foreach (var machine in vips.All)
         {
@@ -155,7 +158,7 @@ internal sealed class LinkStateHandler(
                 continue;
             machine.UpdateFromInterface();
             if (machine.CanRun)
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkUp));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkUp));
         }
     }
 
@@ -194,10 +197,10 @@ internal sealed class LinkStateHandler(
     private void SetCarrier(EngineLink link, bool carrier)
     {
         if (link.HasCarrier != carrier)
-            Change(link, () => link.HasCarrier = carrier);
+            ApplyLinkChange(link, () => link.HasCarrier = carrier);
     }
 
-    private void Change(EngineLink link, Action change)
+    private void ApplyLinkChange(EngineLink link, Action change)
     {
         var before = link.IsUp;
         change();
@@ -210,7 +213,7 @@ internal sealed class LinkStateHandler(
         foreach (var machine in link.ByVrid)
         {
             if (machine is { CanRun: true } || (machine is not null && !link.IsUp))
-                stepper.Step(machine, RedundancyEvent.Of(link.IsUp ? RedundancyEventKind.LinkUp : RedundancyEventKind.LinkDown));
+                stepper.Step(machine, RedundancyEvent.From(link.IsUp ? RedundancyEventKind.LinkUp : RedundancyEventKind.LinkDown));
         }
     }
 }

@@ -41,10 +41,10 @@ internal readonly record struct Notification
     public VipState From { get; init; }
 
     /// <summary>See <see cref="VipMachine.ExternalMaster"/>.</summary>
-    public OtherAdvert Foreign { get; init; }
+    public ForeignAdvert Foreign { get; init; }
 
     /// <summary>An advert in another protocol, to warn about; default for other notifications.</summary>
-    public OtherAdvert MismatchedAdvert { get; init; }
+    public ForeignAdvert MismatchedAdvert { get; init; }
 
     /// <summary>The VIP's protocol, for a mismatched advert.</summary>
     public RedundancyProtocol OwnProtocol { get; init; }
@@ -72,7 +72,7 @@ internal readonly record struct Notification
     /// <summary>Stopwatch time of the last valid advert from another node; 0 for none.</summary>
     public long HeardAt { get; init; }
 
-    public static Notification Transition(VipMachine machine, VipState from, long timestamp, Subscription? target = null) => new()
+    public static Notification ForTransition(VipMachine machine, VipState from, long timestamp, Subscription? target = null) => new()
     {
         Target = target,
         Vip = machine.Vip.Name,
@@ -81,26 +81,26 @@ internal readonly record struct Notification
         Foreign = machine.ExternalMaster,
         Reason = machine.State.Cause == TransitionCause.LinkDown
             ? machine.Link.UnavailableReason(machine.Vip.IsV6)
-            : target is null && HasCallerReason(machine.State.Cause) ? machine.Reason : null,
+            : target is null && IsCausedByCaller(machine.State.Cause) ? machine.Reason : null,
         Timestamp = timestamp,
         HeardAt = machine.LastAdvertAt,
         Decide = -1,
     };
 
     /// <summary>Describes an event and its result, for the trace.</summary>
-    public static Notification Decision(VipMachine machine, in RedundancyState before, in RedundancyEvent e) =>
+    public static Notification ForDecision(VipMachine machine, in RedundancyState before, in RedundancyEvent e) =>
         new() { Vip = machine.Vip.Name, Before = before, State = machine.State, Event = e };
 
     /// <summary>Reports <see cref="VipMachine.Conflict"/>.</summary>
     public static Notification ForConflict(VipMachine machine, long timestamp) =>
-        Transition(machine, machine.State.State, timestamp) with { Conflict = machine.Conflict, OwnMac = machine.Mac };
+        ForTransition(machine, machine.State.State, timestamp) with { Conflict = machine.Conflict, OwnMac = machine.Mac };
 
     /// <summary>Reports a gateway that did not reply to a probe.</summary>
     public static Notification ForSilentGateway(VipMachine machine, in NeighbourProbe probe, long timestamp) =>
-        Transition(machine, machine.State.State, timestamp) with { UnansweredProbe = probe };
+        ForTransition(machine, machine.State.State, timestamp) with { UnansweredProbe = probe };
 
     /// <summary>Whether the transition results from a request by the engine's caller.</summary>
-    private static bool HasCallerReason(TransitionCause cause) =>
+    private static bool IsCausedByCaller(TransitionCause cause) =>
         cause is TransitionCause.Preempted or TransitionCause.HigherPriority or TransitionCause.Shutdown or TransitionCause.Fault;
 
     public VipTransition ToTransition() => new(
@@ -109,7 +109,7 @@ internal readonly record struct Notification
         State.State,
         State.Priority,
         State.State == VipState.Master || State.Master.IsNone ? null : State.Master.ToIPAddress(),
-        Reason is null ? Text(State.Cause) : $"{Text(State.Cause)}: {Reason}",
+        Reason is null ? DescribeCause(State.Cause) : $"{DescribeCause(State.Cause)}: {Reason}",
         Timestamp)
     {
         Trigger = State.Cause,
@@ -134,7 +134,7 @@ internal readonly record struct Notification
     private static string NameOf(RedundancyProtocol protocol) => protocol.ToString().ToLowerInvariant();
 
     /// <summary>Uses the terms of RFC 6527 for a new Master, and plain text for other causes.</summary>
-    private static string Text(TransitionCause cause) => cause switch
+    private static string DescribeCause(TransitionCause cause) => cause switch
     {
         TransitionCause.Startup => "startup",
         TransitionCause.Shutdown => "closed",

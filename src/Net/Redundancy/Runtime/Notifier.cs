@@ -94,7 +94,7 @@ internal sealed class Notifier : IDisposable
 
         if (notification.Event is { } cause)
         {
-            RedundancyLog.Decision(_logger, DecisionText.Of(notification, cause));
+            RedundancyLog.Decision(_logger, DecisionText.Format(notification, cause));
             return;
         }
 

@@ -14,12 +14,12 @@ internal static class Privileges
 
     /// <summary>Checks the calling thread.</summary>
     /// <exception cref="LinkException">A capability is missing. The message names the first one.</exception>
-    public static void Demand() => Demand(File.ReadLines("/proc/thread-self/status"));
+    public static void EnsureCapabilities() => EnsureCapabilities(File.ReadLines("/proc/thread-self/status"));
 
     /// <summary>Checks the lines of a /proc status file, proc_pid_status(5).</summary>
-    internal static void Demand(IEnumerable<string> status)
+    internal static void EnsureCapabilities(IEnumerable<string> status)
     {
-        var held = Capabilities.In(status);
+        var held = Capabilities.ParseEffective(status);
         foreach (var (bit, name, use) in Needed)
         {
             if ((held >> bit & 1) == 0)

@@ -66,7 +66,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     /// <exception cref="LinkException">A capability, an interface or its address is missing. The message is one sentence.</exception>
     public static RedundancyEngine Start(IEnumerable<RedundancyLink> links, RedundancyOptions? options = null)
     {
-        Privileges.Demand();
+        Privileges.EnsureCapabilities();
         var engine = new RedundancyEngine(options ?? new RedundancyOptions());
         try
         {
@@ -99,7 +99,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         foreach (var address in vip.Addresses)
             _ = WireAddress.From(address.Address);
         if (vip.Protocol == RedundancyProtocol.Carp)
-            WarmUp.Carp();
+            WarmUp.LoadCarpCrypto();
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
         var link = _links.Open(new RedundancyLink(vip.Interface, null));
@@ -115,14 +115,14 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         // This VIP is configured not to accept packets, so open it only after its nftables drop rules are installed.
         _notifier.Post(() =>
         {
-            if (_cleanup.Has(vip) && _acceptFilter.TryApply())
+            if (_cleanup.Contains(vip) && _acceptFilter.TryApply())
                 _loop.Post(() => _loop.Vips.Open(vip, priority, link));
         });
     }
 
     public void SetPriority(string vip, byte priority, string cause) => _loop.Post(() => _loop.Vips.SetPriority(vip, priority, cause));
 
-    public void Suspect(string vip) => _loop.Post(() => _loop.Vips.Suspect(vip));
+    public void SuspectOwner(string vip) => _loop.Post(() => _loop.Vips.SuspectOwner(vip));
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
@@ -148,7 +148,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     public IDisposable WatchNodes(Action<NodeLiveness> observer)
     {
         var added = new PeerEvents.Observer(observer);
-        _loop.Post(() => _loop.Add(added));
+        _loop.Post(() => _loop.AddObserver(added));
         return added;
     }
 
@@ -182,7 +182,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     void IBackgroundWork.CheckV4(EngineLink link) => _notifier.Post(() => _links.CheckV4(link));
 
     void IBackgroundWork.ReportAddressRemoved(VipMachine machine, WireAddress address) =>
-        _notifier.Post(() => _options.DriftEvents.Report(new KernelDriftEvents.Loss(
+        _notifier.Post(() => _options.DriftEvents.Report(new KernelDriftEvents.Drift(
             $"address {address.ToIPAddress()} of VIP {machine.Vip.Name} on {machine.Vip.VirtualMac?.Link ?? machine.Link.Name}",
             Error: null)));
 

@@ -35,10 +35,10 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly AddressConflictDetector _conflicts;
     private readonly AddressRenewal _renewal;
     private readonly StallDemotion _demotion;
-    private readonly LossAnnouncer _lossAnnouncer;
+    private readonly PacketLossAnnouncer _lossAnnouncer;
     private readonly HeartbeatMonitor _peers;
     private readonly SyncGroupMonitor _syncGroups;
-    private readonly WireObserver _observer;
+    private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
     private ulong _ready;
@@ -55,7 +55,7 @@ internal sealed class RedundancyLoop : IDisposable
         IBackgroundWork background,
         string cluster = "",
         Func<string, InterfaceInfo?>? findInterface = null,
-        Action<ImmutableArray<IPAddress>>? nodeEnded = null, WireMonitor? wire = null)
+        Action<ImmutableArray<IPAddress>>? nodeEnded = null, SegmentMonitor? wire = null)
     {
         (_notifier, _drops) = (notifier, drops);
         _epoll.Add(_wake.Fd, EpollEvents.In, Signal);
@@ -69,10 +69,10 @@ internal sealed class RedundancyLoop : IDisposable
         Receiver = new AdvertReceiver(_stepper, notifier);
         _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier);
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
-        _lossAnnouncer = new LossAnnouncer(_vips, Announcer);
+        _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
-        _observer = new WireObserver(_vips, notifier, wire ?? new WireMonitor(TimeProvider.System));
+        _observer = new SegmentObserver(_vips, notifier, wire ?? new SegmentMonitor(TimeProvider.System));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
         VipLinks = new VipLinks(_vips, _stepper, addresses, background, find);
@@ -110,16 +110,16 @@ internal sealed class RedundancyLoop : IDisposable
     }
 
     /// <summary>Subscribes an observer to peer liveness changes.</summary>
-    public void Add(PeerEvents.Observer observer) => _peers.Events.Add(observer, _vips.Links);
+    public void AddObserver(PeerEvents.Observer observer) => _peers.Events.Add(observer, _vips.Links);
 
     /// <summary>Reports that another node's process seems to have exited.</summary>
     /// <param name="address">One of that node's own addresses.</param>
     public void SuspectNode(WireAddress address) => _peers.OnConnectionsClosed(address);
 
     /// <summary>Starts processing the frames of an interface.</summary>
-    public void Add(EngineLink link)
+    public void AddLink(EngineLink link)
     {
-        link.Connect(_wake.Signal, _drops, _notifier);
+        link.Attach(_wake.Signal, _drops, _notifier);
         _vips.Links.Add(link);
     }
 
@@ -155,7 +155,7 @@ internal sealed class RedundancyLoop : IDisposable
             command();
         }
 
-        while ((_ready & Notice) != 0 && _watcher.TryNext(out var notice))
+        while ((_ready & Notice) != 0 && _watcher.TryReadNext(out var notice))
             Links.OnLinkNotice(notice);
         Vips.Delays.Poll();
         var now = Ticks.Now;
@@ -168,7 +168,7 @@ internal sealed class RedundancyLoop : IDisposable
         _peers.Poll();
         FireTimers();
         _syncGroups.Poll();
-        _conflicts.Probe(now);
+        _conflicts.ProbeConflicts(now);
         _lossAnnouncer.Poll(now);
         _observer.Poll(now);
     }
@@ -209,7 +209,7 @@ internal sealed class RedundancyLoop : IDisposable
     private void OnVipOpened()
     {
         _renewal.Begin();
-        _peers.Begin();
+        _peers.StartHeartbeats();
     }
 
     private void ProcessFrames(EngineLink link)
@@ -239,15 +239,15 @@ internal sealed class RedundancyLoop : IDisposable
         {
             var machine = _vips.BySlot[slot]!;
             var now = Ticks.Now;
-            Stalls.Measure(now - due, now);
+            Stalls.RecordLateness(now - due, now);
             if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
                 continue;
-            if (timer == RedundancyTimer.MasterDown && LossGrace.TryDeferTakeover(machine, _vips.Timers, now))
+            if (timer == RedundancyTimer.MasterDown && LossyLinkGrace.TryDeferTakeover(machine, _vips.Timers, now))
                 continue;
             _stepper.CausedAt = due;
             if (timer == RedundancyTimer.Claim)
-                _conflicts.Report(machine);
-            _stepper.Step(machine, RedundancyEvent.Fired(timer, Stalls.EffectiveLateness(machine, now - due, now)));
+                _conflicts.ReportConflict(machine);
+            _stepper.Step(machine, RedundancyEvent.TimerFired(timer, Stalls.EffectiveLateness(machine, now - due, now)));
         }
     }
 }

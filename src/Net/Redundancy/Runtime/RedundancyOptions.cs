@@ -43,7 +43,7 @@ public sealed record RedundancyOptions
     public KernelDriftEvents DriftEvents { get; init; } = new();
 
     /// <summary>Receives the owners, conflicts and heartbeats that the engine observes; null if not needed.</summary>
-    public WireMonitor? Wire { get; init; }
+    public SegmentMonitor? Wire { get; init; }
 
     /// <summary>
     /// Called with the addresses of a node that no longer serves traffic. Runs on the redundancy thread and must not block.

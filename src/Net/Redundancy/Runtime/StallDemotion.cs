@@ -37,7 +37,7 @@ internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
             if (vips.BySlot[slot] is not { State.State: VipState.Master, IsClosing: false } machine)
                 continue;
             machine.WasStalled = wasStalled;
-            stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, false));
+            stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, false));
         }
     }
 }

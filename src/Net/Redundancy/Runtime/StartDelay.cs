@@ -42,6 +42,6 @@ internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier not
         machine.DelayedUntil = 0;
         stepper.CausedAt = now;
         if (machine is { CanRun: true, IsClosing: false })
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Startup));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
     }
 }

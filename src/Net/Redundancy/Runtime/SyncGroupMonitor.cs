@@ -64,9 +64,10 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
         if (machine.State is not { State: VipState.Backup, FastTakeoverReason: FastTakeoverReason.None, Master.IsNone: false } state)
             return false;
         var interval = machine.Link.IsPeerStalled(state.Master)
-            ? machine.Parameters.Unthrottled(state.MasterAdverInterval)
+            ? machine.Parameters.UnthrottledInterval(state.MasterAdverInterval)
             : state.MasterAdverInterval;
-        return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond < machine.Parameters.MasterDown(state.Priority, interval) * 3 / 4;
+        return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond < machine.Parameters.MasterDownInterval(
+            state.Priority, interval) * 3 / 4;
     }
 
     private static bool IsUnavailable(VipMachine machine) =>
@@ -83,11 +84,11 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
                     machine.Reason = $"{other.Vip.Name}, in the same together group, cannot run on this node";
             }
 
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Fault));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Fault));
         }
         else if (machine.CanRun)
         {
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.FaultCleared));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.FaultCleared));
         }
     }
 }

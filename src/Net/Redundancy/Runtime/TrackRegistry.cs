@@ -42,15 +42,15 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
         {
             machine.IsFaulted = true;
             machine.Reason = fault;
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Fault));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Fault));
         }
         else if (fault is null && machine.IsFaulted)
         {
             machine.IsFaulted = false;
             if (machine.CanRun)
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.FaultCleared));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.FaultCleared));
         }
 
-        stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned));
+        stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned));
     }
 }

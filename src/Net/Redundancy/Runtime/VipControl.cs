@@ -29,7 +29,7 @@ internal sealed class VipControl(
         if (machine is null)
         {
             // A VIP that was renamed may be opened before the old name is closed.
-            if (link.Find(vip.Id, vip.IsV6) is { } former)
+            if (link.FindMachine(vip.Id, vip.IsV6) is { } former)
                 Close(former, $"vrid {vip.Id} now belongs to {vip.Name}", immediately: true);
             Start(vip, priority, link);
             return;
@@ -41,7 +41,7 @@ internal sealed class VipControl(
             vips.Refresh();
         }
 
-        if (!IsSame(machine.Vip, vip))
+        if (!AreEqual(machine.Vip, vip))
             Reconfigure(machine, vip);
         machine.PlannedPriority = priority;
         machine.WasStalled &= machine.State.State == VipState.Master;
@@ -54,13 +54,13 @@ internal sealed class VipControl(
             return;
         machine.Reason = cause;
         machine.PlannedPriority = priority;
-        stepper.Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned: true));
+        stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned: true));
     }
 
-    public void Suspect(string vip)
+    public void SuspectOwner(string vip)
     {
         if (vips.Find(vip) is { IsClosing: false } machine)
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.MasterSuspected));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.MasterSuspected));
     }
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _tracks.Set(track, effect, detail);
@@ -81,7 +81,7 @@ internal sealed class VipControl(
     {
         notifier.Post(() => notifier.Add(subscription));
         foreach (var machine in vips.All)
-            notifier.Post(Notification.Transition(machine, machine.State.State, machine.Since, subscription));
+            notifier.Post(Notification.ForTransition(machine, machine.State.State, machine.Since, subscription));
         if (onSnapshotComplete is not null)
             notifier.Post(onSnapshotComplete);
     }
@@ -93,11 +93,11 @@ internal sealed class VipControl(
             vips.Refresh();
         machine.Reason = cause;
         var before = machine.State.State;
-        stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
+        stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Shutdown));
         if (immediately && machine.State.State != VipState.Initialize)
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Shutdown));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Shutdown));
         if (before == VipState.Initialize)
-            notifier.Post(Notification.Transition(machine, VipState.Initialize, Ticks.Now));
+            notifier.Post(Notification.ForTransition(machine, VipState.Initialize, Ticks.Now));
     }
 
     private void Start(VipSettings vip, byte priority, EngineLink link)
@@ -112,13 +112,13 @@ internal sealed class VipControl(
         if (vip.VirtualMac is not null)
             background.CreateLink(machine);
         else if (machine.CanRun)
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Startup));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
         if (link.IsUp && link.UnavailableReason(vip.IsV6) is null)
             return;
 
         // The VIP stays in Initialize, but notify the subscribers anyway. Otherwise they would assume that this node can hold the VIP.
-        stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
-        notifier.Post(Notification.Transition(machine, VipState.Initialize, Ticks.Now));
+        stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
+        notifier.Post(Notification.ForTransition(machine, VipState.Initialize, Ticks.Now));
     }
 
     /// <summary>Applies new settings to a running state machine. Adds and removes addresses without a state change.</summary>
@@ -132,14 +132,14 @@ internal sealed class VipControl(
         {
             if (!addresses.TryAdd(machine))
             {
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.EffectFailed));
                 return;
             }
 
             announcer.Announce(machine);
         }
 
-        stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.ParametersChanged));
+        stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));
     }
 
     /// <summary>Whether the settings can be applied without restarting the state machine.</summary>
@@ -153,7 +153,7 @@ internal sealed class VipControl(
         [.. vip.Addresses.Select(address => address.Address.AddressFamily)];
 
     /// <summary>Whether all settings that the state machine uses are equal.</summary>
-    private static bool IsSame(VipSettings a, VipSettings b) =>
+    private static bool AreEqual(VipSettings a, VipSettings b) =>
         a.AdvertInterval == b.AdvertInterval
         && a.ThrottledInterval == b.ThrottledInterval
         && a.Password == b.Password

@@ -128,10 +128,10 @@ internal sealed class VipMachine
     public long ExternalRouterSeenAt { get; set; }
 
     /// <summary>The advert of the current Master if that Master sends no heartbeats; otherwise default. Backup only.</summary>
-    public OtherAdvert ExternalMaster { get; set; }
+    public ForeignAdvert ExternalMaster { get; set; }
 
     /// <summary>The last advert for these addresses in another protocol; default for none.</summary>
-    public OtherAdvert MismatchedAdvert { get; set; }
+    public ForeignAdvert MismatchedAdvert { get; set; }
 
     /// <summary>Stopwatch time before which no further protocol mismatch is reported.</summary>
     public long NextMismatchWarningAt { get; set; }
@@ -169,8 +169,8 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time when this Master last probed whether another host has its addresses; 0 for never.</summary>
     public long ProbedAt { get; set; }
 
-    /// <summary>The competing adverts that the <see cref="WireObserver"/> has counted.</summary>
-    public WireObserver.Contest Contest { get; set; }
+    /// <summary>The competing adverts that the <see cref="SegmentObserver"/> has counted.</summary>
+    public SegmentObserver.CompetingMaster Contest { get; set; }
 
     /// <summary>Stopwatch time before which no further claim is countered.</summary>
     public long QuietUntil { get; set; }
@@ -194,12 +194,12 @@ internal sealed class VipMachine
         Password = Encoding.ASCII.GetBytes(vip.Password?.Text ?? "");
         Carp = vip.Protocol == RedundancyProtocol.Carp ? new CarpAdvertWriter(vip) : null;
         Parameters = new RedundancyParameters(
-            Election.Of(vip.Protocol),
+            Election.ForProtocol(vip.Protocol),
             default,
             vip.AdvertInterval.Ticks / TicksPerMicrosecond,
             vip.Preempt,
             vip.PreemptDelay.Ticks / TicksPerMicrosecond,
-            GarpTimes.Of(vip.Garp))
+            GarpTimes.From(vip.Garp))
         {
             ThrottledInterval = vip.ThrottledInterval.Ticks / TicksPerMicrosecond,
             CanProbeOwner = vip.UnicastPeers.IsEmpty,
@@ -221,7 +221,7 @@ internal sealed class VipMachine
         var size = Vip.IsV6 ? WireAddress.V6Size : WireAddress.V4Size;
         for (; !advertised.IsEmpty; advertised = advertised[size..])
         {
-            if (Has(WireAddress.Read(advertised[..size])))
+            if (HasAddress(WireAddress.Read(advertised[..size])))
                 return true;
         }
 
@@ -231,7 +231,7 @@ internal sealed class VipMachine
     public void SetThrottled(bool isThrottled) => Parameters = Parameters with { IsThrottled = isThrottled };
 
     /// <summary>Whether the address belongs to this VIP.</summary>
-    public bool Has(WireAddress address)
+    public bool HasAddress(WireAddress address)
     {
         foreach (var own in Addresses)
         {
@@ -246,8 +246,8 @@ internal sealed class VipMachine
     public void UpdateFromInterface()
     {
         var peers = Vip.UnicastPeers.Select(WireAddress.From).ToArray();
-        Parameters = Parameters with { Source = Link.SourceOf(Vip.IsV6, peers) };
-        Peers = [.. peers.Where(peer => !Link.IsOwn(peer))];
+        Parameters = Parameters with { Source = Link.SelectSource(Vip.IsV6, peers) };
+        Peers = [.. peers.Where(peer => !Link.IsOwnAddress(peer))];
         var isOwnLink = Vip.VirtualMac is not null;
         Addresses = [.. Vip.Addresses.Select(prefix =>
             new InterfaceAddress(isOwnLink ? VirtualLink : Link.Index, WireAddress.From(prefix.Address), (byte)prefix.Length)

@@ -22,7 +22,7 @@ internal sealed class VipStepper(
     /// separately, each would wake this thread and two threads on every other node.
     /// </summary>
     /// <param name="now">Ticks.</param>
-    internal static long DueOf(in RedundancyEffect effect, long now)
+    internal static long ComputeDueTime(in RedundancyEffect effect, long now)
     {
         var delay = effect.Delay * Ticks.PerMicrosecond;
         var due = now + delay;
@@ -38,14 +38,14 @@ internal sealed class VipStepper(
         _stepStartedAt = Ticks.Now;
         machine.State = RedundancyMachine.Step(machine.Parameters, machine.State, e, ref effects);
         if (notifier.IsTracing && machine.State.DiffersIgnoringCounters(before))
-            notifier.Post(Notification.Decision(machine, before, e));
-        var done = Perform(machine, effects);
+            notifier.Post(Notification.ForDecision(machine, before, e));
+        var done = ApplyEffects(machine, effects);
         if (machine.State.State != before.State)
-            Report(machine, before.State);
+            PublishTransition(machine, before.State);
         else if (machine.State.Priority != before.Priority && machine.State is { State: not VipState.Initialize, Leaving: false })
-            notifier.Post(Notification.Transition(machine, before.State, machine.Since) with { Reason = null });
+            notifier.Post(Notification.ForTransition(machine, before.State, machine.Since) with { Reason = null });
         if (!done)
-            Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
+            Step(machine, RedundancyEvent.From(RedundancyEventKind.EffectFailed));
         else if (machine is { IsClosing: true, State.State: VipState.Initialize })
             Remove(machine);
         else if (before.State == VipState.Master && machine.State.State != VipState.Master)
@@ -60,10 +60,10 @@ internal sealed class VipStepper(
     private void DropOwnerPriority(VipMachine machine)
     {
         machine.PlannedPriority = Math.Min(machine.PlannedPriority, OwnerPriority.MaxBackup);
-        Step(machine, RedundancyEvent.NewPriority(machine.EffectivePriority, isPlanned: false));
+        Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned: false));
     }
 
-    private void Report(VipMachine machine, VipState before)
+    private void PublishTransition(VipMachine machine, VipState before)
     {
         machine.Since = Ticks.Now;
         if (before == VipState.Initialize)
@@ -72,7 +72,7 @@ internal sealed class VipStepper(
             announcer.ProbeOwner(machine);
         }
 
-        notifier.Post(Notification.Transition(machine, before, machine.Since) with
+        notifier.Post(Notification.ForTransition(machine, before, machine.Since) with
         {
             Decide = Math.Max(0, _stepStartedAt - CausedAt),
             Announce = machine.Since - _stepStartedAt,
@@ -88,7 +88,7 @@ internal sealed class VipStepper(
     }
 
     /// <returns>False if an effect failed and the rest were skipped.</returns>
-    private bool Perform(VipMachine machine, in EffectList effects)
+    private bool ApplyEffects(VipMachine machine, in EffectList effects)
     {
         for (var i = 0; i < effects.Count; i++)
         {
@@ -118,7 +118,7 @@ internal sealed class VipStepper(
                     announcer.ReportSilentGateways(machine);
                     break;
                 case RedundancyEffectKind.StartTimer:
-                    vips.Timers.Start(machine.Slot, effect.Timer, DueOf(effect, Ticks.Now));
+                    vips.Timers.Start(machine.Slot, effect.Timer, ComputeDueTime(effect, Ticks.Now));
                     break;
                 case RedundancyEffectKind.StopTimer:
                     vips.Timers.Stop(machine.Slot, effect.Timer);

@@ -55,17 +55,17 @@ internal sealed class VipTable
         var machine = new VipMachine(vip, priority, link, slot);
         _bySlot[slot] = machine;
         _byName.Add(vip.Name, machine);
-        link.Find(vip.Id, vip.IsV6) = machine;
-        Include(machine);
+        link.FindMachine(vip.Id, vip.IsV6) = machine;
+        AddToDerivedData(machine);
         if (vip.Together is not null)
-            Regroup();
+            RebuildSyncGroups();
         return machine;
     }
 
     public void Remove(VipMachine machine)
     {
         _byName.Remove(machine.Vip.Name);
-        machine.Link.Find(machine.Vip.Id, machine.Vip.IsV6) = null;
+        machine.Link.FindMachine(machine.Vip.Id, machine.Vip.IsV6) = null;
         _bySlot[machine.Slot] = null;
         Timers.StopAll(machine.Slot);
         machine.IsRemoved = true;
@@ -78,7 +78,7 @@ internal sealed class VipTable
         (_addressCount, MinInterval) = (0, TimerTable.Never);
         foreach (var machine in _byName.Values)
             AddToTotals(machine);
-        Regroup();
+        RebuildSyncGroups();
         foreach (var link in Links)
         {
             var machines = _byName.Values.Where(machine => machine.Link == link).ToList();
@@ -92,7 +92,7 @@ internal sealed class VipTable
     /// <summary>
     /// An incremental <see cref="Refresh"/> for one added VIP. Hundreds may open together, and no heartbeat is sent meanwhile.
     /// </summary>
-    private void Include(VipMachine machine)
+    private void AddToDerivedData(VipMachine machine)
     {
         AddToTotals(machine);
         var link = machine.Link;
@@ -109,7 +109,7 @@ internal sealed class VipTable
         MinInterval = Math.Min(MinInterval, machine.Parameters.Interval * Ticks.PerMicrosecond);
     }
 
-    private void Regroup() =>
+    private void RebuildSyncGroups() =>
         SyncGroups = [.. _byName.Values.Where(machine => !machine.IsClosing && (machine.Vip.Together is not null || machine.IsHeldBack))
             .GroupBy(machine => (machine.Vip.Together, machine.Vip.Together is null ? machine.Vip.Name : ""))
             .Select(group => group.ToArray())];

@@ -23,7 +23,7 @@ internal static class WarmUp
     private static readonly WireAddress OwnV6 = WireAddress.From(IPAddress.Parse("fe80::1"));
 
     /// <summary>Signs and verifies one CARP advert, to load the crypto library. Thread-safe.</summary>
-    public static void Carp()
+    public static void LoadCarpCrypto()
     {
         Span<byte> frame = stackalloc byte[CarpAdvert.FrameSize];
         var key = new CarpKey("", Vrid, []);
@@ -42,11 +42,12 @@ internal static class WarmUp
         using var loop = background.Loop = new RedundancyLoop(new NullAddressTable(), notifier, new DropLog(1), background);
         using var port = new NullLinkPort();
         var link = new EngineLink(info, Own, port);
-        loop.Add(link);
-        RunLifecycle(loop, link, Vip(IPAddress.Loopback), Peer);
-        RunLifecycle(loop, link, Vip(IPAddress.Loopback) with { VirtualMac = new VirtualMacSettings("warm-up", FromOwnMac: false) }, Peer);
+        loop.AddLink(link);
+        RunLifecycle(loop, link, CreateVipSettings(IPAddress.Loopback), Peer);
+        RunLifecycle(loop, link,
+            CreateVipSettings(IPAddress.Loopback) with { VirtualMac = new VirtualMacSettings("warm-up", FromOwnMac: false) }, Peer);
         link.UpdateAddresses(info with { LinkLocal = OwnV6 });
-        RunLifecycle(loop, link, Vip(IPAddress.IPv6Loopback), WireAddress.From(IPAddress.IPv6Loopback));
+        RunLifecycle(loop, link, CreateVipSettings(IPAddress.IPv6Loopback), WireAddress.From(IPAddress.IPv6Loopback));
 
         // Interface 0 does not exist, so this changes nothing in the kernel.
         using var table = new NetlinkAddressTable();
@@ -72,21 +73,21 @@ internal static class WarmUp
             Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(peer, 1)];
             var address = vip.Addresses[0].Address.GetAddressBytes();
             VrrpAdvert.Write(frame, AdvertPath.ToGroup(default, peer), Vrid, priority, 1, address, VrrpChecksum.PseudoHeader);
-            link.Accept(frame);
+            link.EnqueueFrame(frame);
             loop.ProcessPending();
         }
 
         // Busy-waiting is fine here, because the Skew_Time of priority 254 is below 0.1 ms.
         void PassUntilMaster()
         {
-            while (link.Find(Vrid, vip.IsV6)!.State.State != VipState.Master)
+            while (link.FindMachine(Vrid, vip.IsV6)!.State.State != VipState.Master)
                 loop.ProcessPending();
         }
     }
 
     // Uses an advert interval of 1 s, although the simulated adverts use 10 ms. With a 10 ms interval, JIT compilation would be logged as a
     // stall.
-    private static VipSettings Vip(IPAddress address) => new(
+    private static VipSettings CreateVipSettings(IPAddress address) => new(
         "warm-up",
         Vrid,
         [new IpPrefix(address, 32)],

@@ -58,7 +58,7 @@ internal ref struct BlockReader(ReadOnlySpan<byte> block, int maxNameLength)
         if (!isHuffman)
             return true;
         var free = FreeSpace();
-        length = HuffmanCode.Read(text, free);
+        length = HuffmanCode.Decode(text, free);
         if (length < 0)
             return false;
         text = free[..length];

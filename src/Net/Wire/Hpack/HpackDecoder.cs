@@ -69,8 +69,8 @@ public sealed class HpackDecoder(int tableSize)
             return true;
         }
 
-        name = HpackStaticTable.Name(index);
-        value = HpackStaticTable.Value(index);
+        name = HpackStaticTable.GetName(index);
+        value = HpackStaticTable.GetValue(index);
         return true;
     }
 }

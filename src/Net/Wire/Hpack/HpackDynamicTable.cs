@@ -36,7 +36,7 @@ internal sealed class HpackDynamicTable
     /// <param name="age">0: the newest one.</param>
     public void Read(int age, out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
-        ref readonly var field = ref At(age);
+        ref readonly var field = ref FieldAt(age);
         name = _text.AsSpan(field.Start, field.Name);
         value = _text.AsSpan(field.Start + field.Name, field.Value);
     }
@@ -61,18 +61,18 @@ internal sealed class HpackDynamicTable
         Count++;
     }
 
-    private ref Field At(int age) => ref _fields[(_added - 1 - age) & (_fields.Length - 1)];
+    private ref Field FieldAt(int age) => ref _fields[(_added - 1 - age) & (_fields.Length - 1)];
 
     private void EvictTo(int maxSize)
     {
         for (; Count > 0 && _used > maxSize; Count--)
-            _used -= At(Count - 1).Length + Overhead;
+            _used -= FieldAt(Count - 1).Length + Overhead;
     }
 
     /// <summary>Moves the text to the start of the buffer, and grows the buffer if necessary.</summary>
     private void Compact(int more)
     {
-        var start = Count == 0 ? _textEnd : At(Count - 1).Start;
+        var start = Count == 0 ? _textEnd : FieldAt(Count - 1).Start;
         var text = _text.AsSpan(start, _textEnd - start);
         var length = Math.Max(_text.Length, InitialBufferSize);
         while (length < text.Length + more)
@@ -82,14 +82,14 @@ internal sealed class HpackDynamicTable
         text.CopyTo(_text);
         _textEnd = text.Length;
         for (var age = 0; age < Count; age++)
-            At(age).Start -= (ushort)start;
+            FieldAt(age).Start -= (ushort)start;
     }
 
     private void GrowFields()
     {
         var fields = new Field[Math.Max(InitialCapacity, _fields.Length * 2)];
         for (var age = 0; age < Count; age++)
-            fields[Count - 1 - age] = At(age);
+            fields[Count - 1 - age] = FieldAt(age);
         (_fields, _added) = (fields, Count);
     }
 

@@ -67,13 +67,13 @@ public static class HpackEncoder
 
     private static bool TryWriteString(ReadOnlySpan<byte> text, Span<byte> target, ref int written)
     {
-        var coded = HuffmanCode.Measure(text);
+        var coded = HuffmanCode.GetEncodedLength(text);
         var isHuffman = coded < text.Length;
         var length = isHuffman ? coded : text.Length;
         if (!TryWriteInteger(isHuffman ? 0x80 : 0, 7, length, target, ref written) || length > target.Length - written)
             return false;
         if (isHuffman)
-            HuffmanCode.Write(text, target.Slice(written, length));
+            HuffmanCode.Encode(text, target.Slice(written, length));
         else
             text.CopyTo(target[written..]);
         written += length;

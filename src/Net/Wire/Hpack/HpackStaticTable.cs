@@ -27,22 +27,22 @@ internal static class HpackStaticTable
             proxy-authorization|range|referer|refresh|retry-after|server|set-cookie|strict-transport-security
             transfer-encoding|user-agent|vary|via|www-authenticate
             """.Split(['|', '\n']).Select(field => field.Split(' ', 2)).ToArray();
-        Names = [[], .. fields.Select(field => Bytes(field[0]))];
-        Values = [[], .. fields.Select(field => Bytes(field.ElementAtOrDefault(1) ?? ""))];
+        Names = [[], .. fields.Select(field => ToBytes(field[0]))];
+        Values = [[], .. fields.Select(field => ToBytes(field.ElementAtOrDefault(1) ?? ""))];
         for (var index = 1; index <= Count; index++)
         {
             if (Names[index].AsSpan().SequenceEqual(Names[index - 1]))
                 continue;
-            var slot = Slot(Names[index]);
+            var slot = HashSlotOf(Names[index]);
             while (ByName[slot] != 0)
                 slot = (slot + 1) % Slots;
             ByName[slot] = (byte)index;
         }
     }
 
-    public static ReadOnlySpan<byte> Name(int index) => Names[index];
+    public static ReadOnlySpan<byte> GetName(int index) => Names[index];
 
-    public static ReadOnlySpan<byte> Value(int index) => Values[index];
+    public static ReadOnlySpan<byte> GetValue(int index) => Values[index];
 
     /// <summary>Finds an entry with this name and value, or else one with this name.</summary>
     /// <returns>The index, or 0 if no entry has this name.</returns>
@@ -51,7 +51,7 @@ internal static class HpackStaticTable
         hasValue = false;
         if (name.IsEmpty)
             return 0;
-        var slot = Slot(name);
+        var slot = HashSlotOf(name);
         while (ByName[slot] != 0 && !name.SequenceEqual(Names[ByName[slot]]))
             slot = (slot + 1) % Slots;
         var first = ByName[slot];
@@ -65,7 +65,8 @@ internal static class HpackStaticTable
         return first;
     }
 
-    private static int Slot(ReadOnlySpan<byte> name) => (name.Length * 37 + name[0] * 3 + name[^1] * 11 + name[name.Length / 2]) % Slots;
+    private static int HashSlotOf(ReadOnlySpan<byte> name) =>
+        (name.Length * 37 + name[0] * 3 + name[^1] * 11 + name[name.Length / 2]) % Slots;
 
-    private static byte[] Bytes(string text) => [.. text.Select(character => (byte)character)];
+    private static byte[] ToBytes(string text) => [.. text.Select(character => (byte)character)];
 }

@@ -66,7 +66,7 @@ internal static class HuffmanCode
     public static int MaxDecodedLength(int coded) => (int)(coded * 8L / 5);
 
     /// <summary>The encoded length of a string in bytes.</summary>
-    public static int Measure(ReadOnlySpan<byte> text)
+    public static int GetEncodedLength(ReadOnlySpan<byte> text)
     {
         var bits = 0L;
         foreach (var symbol in text)
@@ -74,8 +74,8 @@ internal static class HuffmanCode
         return (int)((bits + 7) / 8);
     }
 
-    /// <summary>Encodes a string. The target must have the length returned by <see cref="Measure"/>.</summary>
-    public static void Write(ReadOnlySpan<byte> text, Span<byte> target)
+    /// <summary>Encodes a string. The target must have the length returned by <see cref="GetEncodedLength"/>.</summary>
+    public static void Encode(ReadOnlySpan<byte> text, Span<byte> target)
     {
         var (bits, count, written) = (0ul, 0, 0);
         foreach (var symbol in text)
@@ -98,7 +98,7 @@ internal static class HuffmanCode
     /// <returns>
     /// The decoded length, or -1 if the input contains EOS, or its padding is longer than 7 bits or not all ones (section 5.2).
     /// </returns>
-    public static int Read(ReadOnlySpan<byte> coded, Span<byte> target)
+    public static int Decode(ReadOnlySpan<byte> coded, Span<byte> target)
     {
         // Pending bits are left-aligned and followed by zeros.
         var (bits, count, written) = (0ul, 0, 0);
@@ -118,7 +118,7 @@ internal static class HuffmanCode
             var length = symbol & 0xff;
             symbol >>= 8;
             if (length == 0)
-                symbol = ReadLong((uint)(bits >> 32), out length);
+                symbol = DecodeLongCode((uint)(bits >> 32), out length);
             if (length > count)
                 return count < 8 && bits == ~(ulong.MaxValue >> count) ? written : -1;
             if (symbol == EndOfString)
@@ -129,7 +129,7 @@ internal static class HuffmanCode
         }
     }
 
-    private static int ReadLong(uint bits, out int length)
+    private static int DecodeLongCode(uint bits, out int length)
     {
         length = LookupBits + 1;
         while (bits >= Ends[length])

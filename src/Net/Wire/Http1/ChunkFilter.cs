@@ -77,7 +77,7 @@ internal struct ChunkFilter
     /// <param name="start">The output offset.</param>
     /// <param name="length">The output length.</param>
     /// <returns>The bytes consumed; less than the input length if the body ends or is malformed.</returns>
-    public int Run(Span<byte> buffer, int at, int count, out int start, out int length)
+    public int Process(Span<byte> buffer, int at, int count, out int start, out int length)
     {
         _outStart = _outEnd = -1;
         var end = at + count;

@@ -13,7 +13,7 @@ internal static class Cookies
         {
             if (head.Fields[field].Name != FieldName.Cookie || head.Fields[field].Dropped)
                 continue;
-            var rest = head.Value(bytes, head.Fields[field]);
+            var rest = head.GetValue(bytes, head.Fields[field]);
             while (TryReadNext(ref rest, out var pair))
             {
                 if (!IsNamed(pair, name))

@@ -64,7 +64,7 @@ internal enum HeadError
 internal static class HeadErrors
 {
     /// <summary>The response status for an invalid request.</summary>
-    public static int Status(this HeadError error) => error switch
+    public static int ToStatusCode(this HeadError error) => error switch
     {
         HeadError.UnknownVersion => 505,
         HeadError.UnknownMethod or HeadError.UnknownTransferCoding => 501,

@@ -49,7 +49,7 @@ internal ref struct HeadWriter(Span<byte> buffer)
     public readonly Span<byte> WrittenFrom(int start) => _buffer[start..Length];
 
     /// <summary>Keeps only a subrange of the bytes that were written from an offset on, and discards the rest of them.</summary>
-    public void Keep(int start, int at, int count)
+    public void KeepRange(int start, int at, int count)
     {
         _buffer.Slice(start + at, count).CopyTo(_buffer[start..]);
         Length = start + count;
@@ -63,7 +63,7 @@ internal ref struct HeadWriter(Span<byte> buffer)
             foreach (ref readonly var field in head.Fields)
             {
                 if (!field.Dropped)
-                    AddField(bytes.Slice(field.Start, field.NameLength), head.Value(bytes, field));
+                    AddField(bytes.Slice(field.Start, field.NameLength), head.GetValue(bytes, field));
             }
 
             return;

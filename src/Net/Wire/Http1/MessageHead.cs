@@ -62,7 +62,7 @@ internal abstract class MessageHead(bool isResponse)
 
     protected bool HasTransferEncoding { get; private set; }
 
-    public ReadOnlySpan<byte> Value(ReadOnlySpan<byte> bytes, in HeadField field) => bytes.Slice(field.ValueStart, field.ValueLength);
+    public ReadOnlySpan<byte> GetValue(ReadOnlySpan<byte> bytes, in HeadField field) => bytes.Slice(field.ValueStart, field.ValueLength);
 
     /// <summary>Finds the first field with the name that is not dropped.</summary>
     public bool TryFind(FieldName name, out int index)
@@ -92,7 +92,7 @@ internal abstract class MessageHead(bool isResponse)
         {
             var length = bytes[at..].IndexOf((byte)'\n');
             if (length < 0)
-                return CheckPartial(bytes[at..], isResponse && _count > 0);
+                return ValidatePartialLine(bytes[at..], isResponse && _count > 0);
             var end = at + length + 1;
             var isBare = length == 0 || bytes[end - 2] != '\r';
             if (isBare && !isResponse)
@@ -126,12 +126,12 @@ internal abstract class MessageHead(bool isResponse)
         for (var i = 0; i < _count; i++)
         {
             ref var field = ref _fields[i];
-            var value = Value(bytes, field);
+            var value = GetValue(bytes, field);
             var error = HeadError.None;
             switch (field.Name)
             {
                 case FieldName.Connection:
-                    error = ReadConnection(bytes, value, ref options, ref closes);
+                    error = ReadConnectionHeader(bytes, value, ref options, ref closes);
                     field.Dropped = true;
                     break;
                 case FieldName.KeepAlive or FieldName.ProxyConnection or FieldName.Te or FieldName.Http2Settings:
@@ -167,7 +167,7 @@ internal abstract class MessageHead(bool isResponse)
     protected abstract HeadError ReadTransferEncoding(ReadOnlySpan<byte> value);
 
     /// <summary>Drops every field of a name.</summary>
-    public void Drop(FieldName name)
+    public void DropFields(FieldName name)
     {
         for (var i = 0; i < _count; i++)
         {
@@ -176,7 +176,7 @@ internal abstract class MessageHead(bool isResponse)
         }
     }
 
-    private HeadError ReadConnection(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> list, ref int options, ref bool closes)
+    private HeadError ReadConnectionHeader(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> list, ref int options, ref bool closes)
     {
         while (HeadSyntax.TryReadElement(ref list, out var option))
         {
@@ -191,7 +191,7 @@ internal abstract class MessageHead(bool isResponse)
             else if (Ascii.EqualsIgnoreCase(option, "upgrade"u8))
                 RequestsUpgrade = true;
             else
-                DropOption(bytes, option);
+                DropHopByHopField(bytes, option);
         }
 
         return HeadError.None;
@@ -199,7 +199,7 @@ internal abstract class MessageHead(bool isResponse)
 
     // Drops a field that the Connection header lists as hop-by-hop (RFC 9110 section 7.6.1). The peer cannot use this to remove fields that
     // determine the meaning of the message.
-    private void DropOption(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> option)
+    private void DropHopByHopField(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> option)
     {
         for (var i = 0; i < _count; i++)
         {
@@ -244,7 +244,7 @@ internal abstract class MessageHead(bool isResponse)
         var line = bytes[at..textEnd];
         var colon = line.IndexOfAnyExcept(HeadSyntax.Token);
         if (colon <= 0 || line[colon] != ':')
-            return NameError(line, colon);
+            return ClassifyNameError(line, colon);
         var rest = line[(colon + 1)..];
         if (rest.ContainsAny(HeadSyntax.Controls))
             return HeadError.BadFieldValue;
@@ -260,7 +260,7 @@ internal abstract class MessageHead(bool isResponse)
         field.ValueStart = at + colon + 1 + lead;
         field.ValueLength = length;
         field.End = end;
-        field.Name = FieldNames.Of(line[..colon]);
+        field.Name = FieldNames.Identify(line[..colon]);
         field.Dropped = field.Removed = false;
         return HeadError.None;
     }
@@ -279,15 +279,15 @@ internal abstract class MessageHead(bool isResponse)
     }
 
     /// <summary>Validates an incomplete line, so that invalid input is rejected early.</summary>
-    private static HeadError CheckPartial(ReadOnlySpan<byte> line, bool mayFold)
+    private static HeadError ValidatePartialLine(ReadOnlySpan<byte> line, bool mayFold)
     {
         if (line.IsEmpty || line[0] == '\r' || (mayFold && HeadSyntax.IsWhiteSpace(line[0])))
             return HeadError.Incomplete;
         var colon = line.IndexOfAnyExcept(HeadSyntax.Token);
-        return colon < 0 || (colon > 0 && line[colon] == ':') ? HeadError.Incomplete : NameError(line, colon);
+        return colon < 0 || (colon > 0 && line[colon] == ':') ? HeadError.Incomplete : ClassifyNameError(line, colon);
     }
 
-    private static HeadError NameError(ReadOnlySpan<byte> line, int nameEnd)
+    private static HeadError ClassifyNameError(ReadOnlySpan<byte> line, int nameEnd)
     {
         if (nameEnd < 0 || !HeadSyntax.IsWhiteSpace(line[nameEnd]))
             return HeadError.BadFieldName;

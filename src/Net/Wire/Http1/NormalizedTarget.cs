@@ -35,11 +35,11 @@ internal sealed class NormalizedTarget(int maxLength)
         if (_isLoaded)
             return;
         _isLoaded = true;
-        Differs = UriNormalizer.MayChange(path, query);
+        Differs = UriNormalizer.MayNeedNormalizing(path, query);
         if (!Differs)
             return;
-        _pathLength = UriNormalizer.Path(path, _buffer, out var hasDotSegments);
-        _length = _pathLength + UriNormalizer.Query(query, _buffer.AsSpan(_pathLength));
+        _pathLength = UriNormalizer.NormalizePath(path, _buffer, out var hasDotSegments);
+        _length = _pathLength + UriNormalizer.NormalizeQuery(query, _buffer.AsSpan(_pathLength));
         HasDotSegments = hasDotSegments;
     }
 }

@@ -51,7 +51,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
     public ReadOnlySpan<byte> MethodText(ReadOnlySpan<byte> bytes) => bytes.Slice(_methodStart, _methodLength);
 
     /// <summary>The request line without CRLF.</summary>
-    public ReadOnlySpan<byte> Line(ReadOnlySpan<byte> bytes) => bytes[_methodStart..(FieldsStart - 2)];
+    public ReadOnlySpan<byte> RequestLine(ReadOnlySpan<byte> bytes) => bytes[_methodStart..(FieldsStart - 2)];
 
     public ReadOnlySpan<byte> Target(ReadOnlySpan<byte> bytes) => bytes.Slice(_targetStart, _targetLength);
 
@@ -70,9 +70,9 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
     public ReadOnlySpan<byte> Url(ReadOnlySpan<byte> bytes) =>
         _pathLength > 0 ? bytes.Slice(_pathStart, _pathLength + _queryLength) : Path(bytes);
 
-    /// <summary>See <see cref="UriNormalizer.Host"/>. The result is valid until the next call.</summary>
+    /// <summary>See <see cref="UriNormalizer.NormalizeHost"/>. The result is valid until the next call.</summary>
     public ReadOnlySpan<byte> NormalizeHost(scoped ReadOnlySpan<byte> host, out int nameLength) =>
-        _normalizedHost.AsSpan(0, UriNormalizer.Host(host, _normalizedHost, out nameLength));
+        _normalizedHost.AsSpan(0, UriNormalizer.NormalizeHost(host, _normalizedHost, out nameLength));
 
     /// <summary>
     /// Gets the first value of a header, given its lowercase name, as the server will see it. For an absolute target, Host comes from the
@@ -93,7 +93,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
         {
             if (!IsNamed(bytes, field, name))
                 continue;
-            value = Value(bytes, field);
+            value = GetValue(bytes, field);
             isFound = true;
             if (!isLast)
                 break;
@@ -115,7 +115,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
             start += 2;
         var length = bytes[start..].IndexOf((byte)'\n');
         if (length < 0)
-            return CheckPartial(bytes[start..]);
+            return ValidatePartialLine(bytes[start..]);
         if (length == 0 || bytes[start + length - 1] != '\r')
             return HeadError.BareLineFeed;
         var error = ParseRequestLine(bytes, start, start + length - 1);
@@ -159,17 +159,17 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
         else if (version.SequenceEqual("HTTP/1.0"u8))
             IsHttp10 = true;
         else
-            return VersionError(version);
+            return ClassifyVersionError(version);
 
         _methodStart = start;
         _methodLength = method;
-        Method = MethodOf(line[..method]);
+        Method = ParseMethod(line[..method]);
         _targetStart = start + method + 1;
         _targetLength = target;
         return line[..method].SequenceEqual("CONNECT"u8) ? HeadError.UnknownMethod : ParseTarget(bytes);
     }
 
-    private static HeadError VersionError(ReadOnlySpan<byte> version) =>
+    private static HeadError ClassifyVersionError(ReadOnlySpan<byte> version) =>
         version.Length == 8
         && version.StartsWith("HTTP/"u8)
         && version[6] == '.'
@@ -221,7 +221,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
             if (field.Name != FieldName.Host)
                 continue;
             hosts++;
-            if (field.ValueLength > 0 && !IsHost(Value(bytes, field)))
+            if (field.ValueLength > 0 && !IsHost(GetValue(bytes, field)))
                 return HeadError.BadHost;
         }
 
@@ -256,7 +256,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
         return port.IsEmpty || (port[0] == ':' && port.Length <= 6 && !port[1..].ContainsAnyExceptInRange((byte)'0', (byte)'9'));
     }
 
-    private static HeadError CheckPartial(ReadOnlySpan<byte> line)
+    private static HeadError ValidatePartialLine(ReadOnlySpan<byte> line)
     {
         if (line.IsEmpty || line.SequenceEqual("\r"u8))
             return HeadError.Incomplete;
@@ -276,7 +276,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
         text.Length > prefix.Length && Ascii.EqualsIgnoreCase(text[..prefix.Length], prefix);
 
     // Methods are case-sensitive (RFC 9110 section 9.1).
-    private static RequestMethod MethodOf(ReadOnlySpan<byte> text) => text.Length switch
+    private static RequestMethod ParseMethod(ReadOnlySpan<byte> text) => text.Length switch
     {
         3 => text.SequenceEqual("GET"u8) ? RequestMethod.Get : text.SequenceEqual("PUT"u8) ? RequestMethod.Put : RequestMethod.Other,
         4 => text.SequenceEqual("HEAD"u8) ? RequestMethod.Head : text.SequenceEqual("POST"u8) ? RequestMethod.Post : RequestMethod.Other,

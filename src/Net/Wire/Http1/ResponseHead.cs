@@ -27,7 +27,7 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
     {
         var length = bytes.IndexOf((byte)'\n');
         if (length < 0)
-            return CheckPartial(bytes);
+            return ValidatePartialLine(bytes);
         NeedsReformatting = length == 0 || bytes[length - 1] != '\r';
         _lineLength = NeedsReformatting ? length : length - 1;
         var error = ParseStatusLine(bytes[.._lineLength]);
@@ -39,7 +39,7 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
         if (HadAmbiguousLength)
         {
             // RFC 9112 section 6.3, rule 3, as in HAProxy. The connection is not reused, so no byte can be mistaken for another response.
-            Drop(FieldName.ContentLength);
+            DropFields(FieldName.ContentLength);
             (ContentLength, KeepsAlive) = (0, false);
         }
         else if (error != HeadError.None)
@@ -58,8 +58,8 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
         if (Status is < 200 or 204)
         {
             // RFC 9110 section 8.6, RFC 9112 section 6.1: these responses must not have either header.
-            Drop(FieldName.ContentLength);
-            Drop(FieldName.TransferEncoding);
+            DropFields(FieldName.ContentLength);
+            DropFields(FieldName.TransferEncoding);
         }
 
         return HeadError.None;
@@ -94,7 +94,7 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
         return HeadError.None;
     }
 
-    private static HeadError CheckPartial(ReadOnlySpan<byte> line)
+    private static HeadError ValidatePartialLine(ReadOnlySpan<byte> line)
     {
         var start = "HTTP/1."u8;
         var known = Math.Min(line.Length, start.Length);

@@ -19,13 +19,13 @@ internal static class UriNormalizer
             [.. Enumerable.Range('!', '~' - ' ').Where(code => code is not ('%' or '?' or '#')).Select(code => (byte)code)]);
 
     /// <summary>False if the path and query are certainly normalized already, as those of most requests are.</summary>
-    public static bool MayChange(ReadOnlySpan<byte> path, ReadOnlySpan<byte> query) =>
+    public static bool MayNeedNormalizing(ReadOnlySpan<byte> path, ReadOnlySpan<byte> query) =>
         path.ContainsAny((byte)'%', (byte)'\\') || path.IndexOf("//"u8) >= 0 || path.IndexOf("/."u8) >= 0 || query.Contains((byte)'%');
 
     /// <summary>Decodes escapes, merges slashes and removes dot segments. A backslash counts as a slash, as in IIS and Node.js.</summary>
     /// <param name="hasDotSegments">Whether a <c>.</c> or <c>..</c> segment was removed.</param>
     /// <returns>The length of the result.</returns>
-    public static int Path(ReadOnlySpan<byte> path, Span<byte> destination, out bool hasDotSegments)
+    public static int NormalizePath(ReadOnlySpan<byte> path, Span<byte> destination, out bool hasDotSegments)
     {
         var decoded = destination[..DecodePath(path, destination)];
         decoded.Replace((byte)'\\', (byte)'/');
@@ -57,17 +57,17 @@ internal static class UriNormalizer
     }
 
     /// <summary>
-    /// Only decodes escapes, which is the first step of <see cref="Path"/>. Used for values that are only part of a path.
+    /// Only decodes escapes, which is the first step of <see cref="NormalizePath"/>. Used for values that are only part of a path.
     /// </summary>
     public static int DecodePath(ReadOnlySpan<byte> path, Span<byte> destination) => Decode(path, destination, LiteralInPath);
 
     /// <summary>Normalizes a query. Only unreserved characters are decoded, because the others may separate parameters.</summary>
-    public static int Query(ReadOnlySpan<byte> query, Span<byte> destination) => Decode(query, destination, Unreserved);
+    public static int NormalizeQuery(ReadOnlySpan<byte> query, Span<byte> destination) => Decode(query, destination, Unreserved);
 
     /// <summary>Writes the name in lower case without trailing dots, followed by the port without leading zeros.</summary>
     /// <param name="nameLength">The length of the result without the port.</param>
     /// <returns>The length of the result.</returns>
-    public static int Host(ReadOnlySpan<byte> host, Span<byte> destination, out int nameLength)
+    public static int NormalizeHost(ReadOnlySpan<byte> host, Span<byte> destination, out int nameLength)
     {
         var colon = host.LastIndexOf((byte)':');
         var hasPort = colon >= 0 && !host[(colon + 1)..].ContainsAnyExceptInRange((byte)'0', (byte)'9');

@@ -70,16 +70,16 @@ public sealed class HaproxyCsvTests
     [Fact]
     public void Server_check_and_history_columns_match_haproxy()
     {
-        var went = ServerHistory.After(ServerHistory.After(null, true, _clock), false, _clock);
+        var went = ServerHistory.CreateNext(ServerHistory.CreateNext(null, true, _clock), false, _clock);
         _clock.Advance(TimeSpan.FromSeconds(7));
         var failed = new ProbeResult(ProbeCode.L7STS, "HTTP/1.1 503 Busy, or \"ill\"", TimeSpan.FromMilliseconds(12));
         var table = new HealthMessages.BackendChanged(
             "app", true, [Server("s1", HealthState.Down) with { Last = failed, History = went, FailedChecks = 3 }])
         { History = went };
 
-        var lines = HaproxyLines.Of(Samples.Settings("h1", []), new DataPlaneCounters([], []), Tables(table), _clock);
+        var lines = HaproxyLines.Build(Samples.Settings("h1", []), new DataPlaneCounters([], []), Tables(table), _clock);
 
-        var s1 = lines.Single(line => line.Of("svname") == "s1");
+        var s1 = lines.Single(line => line.GetValue("svname") == "s1");
         Assert.Equal(
             ["3", "1", "7", "7", "L7STS", "503", "12", "HTTP/1.1 503 Busy, or \"ill\"", "Layer7 wrong status", "0"],
             new[]
@@ -94,9 +94,9 @@ public sealed class HaproxyCsvTests
                 "last_chk",
                 "check_desc",
                 "check_health",
-            }.Select(column => s1.Of(column)));
-        var backend = lines.Single(line => line.Of("svname") == "BACKEND");
-        Assert.Equal(("1", "7", "7"), (backend.Of("chkdown"), backend.Of("lastchg"), backend.Of("downtime")));
+            }.Select(column => s1.GetValue(column)));
+        var backend = lines.Single(line => line.GetValue("svname") == "BACKEND");
+        Assert.Equal(("1", "7", "7"), (backend.GetValue("chkdown"), backend.GetValue("lastchg"), backend.GetValue("downtime")));
         Assert.Contains(",\"HTTP/1.1 503 Busy, or \"\"ill\"\"\",", HaproxyCsv.Render(lines));
     }
 
@@ -110,16 +110,16 @@ public sealed class HaproxyCsvTests
             "app", false, [Server("s1", HealthState.Up) with { Last = new ProbeResult(ProbeCode.Unknown, detail, TimeSpan.Zero) }]);
         Assert.Equal(
             code,
-            HaproxyLines.Of(Samples.Settings("h1", []), new DataPlaneCounters([], []), Tables(table), _clock)
-                .Single(line => line.Of("svname") == "s1")
-                .Of("check_status"));
+            HaproxyLines.Build(Samples.Settings("h1", []), new DataPlaneCounters([], []), Tables(table), _clock)
+                .Single(line => line.GetValue("svname") == "s1")
+                .GetValue("check_status"));
     }
 
     private static Dictionary<string, HealthMessages.BackendChanged> Tables(HealthMessages.BackendChanged table) =>
         new() { [table.Backend] = table };
 
     private string Render(DataPlaneCounters counters, Dictionary<string, HealthMessages.BackendChanged> tables) =>
-        HaproxyCsv.Render(HaproxyLines.Of(Samples.Settings("h1", []), counters, tables, _clock));
+        HaproxyCsv.Render(HaproxyLines.Build(Samples.Settings("h1", []), counters, tables, _clock));
 
     private static string Value(string[] lines, string name, string column) =>
         lines.Single(line => line.StartsWith($"app,{name},", StringComparison.Ordinal)).Split(',')[

@@ -16,6 +16,6 @@ public sealed class IncompleteNodeTests
             .With("h1", node => node with { Gaps = node.Gaps.Add("v1", "frontend web") })
             .With("h3", node => node with { Weight = weight, Reachable = reachable, Drained = stopping, Stopping = stopping });
 
-        Assert.Equal(isRanked ? "h2 h3 h1" : "h2 h3", string.Join(' ', PlacementPlanner.Make(world).Rankings["v1"].Nodes));
+        Assert.Equal(isRanked ? "h2 h3 h1" : "h2 h3", string.Join(' ', PlacementPlanner.CreatePlan(world).Rankings["v1"].Nodes));
     }
 }

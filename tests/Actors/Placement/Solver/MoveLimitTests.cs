@@ -29,7 +29,7 @@ public sealed class MoveLimitTests
     public void Drained_node_is_emptied_in_steps()
     {
         var world = PlannerInputs.Of(3, 9);
-        world = world.After(PlacementPlanner.Make(world)).With("h2", node => node with { Drained = true });
+        world = world.After(PlacementPlanner.CreatePlan(world)).With("h2", node => node with { Drained = true });
 
         var decision = PlacementPlanner.Decide(world with { MaxMoves = 2 });
 
@@ -48,7 +48,7 @@ public sealed class MoveLimitTests
             MaxMoves = 1,
         };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.Equal(("h1", "h3"), (plan.Owner("v1"), plan.Owner("v2")));
     }
@@ -59,7 +59,7 @@ public sealed class MoveLimitTests
         var world = PlannerInputs.Of(3, 6).With("h3", node => node with { Drained = true });
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, vip => vip.Name == "v6" ? "h3" : "h1") };
 
-        var plan = PlacementPlanner.Make(world with { MaxMoves = 1 });
+        var plan = PlacementPlanner.CreatePlan(world with { MaxMoves = 1 });
 
         Assert.Equal(("h2", 1), (plan.Owner("v6"), world.MovesTo(plan)));
     }
@@ -69,7 +69,7 @@ public sealed class MoveLimitTests
     {
         var world = PlannerInputs.Of(3, 9);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Requires = ["app"] })] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
 
         foreach (var lost in new[]
         {
@@ -86,13 +86,13 @@ public sealed class MoveLimitTests
     public void Flapping_node_keeps_its_vips_and_gains_none()
     {
         var world = PlannerInputs.Of(3, 6);
-        world = world.After(PlacementPlanner.Make(world));
-        Assert.Equal(0, world.MovesTo(PlacementPlanner.Make(world.With("h1", node => node with { IsFlapping = true }))));
+        world = world.After(PlacementPlanner.CreatePlan(world));
+        Assert.Equal(0, world.MovesTo(PlacementPlanner.CreatePlan(world.With("h1", node => node with { IsFlapping = true }))));
 
         var alone = world.Without("h1");
-        var back = alone.After(PlacementPlanner.Make(alone)) with { Nodes = world.Nodes };
-        Assert.Equal(0, back.MovesTo(PlacementPlanner.Make(back.With("h1", node => node with { IsFlapping = true }))));
-        Assert.Equal(2, back.MovesTo(PlacementPlanner.Make(back)));
+        var back = alone.After(PlacementPlanner.CreatePlan(alone)) with { Nodes = world.Nodes };
+        Assert.Equal(0, back.MovesTo(PlacementPlanner.CreatePlan(back.With("h1", node => node with { IsFlapping = true }))));
+        Assert.Equal(2, back.MovesTo(PlacementPlanner.CreatePlan(back)));
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class MoveLimitTests
         var world = PlannerInputs.Of(2, 2);
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, _ => "h1"), FlappingVips = ["v1", "v2"] };
 
-        Assert.Equal(0, world.MovesTo(PlacementPlanner.Make(world)));
-        Assert.Equal(2, world.MovesTo(PlacementPlanner.Make(world.With("h1", node => node with { Drained = true }))));
+        Assert.Equal(0, world.MovesTo(PlacementPlanner.CreatePlan(world)));
+        Assert.Equal(2, world.MovesTo(PlacementPlanner.CreatePlan(world.With("h1", node => node with { Drained = true }))));
     }
 }

@@ -66,12 +66,12 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
             Nodes = [.. input.Nodes.OrderBy(_ => random.Next())],
             Vips = [.. input.Vips.OrderBy(_ => random.Next())],
         };
-        Assert.True(plan.SamePlacement(PlacementPlanner.Make(shuffled)));
+        Assert.True(plan.HasSamePlacement(PlacementPlanner.CreatePlan(shuffled)));
     });
 
     [Fact]
     public void Unchanged_input_keeps_the_plan_and_its_epoch() =>
-        ForSmall((input, plan) => Assert.Same(plan, PlacementPlanner.Make(input.After(plan))));
+        ForSmall((input, plan) => Assert.Same(plan, PlacementPlanner.CreatePlan(input.After(plan))));
 
     [Fact]
     public void Large_clusters_are_balanced_with_the_minimum_number_of_moves() => ForLarge((input, plan) =>
@@ -85,7 +85,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     {
         var random = new Random(input.Vips.Length);
         input = input with { Nodes = [.. input.Nodes.Select(node => node with { Weight = random.Next(1, 1001) })] };
-        var loads = input.After(PlacementPlanner.Make(input)).Loads();
+        var loads = input.After(PlacementPlanner.CreatePlan(input)).Loads();
 
         // The divisor method hands out one seat at a time to the highest quotient weight / (2 seats + 1).
         var seats = input.Nodes.ToDictionary(node => node.Name, _ => 0);
@@ -110,7 +110,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         while (world.Nodes.Length > 1)
         {
             world = world.Without(world.Nodes[world.Nodes.Length / 2].Name);
-            var next = PlacementPlanner.Make(world);
+            var next = PlacementPlanner.CreatePlan(world);
             Assert.Equal(0, world.MovesTo(next));
             world = world.After(next);
         }
@@ -121,8 +121,8 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     {
         var world = input.After(plan);
         var alone = world.Without("h1");
-        var back = alone.After(PlacementPlanner.Make(alone)) with { Nodes = world.Nodes };
-        var returned = PlacementPlanner.Make(back);
+        var back = alone.After(PlacementPlanner.CreatePlan(alone)) with { Nodes = world.Nodes };
+        var returned = PlacementPlanner.CreatePlan(back);
         var share = back.After(returned).Loads().GetValueOrDefault("h1");
         Assert.Equal(share, back.MovesTo(returned));
         Assert.Equal(input.Vips.Length / input.Nodes.Length, share);
@@ -135,7 +135,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         var world = input.After(plan);
         foreach (var node in world.Nodes.Take(4))
         {
-            var stopping = PlacementPlanner.Make(world.Stopping(node.Name));
+            var stopping = PlacementPlanner.CreatePlan(world.Stopping(node.Name));
             Assert.All(plan.Rankings, pair => Assert.Equal(pair.Value.Nodes.First(name => name != node.Name), stopping.Owner(pair.Key)));
         }
     });
@@ -149,15 +149,15 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
         {
             var share = world.Loads().GetValueOrDefault(node.Name);
             var stopping = world.Stopping(node.Name);
-            var off = PlacementPlanner.Make(stopping);
+            var off = PlacementPlanner.CreatePlan(stopping);
             Assert.Equal(share, stopping.MovesTo(off));
 
             // The node goes down, the cluster replans, and the node returns.
             world = stopping.After(off) with { Nodes = [.. whole.Where(other => other != node)] };
-            var down = PlacementPlanner.Make(world);
+            var down = PlacementPlanner.CreatePlan(world);
             Assert.Equal(0, world.MovesTo(down));
             world = world.After(down) with { Nodes = whole };
-            var back = PlacementPlanner.Make(world);
+            var back = PlacementPlanner.CreatePlan(world);
             Assert.Equal(input.Vips.Length / whole.Length, world.MovesTo(back));
             world = world.After(back);
         }
@@ -175,7 +175,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
             var input = make(new Random(unchecked(_seed + i)));
             try
             {
-                check(input, PlacementPlanner.Make(input));
+                check(input, PlacementPlanner.CreatePlan(input));
             }
             catch (Exception e)
             {

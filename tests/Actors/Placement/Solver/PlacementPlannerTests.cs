@@ -13,7 +13,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 6);
 
-        Assert.Equal([2, 2, 2], world.After(PlacementPlanner.Make(world)).Loads().Values);
+        Assert.Equal([2, 2, 2], world.After(PlacementPlanner.CreatePlan(world)).Loads().Values);
     }
 
     [Fact]
@@ -26,9 +26,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
             Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, _ => "h1"),
         };
 
-        Assert.Equal(0, world.MovesTo(PlacementPlanner.Make(world)));
-        Assert.Equal(1, world.MovesTo(PlacementPlanner.Make(world with { Pins = world.Pins.Add("v1", "h2") })));
-        Assert.Equal(4, world.MovesTo(PlacementPlanner.Make(world.With("h1", node => node with { Drained = true }))));
+        Assert.Equal(0, world.MovesTo(PlacementPlanner.CreatePlan(world)));
+        Assert.Equal(1, world.MovesTo(PlacementPlanner.CreatePlan(world with { Pins = world.Pins.Add("v1", "h2") })));
+        Assert.Equal(4, world.MovesTo(PlacementPlanner.CreatePlan(world.With("h1", node => node with { Drained = true }))));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(0, 8) with { Nodes = [PlannerInputs.Node("h1", 100), PlannerInputs.Node("h2", 300)] };
 
-        Assert.Equal([2, 6], world.After(PlacementPlanner.Make(world)).Loads().Values);
+        Assert.Equal([2, 6], world.After(PlacementPlanner.CreatePlan(world)).Loads().Values);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         var world = PlannerInputs.Of(2, 5);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i == 0 ? vip with { Weight = 4 } : vip)] };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.All(world.Vips.Skip(1), vip => Assert.NotEqual(plan.Owner("v1"), plan.Owner(vip.Name)));
     }
@@ -56,7 +56,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         var world = PlannerInputs.Of(3, 3);
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = $"h{3 - i}" })] };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.Equal(["h3", "h2", "h1"], world.Vips.Select(vip => plan.Owner(vip.Name)));
     }
@@ -66,12 +66,12 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 3) with { ReturnHome = true };
         world = world with { Vips = [.. world.Vips.Select((vip, i) => vip with { Home = i == 2 ? "h1" : $"h{i + 1}" })] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var away = world.Without("h2");
-        away = away.After(PlacementPlanner.Make(away));
+        away = away.After(PlacementPlanner.CreatePlan(away));
         Assert.NotEqual("h2", away.Owners["v2"]);
 
-        var back = PlacementPlanner.Make(away with { Nodes = world.Nodes });
+        var back = PlacementPlanner.CreatePlan(away with { Nodes = world.Nodes });
 
         // v1 and v3 share a home, and only one of them fits there without unbalancing the load.
         Assert.Equal("h2", back.Owner("v2"));
@@ -83,10 +83,10 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Owned_vip_moves_to_its_home_when_return_home_is_set()
     {
         var world = PlannerInputs.Of(2, 1) with { ReturnHome = true };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
 
-        var plan = PlacementPlanner.Make(world with { Vips = [world.Vips[0] with { Home = other }] });
+        var plan = PlacementPlanner.CreatePlan(world with { Vips = [world.Vips[0] with { Home = other }] });
 
         Assert.Equal(other, plan.Owner("v1"));
     }
@@ -95,11 +95,11 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Owned_vip_does_not_move_to_its_home_by_default()
     {
         var world = PlannerInputs.Of(2, 2);
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var holder = world.Owners["v1"];
         var other = holder == "h1" ? "h2" : "h1";
 
-        var plan = PlacementPlanner.Make(world with { Vips = [world.Vips[0] with { Home = other }, world.Vips[1]] });
+        var plan = PlacementPlanner.CreatePlan(world with { Vips = [world.Vips[0] with { Home = other }, world.Vips[1]] });
 
         Assert.Equal(holder, plan.Owner("v1"));
     }
@@ -109,12 +109,12 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Requires = ["app"] } : vip)] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var unhealthy = world.Owners["v1"];
         world =
             world with { Nodes = [.. world.Nodes.Select(node => node.Name == unhealthy ? node with { FailedBackends = ["app"] } : node)] };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.Equal(unhealthy, plan.Rankings["v1"].Nodes[^1]);
         Assert.Contains("has no usable server in app", plan.Rankings["v1"].Reason);
@@ -128,12 +128,12 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Track = ["uplink"] } : vip)] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var unhealthy = world.Owners["v1"];
         world =
             world with { Nodes = [.. world.Nodes.Select(node => node.Name == unhealthy ? node with { FailedTracks = ["uplink"] } : node)] };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.Equal(unhealthy, plan.Rankings["v1"].Nodes[^1]);
         Assert.Contains($"{unhealthy} fails track uplink", plan.Rankings["v1"].Reason);
@@ -145,11 +145,11 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Requires = ["app"] })] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
 
         var unhealthy = world with { Nodes = [.. world.Nodes.Select(node => node with { FailedBackends = ["app"] })] };
 
-        Assert.Same(world.Last, PlacementPlanner.Make(unhealthy));
+        Assert.Same(world.Last, PlacementPlanner.CreatePlan(unhealthy));
     }
 
     [Fact]
@@ -159,12 +159,12 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         world = world with { Vips = [.. world.Vips.Select((vip, i) => i % 3 == 0 ? vip with { Apart = "dns" } : vip)] };
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, _ => "h1") };
 
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
 
         Assert.NotEqual(world.Owners["v1"], world.Owners["v4"]);
         var lost = world.Without(world.Owners["v1"]);
         Assert.NotEqual(lost.Owners["v1"], lost.Owners["v4"]);
-        Assert.Equal(0, lost.MovesTo(PlacementPlanner.Make(lost)));
+        Assert.Equal(0, lost.MovesTo(PlacementPlanner.CreatePlan(lost)));
     }
 
     [Fact]
@@ -177,15 +177,15 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
             Owners = world.Vips.Select((vip, i) => (vip, i)).ToImmutableDictionary(pair => pair.vip.Name, pair => $"h{(pair.i % 2) + 1}"),
         };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.Equal(plan.Rankings["v1"].Nodes.AsEnumerable(), plan.Rankings["v4"].Nodes);
         world = world.After(plan);
         Assert.Equal([2, 2, 2], world.Loads().Values);
-        Assert.Same(plan, PlacementPlanner.Make(world));
+        Assert.Same(plan, PlacementPlanner.CreatePlan(world));
         Assert.NotEqual(
             plan.Owner("v1"),
-            PlacementPlanner.Make(world.With(plan.Owner("v1"), node => node with { UnavailableVips = ["v4"] })).Owner("v1"));
+            PlacementPlanner.CreatePlan(world.With(plan.Owner("v1"), node => node with { UnavailableVips = ["v4"] })).Owner("v1"));
     }
 
     [Fact]
@@ -194,7 +194,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         var world = PlannerInputs.Of(2, 3);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Apart = "dns" })] };
 
-        Assert.Equal([1, 2], world.After(PlacementPlanner.Make(world)).Loads().Values.Order());
+        Assert.Equal([1, 2], world.After(PlacementPlanner.CreatePlan(world)).Loads().Values.Order());
     }
 
     [Fact]
@@ -203,7 +203,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         var world = PlannerInputs.Of(2, 4);
         world = world with { Nodes = [world.Nodes[0] with { Weight = 0 }, world.Nodes[1]] };
 
-        var plan = PlacementPlanner.Make(world);
+        var plan = PlacementPlanner.CreatePlan(world);
 
         Assert.All(plan.Rankings.Values, ranking => Assert.Equal("h2 h1", string.Join(' ', ranking.Nodes)));
     }
@@ -212,10 +212,10 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Pinned_vip_moves_to_its_node_and_the_other_vips_are_rebalanced()
     {
         var world = PlannerInputs.Of(2, 4);
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
 
-        var plan = PlacementPlanner.Make(world with { Pins = Plan.None.Pins.Add("v1", other) });
+        var plan = PlacementPlanner.CreatePlan(world with { Pins = Plan.None.Pins.Add("v1", other) });
 
         Assert.Equal(other, plan.Owner("v1"));
         Assert.Equal($"pinned to {other}", plan.Rankings["v1"].Reason);
@@ -230,7 +230,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Pin_overrides_weight_0_and_flap_damping(string reason)
     {
         var world = PlannerInputs.Of(2, 4);
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var other = world.Owners["v1"] == "h1" ? "h2" : "h1";
         world = reason switch
         {
@@ -239,7 +239,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
             _ => world with { FlappingVips = ["v1"] },
         };
 
-        Assert.Equal(other, PlacementPlanner.Make(world with { Pins = Plan.None.Pins.Add("v1", other) }).Owner("v1"));
+        Assert.Equal(other, PlacementPlanner.CreatePlan(world with { Pins = Plan.None.Pins.Add("v1", other) }).Owner("v1"));
     }
 
     [Fact]
@@ -248,7 +248,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
         var world = PlannerInputs.Of(2, 1);
         world = world with { Vips = [world.Vips[0] with { Eligible = ["mail01", "mail02"] }] };
 
-        var ranking = PlacementPlanner.Make(world).Rankings["v1"];
+        var ranking = PlacementPlanner.CreatePlan(world).Rankings["v1"];
 
         Assert.Empty(ranking.Nodes);
         Assert.Equal("no eligible node: no cluster member is listed in ha.vips.v1.eligible (mail01, mail02)", ranking.Reason);
@@ -264,9 +264,9 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
             Pins = Plan.None.Pins.Add("v1", "h2"),
         };
 
-        var plan = PlacementPlanner.Make(world);
-        var without = PlacementPlanner.Make(world.After(plan).Without("h1"));
-        var back = PlacementPlanner.Make(world.After(plan).Without("h1").After(without) with { Nodes = world.Nodes });
+        var plan = PlacementPlanner.CreatePlan(world);
+        var without = PlacementPlanner.CreatePlan(world.After(plan).Without("h1"));
+        var back = PlacementPlanner.CreatePlan(world.After(plan).Without("h1").After(without) with { Nodes = world.Nodes });
 
         Assert.All(plan.Rankings.Keys, vip => Assert.Equal("h1", plan.Owner(vip)));
         Assert.Equal("h1 is the address owner", plan.Rankings["v1"].Reason);
@@ -278,10 +278,10 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Pin_to_a_departed_node_waits_for_its_return()
     {
         var pinned = PlannerInputs.Of(3, 3) with { Pins = Plan.None.Pins.Add("v1", "h3") };
-        pinned = pinned.After(PlacementPlanner.Make(pinned));
+        pinned = pinned.After(PlacementPlanner.CreatePlan(pinned));
 
-        var without = PlacementPlanner.Make(pinned.Without("h3"));
-        var back = PlacementPlanner.Make(pinned.Without("h3").After(without) with { Nodes = pinned.Nodes });
+        var without = PlacementPlanner.CreatePlan(pinned.Without("h3"));
+        var back = PlacementPlanner.CreatePlan(pinned.Without("h3").After(without) with { Nodes = pinned.Nodes });
 
         Assert.NotEqual("h3", without.Owner("v1"));
         Assert.Equal("h3", back.Owner("v1"));
@@ -291,14 +291,14 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     public void Planned_owners_do_not_change_when_a_node_becomes_unreachable()
     {
         var world = PlannerInputs.Of(3, 6);
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var lost = world.Without("h3") with
         {
             Nodes = [.. world.Nodes.Select(node => node.Name == "h3" ? node with { Reachable = false } : node)],
         };
 
         Assert.All(
-            PlacementPlanner.Make(lost).Rankings,
+            PlacementPlanner.CreatePlan(lost).Rankings,
             pair => Assert.Equal(world.Last.Rankings[pair.Key].Nodes[0], pair.Value.Nodes[0]));
     }
 
@@ -312,7 +312,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
             Owners = world.Vips.ToDictionary(vip => vip.Name, _ => "h1").ToImmutableDictionary(),
         };
 
-        Assert.All(PlacementPlanner.Make(world).Rankings.Values, ranking => Assert.Equal("h1", ranking.Nodes[0]));
+        Assert.All(PlacementPlanner.CreatePlan(world).Rankings.Values, ranking => Assert.Equal("h1", ranking.Nodes[0]));
     }
 
     [Fact]
@@ -320,21 +320,21 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         Assert.All(world.Last.Rankings.Values, ranking => Assert.False(ranking.IsRelief));
 
         var drained = world with { Nodes = [.. world.Nodes.Select(node => node.Name == "h1" ? node with { Drained = true } : node)] };
-        var plan = PlacementPlanner.Make(drained);
+        var plan = PlacementPlanner.CreatePlan(drained);
         var moved = world.Owners.Where(pair => pair.Value == "h1").Select(pair => pair.Key).ToHashSet();
         Assert.NotEmpty(moved);
         Assert.All(plan.Rankings, pair => Assert.Equal(("h2", moved.Contains(pair.Key)), (pair.Value.Nodes[0], pair.Value.IsRelief)));
 
         // A plan made while the moves are in progress treats them as complete.
-        Assert.Same(plan, PlacementPlanner.Make(drained.After(plan)));
+        Assert.Same(plan, PlacementPlanner.CreatePlan(drained.After(plan)));
 
         // The owner is a third-party router outside the cluster, which the setting protects.
         Assert.All(
-            PlacementPlanner.Make(drained with { Owners = ImmutableDictionary<string, string>.Empty }).Rankings.Values,
+            PlacementPlanner.CreatePlan(drained with { Owners = ImmutableDictionary<string, string>.Empty }).Rankings.Values,
             ranking => Assert.False(ranking.IsRelief));
     }
 
@@ -343,13 +343,13 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         var lost = world.Without("h3") with
         {
             Nodes = [.. world.Nodes.Select(node => node.Name == "h3" ? node with { Reachable = false } : node)],
         };
 
-        Assert.All(PlacementPlanner.Make(lost).Rankings.Values, ranking => Assert.False(ranking.IsRelief));
+        Assert.All(PlacementPlanner.CreatePlan(lost).Rankings.Values, ranking => Assert.False(ranking.IsRelief));
     }
 
     [Fact]
@@ -357,13 +357,13 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         var world = PlannerInputs.Of(2, 2);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Together = "gateway", Preempt = false })] };
-        world = world.After(PlacementPlanner.Make(world));
-        Assert.False(PlacementPlanner.Make(world).Rankings["v2"].IsRelief);
+        world = world.After(PlacementPlanner.CreatePlan(world));
+        Assert.False(PlacementPlanner.CreatePlan(world).Rankings["v2"].IsRelief);
 
-        var plan = PlacementPlanner.Make(world with { Owners = world.Owners.SetItem("v1", "h1").SetItem("v2", "h2") });
+        var plan = PlacementPlanner.CreatePlan(world with { Owners = world.Owners.SetItem("v1", "h1").SetItem("v2", "h2") });
 
         Assert.Equal(("h1", true), (plan.Owner("v2"), plan.Rankings["v2"].IsRelief));
-        Assert.Same(plan, PlacementPlanner.Make(world.After(plan)));
+        Assert.Same(plan, PlacementPlanner.CreatePlan(world.After(plan)));
     }
 
     [Fact]
@@ -371,12 +371,12 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     {
         // ./ha bench placement measures; this only notices a planner that takes a hundred times as long.
         var world = PlannerInputs.Of(64, 1000);
-        PlacementPlanner.Make(PlannerInputs.Of(8, 40));
+        PlacementPlanner.CreatePlan(PlannerInputs.Of(8, 40));
         var first = Stopwatch.StartNew();
-        world = world.After(PlacementPlanner.Make(world));
+        world = world.After(PlacementPlanner.CreatePlan(world));
         first.Stop();
         var second = Stopwatch.StartNew();
-        var plan = PlacementPlanner.Make(world.Without("h7"));
+        var plan = PlacementPlanner.CreatePlan(world.Without("h7"));
         second.Stop();
         output.WriteLine($"first plan {first.ElapsedMilliseconds} ms, after a loss {second.ElapsedMilliseconds} ms");
 

@@ -99,7 +99,7 @@ internal static class PlannerInputs
 
         return input with
         {
-            Last = Chance(50) ? PlacementPlanner.Make(earlier) : Plan.None,
+            Last = Chance(50) ? PlacementPlanner.CreatePlan(earlier) : Plan.None,
             Pins = pins
                 ? vips.Where(_ => Chance(30)).ToImmutableSortedDictionary(vip => vip.Name, _ => Any(), StringComparer.Ordinal)
                 : Plan.None.Pins,

@@ -98,13 +98,13 @@ public sealed class PoolBuilderTests
     }
 
     private static ServerPool PoolOf(BackendSettings backend, params ServerCandidate[] servers) =>
-        PoolBuilder.PoolOf(backend, servers, Own);
+        PoolBuilder.Build(backend, servers, Own);
 
     private static string NamesOf(IEnumerable<PoolServer> servers) => string.Join(' ', servers.Select(server => server.Name));
 
     private static string Pool(bool preferLocal, params ServerCandidate[] servers) => string.Join(
         ' ',
-        PoolBuilder.PoolOf(Samples.Backend with { PreferLocal = preferLocal }, servers, Own).Servers.Select(server => server.Name));
+        PoolBuilder.Build(Samples.Backend with { PreferLocal = preferLocal }, servers, Own).Servers.Select(server => server.Name));
 
     private static ServerCandidate Server(
         string name, IPAddress? address, HealthState state = HealthState.Up, int weight = 100, bool backup = false) =>

@@ -133,7 +133,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
         Assert.Equal(DateTimeOffset.UnixEpoch, SinceOf(HealthState.Up));
 
         var before = Services.Time.GetUtcNow();
-        Services.HealthStates.Agents.Set("app", S1, AgentState.Initial.After("down"));
+        Services.HealthStates.Agents.Set("app", S1, AgentState.Initial.ApplyReply("down"));
         backend.Tell(AgentReply("down"));
         var down = SinceOf(HealthState.Down);
         Assert.True(down >= before);
@@ -303,7 +303,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     private DateTimeOffset SinceOf(HealthState state) =>
         Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == state).Servers[0].Since;
 
-    private static HealthMessages.AgentStateChanged AgentReply(string line) => new("app", "s1", AgentState.Initial.After(line));
+    private static HealthMessages.AgentStateChanged AgentReply(string line) => new("app", "s1", AgentState.Initial.ApplyReply(line));
 
     private static HealthMessages.ServerChecked CheckResult(string server, HealthState state) => new(
         "app",

@@ -42,7 +42,7 @@ public sealed class BanRegistryTests
         Assert.True(registry.TryMerge(older, table, Start.AddSeconds(2)));
         Assert.False(registry.TryMerge(older, table, Start.AddSeconds(3)));
 
-        Assert.Equal((newer.EndUnixMs, older.EndUnixMs), (registry.Of(Client)!.EndUnixMs, registry.Of(Client)!.KeptUnixMs));
+        Assert.Equal((newer.EndUnixMs, older.EndUnixMs), (registry.Find(Client)!.EndUnixMs, registry.Find(Client)!.KeptUnixMs));
         Assert.Equal(newer.EndUnixMs, Assert.Single(table.All()).EndUnixMs);
     }
 }

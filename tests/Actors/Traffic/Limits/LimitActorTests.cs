@@ -26,7 +26,7 @@ public sealed class LimitActorTests : ActorTest
         var table = Assert.Single(DataPlane.Guard.UpdateLimits("www", [limit]));
         var limits = Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.LimitInterval));
 
-        Assert.True(table.RecordRefusal(LimitSource.Of([10, 0, 0, 1], limit.Key), now: 1_000_000));
+        Assert.True(table.RecordRefusal(LimitSource.FromAddress([10, 0, 0, 1], limit.Key), now: 1_000_000));
 
         Assert.Equal(
             new TrafficMessages.BanClient(IPNetwork.Parse("10.0.0.1/32"), TimeSpan.FromHours(1), "www: crowd, src conn-rate 1/10s"),

@@ -58,7 +58,7 @@ public sealed class ClusterTrafficTotalsTests
         var settings = Samples.Settings("h1", []);
         var known = settings.Backends[0].Servers.Select(each => new HealthMessages.BackendServer(
             each.Name, "", 100, HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", TimeSpan.Zero), DateTimeOffset.UnixEpoch));
-        var row = ClusterTables.Servers(
+        var row = ClusterTables.BuildServerTable(
             settings,
             new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = new("app", false, [.. known]) },
             ImmutableDictionary<string, TrafficMessages.BackendTraffic>.Empty,

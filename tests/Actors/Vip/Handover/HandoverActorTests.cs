@@ -22,13 +22,13 @@ public sealed class HandoverActorTests : ActorTest
         var snapshot = CreateSnapshot(2, Ranking("h1", "h2"));
         handover.Tell(snapshot);
 
-        handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: true));
-        handover.Tell(new HandoverMessages.PrepareToTake("v2", AwaitOwner: false));
-        Assert.Equal("v2", Expect<HandoverMessages.MayTake>().Vip);     // v1 still waits
+        handover.Tell(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: true));
+        handover.Tell(new HandoverMessages.PrepareTakeover("v2", AwaitOwner: false));
+        Assert.Equal("v2", Expect<HandoverMessages.TakeoverPrepared>().Vip);     // v1 still waits
         handover.Tell(snapshot.Owning("h1").Owning("h2", "v1"));
 
         // The owner does not reply to the request, so this becomes a plain move.
-        Assert.Equal("v1", Expect<HandoverMessages.MayTake>().Vip);
+        Assert.Equal("v1", Expect<HandoverMessages.TakeoverPrepared>().Vip);
     }
 
     [Fact]
@@ -60,10 +60,10 @@ public sealed class HandoverActorTests : ActorTest
         }
 
         handover.Tell(new VipMessages.VipStateChanged("v1", VipState.Backup, 254, default, "higher priority heard"));
-        handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: false));
+        handover.Tell(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: false));
 
         // A request to h3 would get no reply in this test.
-        Assert.Equal("v1", Expect<HandoverMessages.MayTake>().Vip);
+        Assert.Equal("v1", Expect<HandoverMessages.TakeoverPrepared>().Vip);
     }
 
     [Theory]
@@ -75,9 +75,9 @@ public sealed class HandoverActorTests : ActorTest
             HandoverActor.Props(
                 Samples.Settings("h1", Samples.Vips(2)), Services.Moving, Timings with { HandoverRequestTimeout = TestTimeout * 4 }));
         handover.Tell(CreateSnapshot(2, Ranking("h1", "h2")).Owning("h1").Owning("h2", "v1"));
-        handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: false));
+        handover.Tell(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: false));
         handover.Tell(new HandoverMessages.HandOverReady("v1", 1, new NodeRoute("h2", "10.77.0.12", "")));
-        Assert.Equal("v1", Expect<HandoverMessages.MayTake>().Vip);
+        Assert.Equal("v1", Expect<HandoverMessages.TakeoverPrepared>().Vip);
         handover.Tell(new VipMessages.VipStateChanged("v1", VipState.Master, 254, default, "preempted"));
 
         handover.Tell(new HandoverMessages.VipTaken("v1", "h2", null));
@@ -85,8 +85,8 @@ public sealed class HandoverActorTests : ActorTest
             handover.Tell(new VipMessages.VipStateChanged("v1", VipState.Backup, 254, default, "higher priority heard"));
 
         // The next request gets its reply only after all earlier messages have been processed.
-        handover.Tell(new HandoverMessages.PrepareToTake("v2", AwaitOwner: false));
-        Assert.Equal("v2", Expect<HandoverMessages.MayTake>().Vip);
+        handover.Tell(new HandoverMessages.PrepareTakeover("v2", AwaitOwner: false));
+        Assert.Equal("v2", Expect<HandoverMessages.TakeoverPrepared>().Vip);
         Assert.Equal(isLost, Handover.Calls.Contains("direct v1"));
     }
 
@@ -113,8 +113,8 @@ public sealed class HandoverActorTests : ActorTest
         Report("h3", null);
         Report("h3", null);
         Report("h3", null);
-        handover.Tell(new HandoverMessages.PrepareToTake("v2", AwaitOwner: false));
-        Assert.Equal("v2", Expect<HandoverMessages.MayTake>().Vip);
+        handover.Tell(new HandoverMessages.PrepareTakeover("v2", AwaitOwner: false));
+        Assert.Equal("v2", Expect<HandoverMessages.TakeoverPrepared>().Vip);
         Assert.DoesNotContain(Handover.Calls, call => call.StartsWith("direct", StringComparison.Ordinal));
 
         Report("h2", []);
@@ -137,7 +137,7 @@ public sealed class HandoverActorTests : ActorTest
                 Timings with { HandoverRequestTimeout = TestTimeout * 4, HandoverRetryInterval = TestTimeout * 4 }));
         handover.Tell(CreateSnapshot(3, Ranking("h1", "h2", "h3")).Owning("h1").Owning("h2", "v1"));
         handover.Tell(new HandoverMessages.VipTaken("v1", "h3", null));
-        handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: true));
+        handover.Tell(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: true));
 
         handover.Tell(new HandoverMessages.HandOverReady("v1", 1, null));
         handover.Tell(new HandoverMessages.HandOverReady("v1", 2, new NodeRoute("h2", "10.77.0.12", "")));
@@ -156,7 +156,7 @@ public sealed class HandoverActorTests : ActorTest
                 Timings with { HandoverRequestTimeout = TestTimeout * 4, HandoverRetryInterval = TestTimeout * 4 }));
         var snapshot = CreateSnapshot(3, Ranking("h1", "h2", "h3")).Owning("h1");
         handover.Tell(snapshot.Owning("h3", "v1"));
-        handover.Tell(new HandoverMessages.PrepareToTake("v1", AwaitOwner: true));
+        handover.Tell(new HandoverMessages.PrepareTakeover("v1", AwaitOwner: true));
         handover.Tell(snapshot.Owning("h2", "v1"));
 
         handover.Tell(new HandoverMessages.HandOverReady("v1", 1, null));

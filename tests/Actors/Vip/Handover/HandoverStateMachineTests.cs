@@ -16,11 +16,11 @@ public sealed class HandoverStateMachineTests
     public void New_owner_waits_for_the_owner_and_redirects_existing_connections_to_it()
     {
         Assert.Equal(
-            [new SendRequest("h1", 1), new StartTimer(new ReplyOverdue(1)), new StartTimer(new TakingTimedOut(1))],
+            [new SendRequest("h1", 1), new StartTimer(new ReplyOverdue(1)), new StartTimer(new TakeoverTimedOut(1))],
             Step(new TakeRequested("h1", false)));
         Assert.Equal([new Redirect(1, ToH1, IsOwner: false)], Step(new OwnerReplied(1, ToH1)));
-        Assert.Equal([new StartTimer(new TakingTimedOut(1)), new Proceed(null)], Step(new Routed(1, true)));
-        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(false)));
+        Assert.Equal([new StartTimer(new TakeoverTimedOut(1)), new AllowTakeover(null)], Step(new Routed(1, true)));
+        Assert.Equal([new BroadcastNewOwner(null)], Step(new BecameMaster(false)));
         Assert.Equal([new StopRedirect()], Step(new PreviousOwnerDone("h1", null)));
         Assert.Equal(HandoverState.Initial with { IsMaster = true, Attempts = 1 }, _state);
     }
@@ -29,11 +29,12 @@ public sealed class HandoverStateMachineTests
     public void Previous_owner_serves_existing_connections_until_it_counts_zero_twice_in_a_row()
     {
         Step(new BecameMaster(false));
-        Assert.Equal([new Keep(7)], Step(new HandoverRequested(7, "h2")));
+        Assert.Equal([new KeepConnections(7)], Step(new HandoverRequested(7, "h2")));
         Assert.Equal([new SendReply("h2", 7, ToH1), new StartTimer(new KeepingTimedOut(7))], Step(new Kept(7, ToH1)));
-        Assert.Equal([new StartTimer(new DrainTimedOut(7)), new Count(7)], Step(new LeftMaster()));
-        Assert.Equal([new Count(7)], Step(new Counted(7, 0)));
-        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeeping(false)], Step(new Counted(7, 0)).Where(effect => effect is not Log));
+        Assert.Equal([new StartTimer(new DrainTimedOut(7)), new CountConnections(7)], Step(new LeftMaster()));
+        Assert.Equal([new CountConnections(7)], Step(new Counted(7, 0)));
+        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeepingConnections(false)], Step(new Counted(7, 0))
+            .Where(effect => effect is not Log));
         Assert.Null(_state.Keeping);
     }
 
@@ -71,15 +72,15 @@ public sealed class HandoverStateMachineTests
         Step(new TakeRequested("h1", false));
         Assert.Empty(Step(new TakeRequested("h1", true)));
         Step(new OwnerReplied(1, ToH1));
-        Assert.Contains(new Proceed("h1"), Step(new Routed(1, true)));
-        Assert.Equal([new Proceed("h1")], Step(new TakeRequested("h1", true)));
+        Assert.Contains(new AllowTakeover("h1"), Step(new Routed(1, true)));
+        Assert.Equal([new AllowTakeover("h1")], Step(new TakeRequested("h1", true)));
     }
 
     [Fact]
     public void Unknown_connections_are_redirected_to_an_owner_outside_the_cluster()
     {
         Assert.Equal([new Redirect(0, ToH1, IsOwner: false)], Step(new OwnerReplied(0, ToH1)));
-        Assert.Equal([new BroadcastTaken(ToH1)], Step(new BecameMaster(false)));
+        Assert.Equal([new BroadcastNewOwner(ToH1)], Step(new BecameMaster(false)));
         Assert.Equal([new StopRedirect()], Step(new PreviousOwnerDone("h1", null)));
         // This node already has the address, and took it from a different node.
         Assert.Empty(Step(new OwnerReplied(0, ToH2)));
@@ -103,8 +104,8 @@ public sealed class HandoverStateMachineTests
         var reply = Step(new Kept(7, ToH1));
         Assert.Equal(reply, Step(new HandoverRequested(7, "h2")));
         // A different node, or a new attempt by the same node, needs a new preparation.
-        Assert.Equal([new Keep(7)], Step(new HandoverRequested(7, "h3")));
-        Assert.Equal([new Keep(8)], Step(new HandoverRequested(8, "h3")));
+        Assert.Equal([new KeepConnections(7)], Step(new HandoverRequested(7, "h3")));
+        Assert.Equal([new KeepConnections(8)], Step(new HandoverRequested(8, "h3")));
     }
 
     [Fact]
@@ -122,9 +123,9 @@ public sealed class HandoverStateMachineTests
         Step(new Counted(1, 0));
         var effects = Step(new Counted(1, 0));
 
-        Assert.Equal([new BroadcastKeepingEnded(toH0), new StopKeeping(false)], effects.Where(effect => effect is not Log));
+        Assert.Equal([new BroadcastKeepingEnded(toH0), new StopKeepingConnections(false)], effects.Where(effect => effect is not Log));
         Assert.Equal(ToH2, _state.Route);
-        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(false)));
+        Assert.Equal([new BroadcastNewOwner(null)], Step(new BecameMaster(false)));
         Assert.Equal(ToH2, _state.Route);
     }
 
@@ -133,9 +134,9 @@ public sealed class HandoverStateMachineTests
     {
         PrepareToGive();
         Step(new LeftMaster());
-        Assert.Contains(new Count(1), Step(new Counted(1, 3)));
-        Assert.Contains(new Count(1), Step(new Counted(1, 2)));
-        Assert.Contains(new StopKeeping(Abort: true), Step(new DrainTimedOut(1)));
+        Assert.Contains(new CountConnections(1), Step(new Counted(1, 3)));
+        Assert.Contains(new CountConnections(1), Step(new Counted(1, 2)));
+        Assert.Contains(new StopKeepingConnections(Abort: true), Step(new DrainTimedOut(1)));
         Assert.Null(_state.Keeping);
     }
 
@@ -143,7 +144,7 @@ public sealed class HandoverStateMachineTests
     public void Owner_cancels_the_handover_if_the_new_owner_does_not_take_over_in_time()
     {
         PrepareToGive();
-        Assert.Contains(new StopKeeping(Abort: false), Step(new KeepingTimedOut(1)));
+        Assert.Contains(new StopKeepingConnections(Abort: false), Step(new KeepingTimedOut(1)));
         Assert.Null(_state.Keeping);
     }
 
@@ -161,7 +162,8 @@ public sealed class HandoverStateMachineTests
         PrepareToGive();
         Step(new LeftMaster());
         Step(new BecameMaster(true));
-        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeeping(Abort: false)], Step(new DrainTimedOut(_state.Keeping!.Attempt)));
+        Assert.Equal(
+            [new BroadcastKeepingEnded(null), new StopKeepingConnections(Abort: false)], Step(new DrainTimedOut(_state.Keeping!.Attempt)));
     }
 
     [Fact]
@@ -169,7 +171,7 @@ public sealed class HandoverStateMachineTests
     {
         PrepareToGive();
         Step(new LeftMaster());
-        Assert.Contains(new StopKeeping(Abort: false), Step(new BecameMaster(false)));
+        Assert.Contains(new StopKeepingConnections(Abort: false), Step(new BecameMaster(false)));
         Assert.Null(_state.Keeping);
         Assert.Empty(Step(new Counted(1, 0)));
     }
@@ -180,10 +182,10 @@ public sealed class HandoverStateMachineTests
         PrepareToGive();
         Step(new LeftMaster());
         Step(new Counted(1, 3));
-        Assert.Equal([new BroadcastTaken(null)], Step(new BecameMaster(OwnerDied: true)));
+        Assert.Equal([new BroadcastNewOwner(null)], Step(new BecameMaster(OwnerDied: true)));
         Assert.Empty(Step(new Counted(1, 0)));
-        Assert.Equal([new Keep(1), new StartTimer(new DrainTimedOut(1)), new Count(1)], Step(new LeftMaster()));
-        Assert.Contains(new Count(1), Step(new Counted(1, 3)));
+        Assert.Equal([new KeepConnections(1), new StartTimer(new DrainTimedOut(1)), new CountConnections(1)], Step(new LeftMaster()));
+        Assert.Contains(new CountConnections(1), Step(new Counted(1, 3)));
     }
 
     [Theory]
@@ -194,7 +196,7 @@ public sealed class HandoverStateMachineTests
         PrepareToGive();
         Step(new LeftMaster());
         Step(new BecameMaster(OwnerDied: true));
-        Assert.Contains(new StopKeeping(Abort: false), Step(isLost ? new NodeLost("h2") : new DrainTimedOut(1)));
+        Assert.Contains(new StopKeepingConnections(Abort: false), Step(isLost ? new NodeLost("h2") : new DrainTimedOut(1)));
         Assert.Null(_state.Keeping);
     }
 
@@ -213,9 +215,9 @@ public sealed class HandoverStateMachineTests
     public void Owner_resumes_the_handover_and_connection_counting_after_an_actor_restart()
     {
         PrepareToGive();
-        Assert.Equal([new Keep(1)], Step(new Resumed()));
+        Assert.Equal([new KeepConnections(1)], Step(new Resumed()));
         Step(new LeftMaster());
-        Assert.Equal([new Count(1)], Step(new Resumed()));
+        Assert.Equal([new CountConnections(1)], Step(new Resumed()));
     }
 
     [Fact]
@@ -224,7 +226,8 @@ public sealed class HandoverStateMachineTests
         PrepareToGive();
         Step(new LeftMaster());
         Assert.Equal(
-            [new BroadcastKeepingEnded(null), new StopKeeping(Abort: true)], Step(new Abandoned()).Where(effect => effect is not Log));
+            [new BroadcastKeepingEnded(null), new StopKeepingConnections(Abort: true)],
+            Step(new Abandoned()).Where(effect => effect is not Log));
         Assert.Null(_state.Keeping);
     }
 
@@ -257,38 +260,38 @@ public sealed class HandoverStateMachineTests
 
         var effects = Step(failure switch
         {
-            "silent" or "slow" => new TakingTimedOut(1),
+            "silent" or "slow" => new TakeoverTimedOut(1),
             "unable" => new OwnerReplied(1, null),
             "not the owner" => new NotOwner(1),
             "lost" => new NodeLost("h1"),
             _ => new Routed(1, false),
         });
 
-        Assert.Contains(new Proceed(null, isAgreed), effects);
+        Assert.Contains(new AllowTakeover(null, isAgreed), effects);
         Assert.Equal((null, null), (_state.Taking, _state.Route));
     }
 
     [Fact]
     public void No_request_is_sent_for_a_vip_without_an_owner() =>
-        Assert.Equal([new Proceed(null, IsAgreed: false)], Step(new TakeRequested(null, false)));
+        Assert.Equal([new AllowTakeover(null, IsAgreed: false)], Step(new TakeRequested(null, false)));
 
     [Fact]
     public void Vip_offer_is_accepted_once_the_redirect_to_the_owner_is_installed()
     {
         Step(new TakeRequested("h1", true));
         Step(new OwnerReplied(1, ToH1));
-        Assert.Contains(new Proceed("h1"), Step(new Routed(1, true)));
+        Assert.Contains(new AllowTakeover("h1"), Step(new Routed(1, true)));
     }
 
     [Fact]
     public void Replies_to_an_earlier_attempt_are_ignored()
     {
         Step(new TakeRequested("h1", false));
-        Step(new TakingTimedOut(1));
+        Step(new TakeoverTimedOut(1));
         Step(new TakeRequested("h1", false));
         Assert.Empty(Step(new OwnerReplied(1, ToH1)));
         Assert.Empty(Step(new Routed(1, true)));
-        Assert.Empty(Step(new TakingTimedOut(1)));
+        Assert.Empty(Step(new TakeoverTimedOut(1)));
     }
 
     [Fact]
@@ -305,7 +308,7 @@ public sealed class HandoverStateMachineTests
         Step(new BecameMaster(false));
         Step(new HandoverRequested(1, "h2"));
         Assert.Empty(Step(new NodeLost("h3")));
-        Assert.Equal([new StopKeeping(Abort: false)], Step(new NodeLost("h2")));
+        Assert.Equal([new StopKeepingConnections(Abort: false)], Step(new NodeLost("h2")));
         Assert.Empty(Step(new Kept(1, ToH1)));
         Assert.Null(_state.Keeping);
     }
@@ -325,7 +328,7 @@ public sealed class HandoverStateMachineTests
     public void Redirect_is_removed_if_the_takeover_times_out()
     {
         Prepare(ToH1);
-        Assert.Contains(new StopRedirect(), Step(new TakingTimedOut(1)));
+        Assert.Contains(new StopRedirect(), Step(new TakeoverTimedOut(1)));
         Assert.Equal((null, null), (_state.Taking, _state.Route));
     }
 
@@ -369,8 +372,8 @@ public sealed class HandoverStateMachineTests
 
         var effects = Step(new BecameMaster(false));
 
-        Assert.Contains(new BroadcastTaken(ToH1), effects);
-        Assert.Contains(new StopKeeping(Abort: false), effects);
+        Assert.Contains(new BroadcastNewOwner(ToH1), effects);
+        Assert.Contains(new StopKeepingConnections(Abort: false), effects);
         Assert.Equal(route, _state.Route);
     }
 

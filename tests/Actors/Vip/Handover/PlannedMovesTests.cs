@@ -33,12 +33,12 @@ public sealed class PlannedMovesTests
     {
         var (moves, route) = EndedKeeping();
         var before = moves.Snapshot!.View.Nodes.Values;
-        Assert.Empty(moves.EndsToRepeat(before));
+        Assert.Empty(moves.KeepingEndsToResend(before));
 
-        Assert.Equal([new("v1", route)], moves.EndsToRepeat(Snapshots.Of(2).View.Nodes.Values));
+        Assert.Equal([new("v1", route)], moves.KeepingEndsToResend(Snapshots.Of(2).View.Nodes.Values));
 
         moves.Snapshot = moves.Snapshot.With("h3", node => node with { Incarnation = 2 });
-        Assert.Equal([new("v1", route)], moves.EndsToRepeat(before));
+        Assert.Equal([new("v1", route)], moves.KeepingEndsToResend(before));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class PlannedMovesTests
     {
         var (moves, _) = EndedKeeping();
         moves.Set(Samples.Vips(1)[0], HandoverState.Initial with { IsMaster = true });
-        Assert.Empty(moves.EndsToRepeat([]));
+        Assert.Empty(moves.KeepingEndsToResend([]));
     }
 
     private static (PlannedMoves, NodeRoute) EndedKeeping()

@@ -52,7 +52,7 @@ public sealed class SlotAssignmentTests
         _syncStates["h3"] = PeerSyncState.OnCurrentTable;
 
         Assert.Equal("h3", Assign(assignment, "h3").Targets[0]);
-        Assert.Equal("h3", assignment.Settle().Targets[0]);
+        Assert.Equal("h3", assignment.SwitchToNewHolders().Targets[0]);
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class SlotAssignmentTests
         (_syncStates["h2"], _syncStates["h3"]) = (PeerSyncState.Suspected, PeerSyncState.OnPreviousTable);
 
         Assert.Equal("h3", Assign(InitialAssignment("h2"), "h3").Targets[0]);
-        Assert.Equal("h2", Assign(Assign(InitialAssignment("h3"), "h2").Settle(), "h3").Targets[0]);
+        Assert.Equal("h2", Assign(Assign(InitialAssignment("h3"), "h2").SwitchToNewHolders(), "h3").Targets[0]);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class SlotAssignmentTests
     [Fact]
     public void Unknown_connections_go_to_the_earlier_slot_holder_if_the_latest_holder_has_died()
     {
-        var assignment = Assign(InitialAssignment("h2"), "h3").Settle();
+        var assignment = Assign(InitialAssignment("h2"), "h3").SwitchToNewHolders();
         _syncStates["h3"] = PeerSyncState.Gone;
 
         Assert.Equal("h2", Assign(assignment, Self).Fallbacks[0]);
@@ -122,10 +122,10 @@ public sealed class SlotAssignmentTests
     [Fact]
     public void Slot_given_back_to_its_previous_holder_is_still_served_locally_until_the_table_settles()
     {
-        var assignment = Assign(Assign(InitialAssignment("h2"), Self).Settle(), "h2");
+        var assignment = Assign(Assign(InitialAssignment("h2"), Self).SwitchToNewHolders(), "h2");
 
         Assert.Equal((Self, "h2"), (assignment.Targets[0], assignment.Fallbacks[0]));
-        Assert.Equal(("h2", ""), (assignment.Settle().Targets[0], assignment.Settle().Fallbacks[0]));
+        Assert.Equal(("h2", ""), (assignment.SwitchToNewHolders().Targets[0], assignment.SwitchToNewHolders().Fallbacks[0]));
     }
 
     /// <summary>
@@ -145,7 +145,7 @@ public sealed class SlotAssignmentTests
             {
                 holder = names[random.Next(names.Length)];
                 foreach (var name in names)
-                    nodes[name] = nodes[name].Assign(All(holder), _ => PeerSyncState.Present).Settle();
+                    nodes[name] = nodes[name].Assign(All(holder), _ => PeerSyncState.Present).SwitchToNewHolders();
                 connections.Add(holder);
                 foreach (var (owner, connection) in names.SelectMany(
                     _ => connections.Append("none"), (owner, connection) => (owner, connection)))

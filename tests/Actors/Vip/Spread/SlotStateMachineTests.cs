@@ -9,7 +9,8 @@ namespace HaActors.Actors.Tests.Vip.Spread;
 /// <summary>The slots as h1 assigns them. It owns the VIP and shares it with h2.</summary>
 public sealed class SlotStateMachineTests
 {
-    private static readonly long Stamp = SlotTable.StampOf(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 }));
+    private static readonly long Stamp =
+        SlotTable.ComputeHash(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 }));
 
     private static readonly SlotState Shared = Step(SlotState.Initial).State.DropHistory();
 

@@ -72,7 +72,7 @@ public sealed class SpreadActorTests : ActorTest
         actor.Tell(SnapshotWith(TableStamp));
         await UntilAsync(() => Rules()?.Holders.Distinct().Count() == 3);
         var left = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 };
-        Assert.Equal(SlotTable.Assign(left).Select(node => node == "h1" ? SlotRouting.Here : 0), Rules()!.Without(1)!.Holders);
+        Assert.Equal(SlotTable.Assign(left).Select(node => node == "h1" ? SlotRouting.Here : 0), Rules()!.WithoutNode(1)!.Holders);
 
         Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Gone));
 
@@ -150,7 +150,7 @@ public sealed class SpreadActorTests : ActorTest
         StartActor().Tell(
             SnapshotWith(
                 CreateSnapshot(3, Plan.None).Owning("h2", Vip.Name),
-                SlotTable.StampOf(SlotTable.Assign(others)),
+                SlotTable.ComputeHash(SlotTable.Assign(others)),
                 suspicions,
                 tables: [others]));
 
@@ -186,16 +186,16 @@ public sealed class SpreadActorTests : ActorTest
     {
         Handover.BlockedCallPrefix = "spread";
         var actor = StartActor();
-        actor.Tell(new HandoverMessages.PrepareToTake(Vip.Name, false));
+        actor.Tell(new HandoverMessages.PrepareTakeover(Vip.Name, false));
         actor.Tell(SnapshotWith());
         Assert.IsType<SpreadMessages.SlotsAssigned>(Next());
         actor.Tell(SnapshotWith(TableStamp));
         Assert.IsType<SpreadMessages.SlotsAssigned>(Next());
 
         Handover.Release();
-        Assert.IsType<HandoverMessages.MayTake>(Next());
+        Assert.IsType<HandoverMessages.TakeoverPrepared>(Next());
 
-        object Next() => Expect<INodeMessage>(message => message is HandoverMessages.MayTake or SpreadMessages.SlotsAssigned);
+        object Next() => Expect<INodeMessage>(message => message is HandoverMessages.TakeoverPrepared or SpreadMessages.SlotsAssigned);
     }
 
     [Fact]
@@ -237,7 +237,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     private static long TableStamp =>
-        SlotTable.StampOf(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }));
+        SlotTable.ComputeHash(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }));
 
     /// <summary>Whether other nodes may have connections in this node's slots.</summary>
     private bool ForwardsInOwnSlots() => PreviousHoldersOfOwnSlots().Any(former => former != SlotRouting.NoNode);

@@ -24,8 +24,8 @@ internal sealed class AdminNode : IAsyncDisposable
 
     public AdminNode()
     {
-        var (file, intent) = (WriteConfig(""), new IntentMemory());
-        Reloader = new Reloader(ConfigSource.File(file), TestConfig.File(file), () => TestConfig.Machine)
+        var (file, intent) = (WriteConfig(""), new IntentHolder());
+        Reloader = new Reloader(ConfigSource.FromFile(file), TestConfig.File(file), () => TestConfig.Machine)
         {
             Apply = _ => Task.FromResult(new GuardianMessages.Reconfigured(null)),
         };
@@ -33,7 +33,7 @@ internal sealed class AdminNode : IAsyncDisposable
         Reloader.ConfigureAdmin = _endpoints.Configure;
         Assert.Null(_endpoints.Configure(Reloader.Current.Admin));
         var guardian = _system.ActorOf(Props.Create<Guardian>(intent, Commands));
-        _endpoints.Serve(new ManagedNode(new NodeConsole(guardian, TimeSpan.FromSeconds(30), Reloader), _system));
+        _endpoints.AttachNode(new ManagedNode(new NodeConsole(guardian, TimeSpan.FromSeconds(30), Reloader), _system));
     }
 
     public TempFiles Files { get; } = new();
@@ -104,7 +104,7 @@ internal sealed class AdminNode : IAsyncDisposable
 
     private sealed class Guardian : ReceiveActor
     {
-        public Guardian(IntentMemory intent, ConcurrentQueue<object> commands)
+        public Guardian(IntentHolder intent, ConcurrentQueue<object> commands)
         {
             List<EventMessages.EventRow> events = [];
             Receive<EventMessages.CommandExecuted>(done => events.Add(new("", "h1", "order", done.Subject, done.Text, null)));
@@ -117,7 +117,7 @@ internal sealed class AdminNode : IAsyncDisposable
             {
                 commands.Enqueue(command);
                 var key = new IntentKey(IntentKey.Drain, $"h{commands.Count}");
-                intent.Current = intent.Current.Merge([IntentEntry.After(null, key, OperatorIntent.Drained, 1, "h1")]);
+                intent.Current = intent.Current.Merge([IntentEntry.CreateNext(null, key, OperatorIntent.Drained, 1, "h1")]);
                 Sender.Tell(new AdminMessages.ChangeResult(true, "done"));
             });
         }

@@ -151,7 +151,7 @@ public sealed partial class MetricsTests : IDisposable
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestConfig.Reloader());
         var text = new PrometheusText();
-        var result = await console.MetricsAsync(text);
+        var result = await console.CollectMetricsAsync(text);
         Assert.True(result.Ok, result.Text);
         return text.ToString();
     }

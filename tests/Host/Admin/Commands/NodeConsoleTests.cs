@@ -81,9 +81,9 @@ public sealed class NodeConsoleTests : IDisposable
     [Fact]
     public async Task Sessions_are_shown_as_text_and_as_json()
     {
-        Assert.Contains("192.0.2.1:1111", (await Console().SessionsAsync("", "", "", "table")).Text);
-        Assert.Contains("\"server\":\"s1\"", (await Console().SessionsAsync("", "app", "s1", "json")).Text);
-        Assert.Equal("-o xml: must be table or json", (await Console().SessionsAsync("", "", "", "xml")).Text);
+        Assert.Contains("192.0.2.1:1111", (await Console().ShowSessionsAsync("", "", "", "table")).Text);
+        Assert.Contains("\"server\":\"s1\"", (await Console().ShowSessionsAsync("", "app", "s1", "json")).Text);
+        Assert.Equal("-o xml: must be table or json", (await Console().ShowSessionsAsync("", "", "", "xml")).Text);
     }
 
     [Theory]
@@ -93,7 +93,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("", "", "", false)]
     [InlineData("x", "", "", false)]
     public async Task Kill_requires_a_valid_session_filter(string id, string frontend, string server, bool ok) =>
-        Assert.Equal(ok, (await Console().KillAsync(id, frontend, "", server)).Ok);
+        Assert.Equal(ok, (await Console().KillSessionsAsync(id, frontend, "", server)).Ok);
 
     [Fact]
     public async Task Release_returns_the_planner_result()
@@ -117,11 +117,14 @@ public sealed class NodeConsoleTests : IDisposable
     [Fact]
     public async Task Stick_tables_can_be_listed_and_queried()
     {
-        Assert.Contains("\"on\":\"src\"", (await Console().StickTableAsync("", "", "", "json")).Text);
-        Assert.Contains("\"key\":\"192.0.2.1\",\"server\":\"s1\"", (await Console().StickTableAsync("app", "192.0.2.1", "", "json")).Text);
-        Assert.Equal(new CommandResult(false, "backend mail has no stick table"), await Console().StickTableAsync("mail", "", "", "table"));
-        Assert.Equal(new CommandResult(false, "-key and -server require -backend"), await Console().StickTableAsync("", "x", "", "table"));
-        Assert.Equal("-o xml: must be table or json", (await Console().StickTableAsync("", "", "", "xml")).Text);
+        Assert.Contains("\"on\":\"src\"", (await Console().ShowStickTableAsync("", "", "", "json")).Text);
+        Assert.Contains(
+            "\"key\":\"192.0.2.1\",\"server\":\"s1\"", (await Console().ShowStickTableAsync("app", "192.0.2.1", "", "json")).Text);
+        Assert.Equal(
+            new CommandResult(false, "backend mail has no stick table"), await Console().ShowStickTableAsync("mail", "", "", "table"));
+        Assert.Equal(
+            new CommandResult(false, "-key and -server require -backend"), await Console().ShowStickTableAsync("", "x", "", "table"));
+        Assert.Equal("-o xml: must be table or json", (await Console().ShowStickTableAsync("", "", "", "xml")).Text);
     }
 
     private sealed class Guardian : ReceiveActor

@@ -24,7 +24,7 @@ public sealed class ReloaderTests : IDisposable
     public ReloaderTests()
     {
         _file = _files.Write("node.conf", Start);
-        _reloader = new Reloader(ConfigSource.File(_file), TestConfig.File(_file), () => TestConfig.Machine) { Apply = Applied };
+        _reloader = new Reloader(ConfigSource.FromFile(_file), TestConfig.File(_file), () => TestConfig.Machine) { Apply = Applied };
     }
 
     public void Dispose() => _files.Dispose();
@@ -150,7 +150,7 @@ public sealed class ReloaderTests : IDisposable
     {
         _reloader.Apply = null;
         Write("ha.backends.app.servers.s1.weight = 60");
-        var reload = _reloader.ReloadEventuallyAsync();
+        var reload = _reloader.ReloadWithRetryAsync();
         Assert.False(reload.IsCompleted);
 
         _reloader.Apply = Applied;
@@ -167,7 +167,7 @@ public sealed class ReloaderTests : IDisposable
         };
         Write("ha.backends.app.servers.s1.weight = 60");
 
-        Assert.StartsWith("revision 2 is active", (await _reloader.ReloadEventuallyAsync()).Text);
+        Assert.StartsWith("revision 2 is active", (await _reloader.ReloadWithRetryAsync()).Text);
         Assert.Single(_applied);
     }
 
@@ -188,7 +188,7 @@ public sealed class ReloaderTests : IDisposable
     public async Task Unregistering_an_old_reload_handler_does_not_remove_the_current_handler()
     {
         ApplySettings former = _ => throw new InvalidOperationException();
-        _reloader.ClearApply(former);
+        _reloader.ClearApplyCallback(former);
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.True((await _reloader.ReloadAsync()).Ok);
     }

@@ -22,7 +22,7 @@ public sealed class RouteConsoleTests : IDisposable
     public async Task Route_trace_shows_the_client_address_and_sends_exactly_one_host_header(string header, string sent)
     {
         var start = TestConfig.Text(TestConfig.Node + TestConfig.App + "ha.frontends.www { bind = \"*:80\", mode = http, backend = app }");
-        var reloader = new Reloader(ConfigSource.File("node.conf"), start, () => TestConfig.Machine);
+        var reloader = new Reloader(ConfigSource.FromFile("node.conf"), start, () => TestConfig.Machine);
         var console = new RouteConsole(new NodeConsole(_system.ActorOf(Props.Create(() => new HeadEcho())), TestTimeout, reloader));
 
         var result = await console.TraceAsync("http://10.77.0.101/", "", "GET", RouteConsole.DefaultClient, header, "table");

@@ -13,14 +13,14 @@ public sealed class StatusSummaryTests
     [Fact]
     public void Healthy_cluster_reports_only_that_all_vips_are_served()
     {
-        var finding = Assert.Single(StatusSummary.Of([Web, Web with { Name = "mail" }], [Node], [Server], [], []));
+        var finding = Assert.Single(StatusSummary.CollectFindings([Web, Web with { Name = "mail" }], [Node], [Server], [], []));
         Assert.Equal((StatusLevel.Good, "2 of 2 addresses served"), (finding.Level, finding.Text));
     }
 
     [Fact]
     public void Vip_without_an_owner_sets_the_status_to_bad()
     {
-        var finding = Assert.Single(StatusSummary.Of([Web with { Owner = "" }], [Node], [Server], [], []));
+        var finding = Assert.Single(StatusSummary.CollectFindings([Web with { Owner = "" }], [Node], [Server], [], []));
         Assert.Equal((StatusLevel.Bad, "0 of 1 address served", "web"), (finding.Level, finding.Text, finding.Subjects));
     }
 
@@ -35,7 +35,8 @@ public sealed class StatusSummaryTests
         string status, bool drained, string unreachable, StatusLevel level, string text)
     {
         var finding = Assert.Single(
-            StatusSummary.Of([], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], [Server], [], []));
+            StatusSummary.CollectFindings(
+                [], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], [Server], [], []));
         Assert.Equal((level, text, "h1"), (finding.Level, finding.Text, finding.Subjects));
     }
 
@@ -48,7 +49,8 @@ public sealed class StatusSummaryTests
     internal void Server_out_of_service_is_counted(string state, string admin, StatusLevel level, string text)
     {
         var finding =
-            Assert.Single(StatusSummary.Of([], [Node], [Server, Server with { Server = "s2", State = state, Admin = admin }], [], []));
+            Assert.Single(
+                StatusSummary.CollectFindings([], [Node], [Server, Server with { Server = "s2", State = state, Admin = admin }], [], []));
         Assert.Equal((level, text, "app/s2"), (finding.Level, finding.Text, finding.Subjects));
     }
 
@@ -57,7 +59,7 @@ public sealed class StatusSummaryTests
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h1", "closed", 0, 0, 0, 0, 0, 0, 0);
         var finding = Assert.Single(
-            StatusSummary.Of(
+            StatusSummary.CollectFindings(
                 [], [Node], [Server], [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = "open" }], []));
         Assert.Equal((StatusLevel.Wanted, "1 frontend closed", "www"), (finding.Level, finding.Text, finding.Subjects));
     }
@@ -67,15 +69,16 @@ public sealed class StatusSummaryTests
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h2", "closed", 0, 0, 0, 0, 0, 0, 0);
 
-        Assert.Empty(StatusSummary.Of([], [Node], [Server], [closed], []));
+        Assert.Empty(StatusSummary.CollectFindings([], [Node], [Server], [closed], []));
         Assert.Equal(
-            "h2 missing", Assert.Single(StatusSummary.Of([], [Node with { Name = "h2", Status = "down" }], [Server], [closed], [])).Text);
+            "h2 missing",
+            Assert.Single(StatusSummary.CollectFindings([], [Node with { Name = "h2", Status = "down" }], [Server], [closed], [])).Text);
     }
 
     [Fact]
     public void Backend_without_a_usable_server_is_listed_first()
     {
-        var findings = StatusSummary.Of(
+        var findings = StatusSummary.CollectFindings(
             [Web],
             [Node with { Drained = true }],
             [Server with { State = "down" }, Server with { Server = "s2", Admin = "drain" }],
@@ -90,7 +93,8 @@ public sealed class StatusSummaryTests
     public void Node_problem_is_listed_before_the_count_of_served_vips()
     {
         var findings =
-            StatusSummary.Of([Web], [Node], [Server], [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
+            StatusSummary.CollectFindings(
+                [Web], [Node], [Server], [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
         Assert.Equal([(StatusLevel.Warning, "h1"), (StatusLevel.Good, "")], findings.Select(finding => (finding.Level, finding.Subjects)));
     }
 
@@ -100,10 +104,11 @@ public sealed class StatusSummaryTests
     public void Address_with_a_problem_does_not_count_as_served(ProblemSeverity severity, string text) =>
         Assert.Equal(
             text,
-            NagiosText.Of(StatusSummary.Of([Web], [Node], [Server], [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
+            NagiosText.Format(
+                StatusSummary.CollectFindings([Web], [Node], [Server], [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
 
     [Fact]
     public void Drained_node_gives_Nagios_status_OK() => Assert.Equal(
         "OK: h1 drained\ngood: 1 of 1 address served",
-        NagiosText.Of(StatusSummary.Of([Web], [Node with { Drained = true }], [Server], [], [])));
+        NagiosText.Format(StatusSummary.CollectFindings([Web], [Node with { Drained = true }], [Server], [], [])));
 }

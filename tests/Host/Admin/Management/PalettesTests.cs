@@ -141,7 +141,7 @@ public sealed class PalettesTests : IDisposable
         using var gone = new CancellationTokenSource();
         var output = new List<string>();
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
-        var result = await console.EventsAsync("50", "", "yes", "table", line =>
+        var result = await console.ShowEventsAsync("50", "", "yes", "table", line =>
         {
             output.Add(line);
             gone.Cancel();

@@ -38,7 +38,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     public void Yes_or_no_switch_needs_no_value(string typed, string sent)
     {
         var drain = Palettes.All.Single(command => command.ToString() == "node drain").ToHelp();
-        Assert.Equal(sent, string.Join(' ', CommandLine.ToPairs(drain, typed.Split(' '))));
+        Assert.Equal(sent, string.Join(' ', CommandLine.ToNameValuePairs(drain, typed.Split(' '))));
     }
 
     [Theory]

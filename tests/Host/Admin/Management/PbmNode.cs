@@ -29,7 +29,7 @@ internal sealed class PbmNode(ActorSystem system, PbmSettings settings, PbmServe
         settings = settings with { Endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next()) };
         var system = ActorSystem.Create("pbm-test", ConfigurationFactory.ParseString($"akka.loglevel = WARNING\n{akka}"));
         var server = new PbmServer(settings, commands);
-        server.Serve(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader()), system));
+        server.AttachNode(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader()), system));
         return new PbmNode(system, settings, server);
     }
 

@@ -39,7 +39,7 @@ public sealed class PbmTerminalTests
     [InlineData("two  words\nand a line")]
     [InlineData("[\n  {}\n]")]
     [InlineData("name  state\nlonger than its column  up")]
-    public void Replies_that_are_not_tables_are_unchanged(string reply) => Assert.Equal(reply, new Screen(20, 24, true).Show(reply));
+    public void Replies_that_are_not_tables_are_unchanged(string reply) => Assert.Equal(reply, new Screen(20, 24, true).FormatReply(reply));
 
     [Fact]
     public void States_are_coloured_only_if_the_terminal_supports_colour()
@@ -47,8 +47,8 @@ public sealed class PbmTerminalTests
         const string table = "name  status\nh1    up\nh2    down";
         Assert.Equal(
             "\u001b[1mname\u001b[0m  \u001b[1mstatus\u001b[0m\nh1    \u001b[32mup\u001b[0m\nh2    \u001b[31mdown\u001b[0m",
-            new Screen(80, 24, true).Show(table));
-        Assert.Equal(table, new Screen(80, 24, false).Show(table));
+            new Screen(80, 24, true).FormatReply(table));
+        Assert.Equal(table, new Screen(80, 24, false).FormatReply(table));
     }
 
     [Theory]
@@ -57,7 +57,7 @@ public sealed class PbmTerminalTests
     [InlineData("2026-01-01T23:00:00Z", "4 h")]
     [InlineData("2025-12-25T03:04:05Z", "8 days")]
     [InlineData("-", "-")]
-    public void Timestamp_is_shown_as_an_age(string time, string age) => Assert.Equal(age, TableLayout.Age(time, Now));
+    public void Timestamp_is_shown_as_an_age(string time, string age) => Assert.Equal(age, TableLayout.FormatAge(time, Now));
 
-    private static string Fit(int width) => TableLayout.Fit(TextTable.Read(Vips)!, new Screen(width, 24, false), Now);
+    private static string Fit(int width) => TableLayout.Fit(TextTable.Parse(Vips)!, new Screen(width, 24, false), Now);
 }

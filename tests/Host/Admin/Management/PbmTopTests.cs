@@ -36,7 +36,7 @@ public sealed class PbmTopTests
     {
         _state.Update([.. Enumerable.Range(0, 100).Select(i => Server($"s{i}", i))], Start);
         Press(ConsoleKey.End);
-        var lines = _state.Lines(Plain);
+        var lines = _state.RenderLines(Plain);
         Assert.Equal(Plain.Height, lines.Count);
         Assert.All(lines, line => Assert.InRange(line.Length, 0, Plain.Width));
         Assert.Contains("s99", lines[^2]);
@@ -81,5 +81,5 @@ public sealed class PbmTopTests
     private void Press(ConsoleKey key) => Assert.True(TopKeys.TryNavigate(_state, Key(key), 10));
 
     private IEnumerable<string[]> Rows(int count) =>
-        _state.Lines(Plain).Skip(4).Take(count).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        _state.RenderLines(Plain).Skip(4).Take(count).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 }

@@ -65,7 +65,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
 
     private void Start(IEnumerable<PbmCommand> commands, PbmLevel level)
     {
-        Skip.IfNot(VersionLines.IsOwn("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
+        Skip.IfNot(VersionInfo.IsEmbedded("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
         var console = new NodeConsole(_system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader());
         PetabridgeAdapter.Start(new ManagedNode(console, _system), commands, level);
     }

@@ -137,6 +137,6 @@ public sealed class AppliedContentTests : IDisposable
 
         Assert.Equal(
             ["ha.vips.a.id=1", "ha.vips.a.interface=own", "ha.vips.new.interface=x"],
-            WrittenValue.AllOf(merged).Select(value => $"{value.Path}={value.Value}"));
+            WrittenValue.FromTree(merged).Select(value => $"{value.Path}={value.Value}"));
     }
 }

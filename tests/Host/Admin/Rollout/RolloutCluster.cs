@@ -128,22 +128,22 @@ internal sealed class RolloutCluster : IDisposable
             return RevisionJson.Decode<RolloutResponse>(response, "response");
         }
 
-        public Task<IReadOnlyList<string>> KnownNodesAsync() => Task.FromResult<IReadOnlyList<string>>(["h1", "h2", "h3"]);
+        public Task<IReadOnlyList<string>> GetKnownNodesAsync() => Task.FromResult<IReadOnlyList<string>>(["h1", "h2", "h3"]);
 
-        public Task<IReadOnlyList<string>> StoppedSeedsAsync(ServiceSettings settings) => Task.FromResult(_cluster.StoppedSeeds);
+        public Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings) => Task.FromResult(_cluster.StoppedSeeds);
 
-        public Task<IReadOnlyDictionary<string, ServiceState>> ServicesAsync(ServiceSettings settings) =>
+        public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
             Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(
                 new Dictionary<string, ServiceState> { ["backend app"] = _cluster.StateOf(this) });
 
         public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
 
-        public void Record(string text) => Events.Add(text);
+        public void RecordEvent(string text) => Events.Add(text);
 
         private void Start(ConfigResult start)
         {
             Assert.Empty(start.Errors);
-            Reloader = new Reloader(ConfigSource.File(OwnFile), start, () => TestConfig.Machine)
+            Reloader = new Reloader(ConfigSource.FromFile(OwnFile), start, () => TestConfig.Machine)
             {
                 Apply = next =>
                 {

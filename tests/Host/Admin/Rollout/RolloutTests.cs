@@ -140,7 +140,7 @@ public sealed class RolloutTests : IDisposable
             await _cluster.ApplyAsync(weight);
         H3.IsUp = true;
         await _cluster.SynchronizeAsync();
-        Assert.Equal([(2, false), (3, false), (4, true)], H3.Coordinator.History().Select(row => (row.Revision, row.Running)));
+        Assert.Equal([(2, false), (3, false), (4, true)], H3.Coordinator.GetHistory().Select(row => (row.Revision, row.Running)));
         Assert.Equal(3, Directory.GetFiles(Path.Combine(H1.StoreFolder, "bundles")).Length);
 
         await H3.Coordinator.RollBackAsync(null, _cluster.Options);

@@ -88,9 +88,9 @@ internal sealed class SocketUnderTest : IDisposable
             ];
             var tables = new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = new("app", false, [.. servers]) };
             Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
-                new AdminMessages.TrafficCsv(HaproxyLines.Of(settings, counters, tables, TimeProvider.System), counters)
+                new AdminMessages.TrafficCsv(HaproxyLines.Build(settings, counters, tables, TimeProvider.System), counters)
                 {
-                    Servers = HaproxyServerDetails.Of(settings, tables),
+                    Servers = HaproxyServerDetails.BuildAll(settings, tables),
                 }));
             Receive<AdminMessages.GetSessions>(query => Sender.Tell(new AdminMessages.SessionTable(query.Which.Id is null or 26
                 ? [new AdminMessages.SessionRow(26, "192.0.2.1:1111", "www", "app", "s1", "data", 61.5, 10, 20)]

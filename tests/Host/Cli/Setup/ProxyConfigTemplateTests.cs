@@ -56,6 +56,6 @@ public sealed class ProxyConfigTemplateTests
     {
         var machine = TestConfig.Machine with { ByName = TestConfig.Machine.ByName.Add("lo", [new IpPrefix(IPAddress.Loopback, 8)]) };
         return new HaConfigReader(machine, "h1")
-            .ReadText(ProxyConfigTemplate.Of(switches, "127.0.0.1:8404", machine, clusterPort: 40001), revision: 1);
+            .ReadText(ProxyConfigTemplate.Render(switches, "127.0.0.1:8404", machine, clusterPort: 40001), revision: 1);
     }
 }

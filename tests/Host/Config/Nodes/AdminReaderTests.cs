@@ -76,7 +76,7 @@ public sealed class AdminReaderTests
     public void Script_user_of_a_block_overrides_that_of_the_node()
     {
         const string Vip = "id = 51, addresses = [\"10.77.0.101/24\"], notify = /bin/true";
-        var programs = ConfiguredProgram.Of(TestConfig.ReadValid($$"""
+        var programs = ConfiguredProgram.FindAll(TestConfig.ReadValid($$"""
             {{TestConfig.Node}}
             ha.node.script-user = "guard:adm"
             ha.vips.web { {{Vip}}, script-user = root }

@@ -159,7 +159,7 @@ public sealed class ClusterTlsTests : IDisposable
         using var loaded = tls.Load();
         var end = tls.ExpiryOf(loaded, "h1");
         Assert.Equal(("ha.cluster.tls.certificate", "h1", expiring.Certificate), (end.Key, end.Subject, end.ChainFile));
-        Assert.EndsWith("UTC; renew it and restart the node", end.Warning(DateTime.UtcNow));
+        Assert.EndsWith("UTC; renew it and restart the node", end.GetWarning(DateTime.UtcNow));
     }
 
     private ClusterTls Tls => new(_issued.Certificate, _issued.Key, _ca.CaFile, false);

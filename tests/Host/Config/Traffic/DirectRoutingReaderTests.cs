@@ -52,7 +52,7 @@ public sealed class DirectRoutingReaderTests
         var services = TestConfig.ReadValid(Start).Services;
         var backend = services.Backends[0];
 
-        Assert.Null(ServerRules.Validate(services, backend, backend.Servers[0]));
-        Assert.Contains("another port", ServerRules.Validate(services, backend, backend.Servers[0] with { Port = 8080 }));
+        Assert.Null(RuntimeServerValidator.Validate(services, backend, backend.Servers[0]));
+        Assert.Contains("another port", RuntimeServerValidator.Validate(services, backend, backend.Servers[0] with { Port = 8080 }));
     }
 }

@@ -19,7 +19,7 @@ internal sealed class Frr : IDisposable
     private Frr(string host, string state) => (_host, _state) = (host, state);
 
     /// <summary>True if the macvlan carries traffic, which it does while FRR is Master.</summary>
-    public bool IsMaster => Shell.Try("ip", "-n", LabNetwork.Namespace(_host), "link", "show", "dev", "vrrp51").Output is { } text
+    public bool IsMaster => Shell.Try("ip", "-n", LabNetwork.NamespaceOf(_host), "link", "show", "dev", "vrrp51").Output is { } text
         && text.Contains("LOWER_UP", StringComparison.Ordinal) && !text.Contains("protodown on", StringComparison.Ordinal);
 
     /// <summary>The log of vrrpd so far.</summary>
@@ -80,16 +80,16 @@ internal sealed class Frr : IDisposable
         Ip("link", "add", "name", "vrrp51", "link", "eth0", "type", "macvlan", "mode", "bridge");
         Ip("link", "set", "dev", "vrrp51", "addrgenmode", "random");
         Ip("link", "set", "dev", "vrrp51", "address", dialect.V6 ? "00:00:5e:00:02:33" : "00:00:5e:00:01:33");
-        Shell.Run("ip", "netns", "exec", LabNetwork.Namespace(_host), "sysctl", "-q", "-w", "net.ipv6.conf.vrrp51.accept_dad=0");
+        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(_host), "sysctl", "-q", "-w", "net.ipv6.conf.vrrp51.accept_dad=0");
         Ip([.. new[] { "addr", "add", $"{dialect.Addresses[^1]}", "dev", "vrrp51" }, .. dialect.V6 ? ["nodad"] : Array.Empty<string>()]);
         Ip("link", "set", "dev", "vrrp51", "up");
     }
 
     private void Start(string daemon) => _processes.Add(Shell.Start(
         Path.Combine(_state, $"{daemon}.log"),
-        "ip", "netns", "exec", LabNetwork.Namespace(_host),
+        "ip", "netns", "exec", LabNetwork.NamespaceOf(_host),
         $"{Folder}/{daemon}", "--vty_socket", _state, "-z", Path.Combine(_state, "zserv.api"), "-i", Path.Combine(_state, $"{daemon}.pid"),
         "-f", Path.Combine(_state, $"{daemon}.conf"), "-A", "127.0.0.1", "-P", "0", "--log", "stdout"));
 
-    private void Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.Namespace(_host), .. arguments]);
+    private void Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(_host), .. arguments]);
 }

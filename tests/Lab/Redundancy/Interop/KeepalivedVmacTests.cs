@@ -85,10 +85,10 @@ public sealed class KeepalivedVmacTests
     private static bool IsAdvert(byte[] frame) => AdvertPacket.TryRead(frame, out _) == DropReason.None;
 
     private static bool IsFromA(VrrpVariant variant, WireAddress source) =>
-        variant.V6 ? LabNetwork.Addresses("a", v6: true).Contains($"{source}") : $"{source}" == variant.Host("a");
+        variant.V6 ? LabNetwork.ReadAddresses("a", v6: true).Contains($"{source}") : $"{source}" == variant.Host("a");
 
     private static bool ClientHasVirtualMac(VrrpVariant variant) =>
-        Shell.Run("ip", "-n", LabNetwork.Namespace("client"), "neigh", "show", "to", variant.Vip)
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("client"), "neigh", "show", "to", variant.Vip)
             .Contains($"{variant.Settings().RouterMac}", StringComparison.Ordinal);
 
     private static int CountAdverts(List<byte[]> frames)

@@ -64,7 +64,7 @@ public sealed class UcarpTests
         using var c = On("c").Open(200, CarpSettings());
         Await(() => c.Engine.Counters.AdvertsReceived > 3 && ucarp.Log.Contains("BACKUP", StringComparison.Ordinal), () => "both follow");
 
-        c.Engine.Suspect("web");
+        c.Engine.SuspectOwner("web");
         Await(() => c.Engine.Counters.AdvertsReceived > 6, () => "the owner goes on");
         Assert.DoesNotContain("to state: MASTER", ucarp.Log[ucarp.Log.IndexOf("BACKUP", StringComparison.Ordinal)..]);
         Assert.Equal(VipState.Master, a.State);

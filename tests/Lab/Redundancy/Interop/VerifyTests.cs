@@ -46,8 +46,8 @@ public sealed class VerifyTests
     public void Unresponsive_gateway_is_reported()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "route", "add", "default", "via", "10.77.0.1");
-        Shell.Run("ip", "-n", LabNetwork.Namespace("a"), "neigh", "add", "10.77.0.1", "lladdr", "02:00:00:00:00:aa", "dev", "eth0");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "route", "add", "default", "via", "10.77.0.1");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "neigh", "add", "10.77.0.1", "lladdr", "02:00:00:00:00:aa", "dev", "eth0");
         using var a = On("a").Open(200, WithVerify(Settings()));
         Await(() => a.Transitions.Any(transition => transition.Remark is not null), () => "the remark");
         Assert.Equal(
@@ -57,8 +57,8 @@ public sealed class VerifyTests
 
     private static VipSettings WithVerify(VipSettings vip) => vip with { Garp = vip.Garp with { Verify = 3 } };
 
-    private static void Nft(string command) => Shell.Run("ip", "netns", "exec", LabNetwork.Namespace("client"), "nft", command);
+    private static void Nft(string command) => Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("client"), "nft", command);
 
     private static string NeighbourEntry(string host, string address) =>
-        Shell.Run("ip", "-n", LabNetwork.Namespace(host), "neigh", "show", "to", address);
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf(host), "neigh", "show", "to", address);
 }

@@ -99,17 +99,17 @@ public sealed class VrrpVariant : IXunitSerializable
     /// <summary>Gives a host a link-local and another address without duplicate address detection.</summary>
     public static void EnableV6(string host, string address)
     {
-        var name = LabNetwork.Namespace(host);
+        var name = LabNetwork.NamespaceOf(host);
         Shell.Run("ip", "-n", name, "link", "set", "eth0", "down");
         Shell.Run("ip", "netns", "exec", name, "sysctl", "-q", "-w", "net.ipv6.conf.eth0.accept_dad=0");
         Shell.Run("ip", "-n", name, "link", "set", "eth0", "up");
         Shell.Run("ip", "-n", name, "addr", "add", $"{address}/64", "dev", "eth0", "nodad");
-        EngineUnderTest.Await(() => LabNetwork.Addresses(host, v6: true).Count == 2, () => "IPv6 addresses");
+        EngineUnderTest.Await(() => LabNetwork.ReadAddresses(host, v6: true).Count == 2, () => "IPv6 addresses");
     }
 
     /// <summary>The hosts that have the address now.</summary>
     public string Holders(params string[] hosts) =>
-        string.Concat(hosts.Where(host => LabNetwork.Addresses(host, V6, Link).Contains(Vip)));
+        string.Concat(hosts.Where(host => LabNetwork.ReadAddresses(host, V6, Link).Contains(Vip)));
 
     public override string ToString() =>
         $"vrrp{Version}{(V6 ? " over IPv6" : "")}{(Unicast ? ", unicast" : "")}{(VirtualMac ? ", virtual MAC" : "")}";

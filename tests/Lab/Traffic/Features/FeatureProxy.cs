@@ -42,7 +42,7 @@ internal sealed class FeatureProxy(FeatureServers servers, bool isServerHttp2) :
         Plane.ReplacePool(new ServerPool(app, [.. pool[true]]) { BoundOnly = [.. pool[false]] });
         Plane.OpenFrontend(result.Settings.Services.Frontends.Single());
         // Every loop has the new settings before the next request.
-        Plane.Sessions(new SessionFilter(), 1);
+        Plane.ListSessions(new SessionFilter(), 1);
         return this;
     }
 
@@ -50,7 +50,7 @@ internal sealed class FeatureProxy(FeatureServers servers, bool isServerHttp2) :
 
     public async Task UntilAsync(Func<DataPlaneCounters, bool> condition)
     {
-        for (var polls = 0; !condition(Plane.Read()); polls++)
+        for (var polls = 0; !condition(Plane.ReadCounters()); polls++)
         {
             Assert.True(polls < 3000, "the counters never met the condition");
             await Task.Delay(10);

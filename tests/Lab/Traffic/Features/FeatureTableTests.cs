@@ -82,7 +82,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
         using var client = proxy.Client(protocol);
         await Task.WhenAll(client.CallAsync(), client.CallAsync(), client.CallAsync());
         Assert.Equal("s2", client["X-Server"]);
-        Assert.Equal(3, proxy.Plane.Read().Servers.Sum(server => server.Redispatches));
+        Assert.Equal(3, proxy.Plane.ReadCounters().Servers.Sum(server => server.Redispatches));
     }
 
     [Theory(Timeout = TimeoutMilliseconds)]

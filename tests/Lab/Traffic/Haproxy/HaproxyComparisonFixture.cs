@@ -76,7 +76,7 @@ public sealed class HaproxyComparisonFixture : IDisposable
     {
         if (ours)
         {
-            var id = Plane.Sessions(new SessionFilter(), 1000).Single(session => session.Client.Port == clientPort).Id;
+            var id = Plane.ListSessions(new SessionFilter(), 1000).Single(session => session.Client.Port == clientPort).Id;
             Assert.Equal(1, Plane.KillSessions(new SessionFilter(Id: id)));
             return;
         }
@@ -105,7 +105,9 @@ public sealed class HaproxyComparisonFixture : IDisposable
         SpinWait.SpinUntil(
             () =>
                 waiting
-                == (ours ? Plane.Read().Backends.Single(each => each.Backend == backend).Waiting : Column($"{backend},BACKEND", "qcur")),
+                == (ours
+                    ? Plane.ReadCounters().Backends.Single(each => each.Backend == backend).Waiting
+                    : Column($"{backend},BACKEND", "qcur")),
             WaitTimeout),
         $"{waiting} waiting in {backend}");
 

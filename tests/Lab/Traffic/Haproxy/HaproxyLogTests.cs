@@ -66,9 +66,9 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         var theirs = fixture.SendHaproxyCommand("show stat").Split('\n');
         Assert.Equal(theirs[0].TrimStart('#', ' ').TrimEnd(','), string.Join(',', HaproxyColumns.All.Select(column => column.Name)));
 
-        var ours = HaproxyLines.Of(
+        var ours = HaproxyLines.Build(
             Settings(fixture),
-            fixture.Plane.Read(),
+            fixture.Plane.ReadCounters(),
             ImmutableDictionary<string, Actors.Messages.HealthMessages.BackendChanged>.Empty,
             TimeProvider.System);
         string[] same =
@@ -80,11 +80,12 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         foreach (var row in new[] { "www,FRONTEND", "app,s1", "app,BACKEND" })
         {
             var expected = theirs.Single(line => line.StartsWith(row + ",", StringComparison.Ordinal)).Split(',').ToImmutableArray();
-            var actual = ours.Single(line => $"{line.Of("pxname")},{line.Of("svname")}" == row);
+            var actual = ours.Single(line => $"{line.GetValue("pxname")},{line.GetValue("svname")}" == row);
             foreach (var column in same)
             {
                 Assert.True(
-                    expected.Of(column) == actual.Of(column), $"{row} {column}: HAProxy {expected.Of(column)}, ours {actual.Of(column)}");
+                    expected.GetValue(column) == actual.GetValue(column),
+                    $"{row} {column}: HAProxy {expected.GetValue(column)}, ours {actual.GetValue(column)}");
             }
         }
     }

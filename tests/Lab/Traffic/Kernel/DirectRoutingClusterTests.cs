@@ -35,7 +35,7 @@ public sealed class DirectRoutingClusterTests
         AwaitServersUp(a, b);
         Move(a, b);
         var held = Enumerable.Range(0, 8).Select(i => site.ConnectTo($"s{1 + (i % 2)}")).ToArray();
-        Until(() => a.Show("lb").All(row => row["sessions"] == "4"), "the connections are shown");
+        Until(() => a.ShowTable("lb").All(row => row["sessions"] == "4"), "the connections are shown");
 
         Assert.Contains($"{site.Vip}/32", Run("a", "ip addr show label eth0:1"), StringComparison.Ordinal);
         a.WriteConfig(Programs.SharedConfig, $"ha.vips.web.labels = [\"{site.Vip} eth0:2\"]");
@@ -75,7 +75,7 @@ public sealed class DirectRoutingClusterTests
             Until(() => Holds(to) && !Holds(from), $"{to.Name} has the VIP");
         }
 
-        bool Holds(LabNode node) => LabNetwork.Addresses(node.Name).Contains($"{site.Vip}");
+        bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains($"{site.Vip}");
 
         void AwaitOnly(string server) =>
             Until(() => Enumerable.Range(0, 30).All(_ => ProbeServer() == server), $"only {server} gets new connections");
@@ -98,7 +98,7 @@ public sealed class DirectRoutingClusterTests
     }
 
     private static void AwaitServersUp(params LabNode[] nodes) => Until(
-        () => nodes.All(node => node.Show("lb").Count(row => row["state"] == "up") == 2
+        () => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 2
             && Run(node.Name, "nft list ruleset") is var rules
             && rules.Contains("dup to 10.77.0.21", StringComparison.Ordinal)
             && rules.Contains("dup to 10.77.0.22", StringComparison.Ordinal)),

@@ -60,7 +60,7 @@ internal sealed class DirectRoutingSite : IDisposable
 
     /// <summary>Runs a command without quoted arguments on a host.</summary>
     public static string Run(string host, string command) =>
-        Shell.Run("ip", ["netns", "exec", LabNetwork.Namespace(host), .. command.Split(' ')]);
+        Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command.Split(' ')]);
 
     public IPAddress Address(int host, int network = 77) =>
         IPAddress.Parse(_isV6 ? $"2001:db8:{network}::{host}" : $"10.{network}.0.{host}");

@@ -182,7 +182,7 @@ public sealed class DirectRoutingTests
         public void SetServers(int[] open, int[] draining, bool isDirect = true)
         {
             var balance = Stick is null ? BalanceAlgorithm.Random : BalanceAlgorithm.Source;
-            Kernel.Replace(new ServerPool("app", balance, [.. open.Select(Server)])
+            Kernel.ReplacePool(new ServerPool("app", balance, [.. open.Select(Server)])
             {
                 BoundOnly = [.. draining.Select(Server)],
                 Balancing = new() { Stick = Stick },

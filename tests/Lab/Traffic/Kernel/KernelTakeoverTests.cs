@@ -62,7 +62,7 @@ public sealed class KernelTakeoverTests
             });
         foreach (var (host, address) in new[] { ("s1", "10.78.0.21"), ("s2", "10.78.0.22") })
         {
-            Shell.Run("ip", "-n", LabNetwork.Namespace(host), "route", "add", "default", "via", Gateway);
+            Shell.Run("ip", "-n", LabNetwork.NamespaceOf(host), "route", "add", "default", "via", Gateway);
             Programs.Serve(host, host, $"{address}:80");
         }
 
@@ -91,7 +91,7 @@ public sealed class KernelTakeoverTests
             }
 
             """, a, b);
-        Until(() => new[] { a, b }.All(node => node.Show("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
+        Until(() => new[] { a, b }.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
         Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "it is served");
         var server = ConnectProbe.Fetch(Client, Address, 80, LabFixture.ResponseTimeout)!.Split(':')[0];
         using var udpClient = UdpTestClient.Connect(Client, Address, 80);
@@ -139,11 +139,11 @@ public sealed class KernelTakeoverTests
         foreach (var server in new[] { "s1", "s2" })
         {
             Shell.Run(
-                "ip", "-n", LabNetwork.Namespace(server), "neigh", "replace", Gateway, "lladdr", mac, "dev", "eth1", "nud", "permanent");
+                "ip", "-n", LabNetwork.NamespaceOf(server), "neigh", "replace", Gateway, "lladdr", mac, "dev", "eth1", "nud", "permanent");
         }
     }
 
-    private static bool Holds(LabNode node) => LabNetwork.Addresses(node.Name).Contains(Address);
+    private static bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains(Address);
 
     private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

@@ -12,11 +12,11 @@ public sealed class RoleTests
     [Fact]
     public void Role_change_applies_immediately_and_a_failing_standby_never_becomes_usable()
     {
-        var standby = new HealthCounter(HealthState.Up, 0).AfterOtherRole(Check);
+        var standby = new HealthCounter(HealthState.Up, 0).AfterWrongRole(Check);
         Assert.Equal((HealthState.Standby, false), (standby.State, standby.IsUsable));
-        Assert.Equal(HealthState.Up, standby.After(true, Check).State);
-        Assert.Equal(HealthState.Standby, standby.After(false, Check).State);
-        Assert.Equal(HealthState.Down, standby.After(false, Check).After(false, Check).State);
+        Assert.Equal(HealthState.Up, standby.AfterCheck(true, Check).State);
+        Assert.Equal(HealthState.Standby, standby.AfterCheck(false, Check).State);
+        Assert.Equal(HealthState.Down, standby.AfterCheck(false, Check).AfterCheck(false, Check).State);
         Assert.Equal(standby, standby.AfterTrafficError(TrafficErrorAction.SuddenDeath, Check));
     }
 

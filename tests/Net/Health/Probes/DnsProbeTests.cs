@@ -22,7 +22,7 @@ public sealed class DnsProbeTests : IDisposable
     [Fact]
     public void Query_encoding_follows_RFC_1035() => Assert.Equal(
         "CAFE01000001000000000000" + "03777777076578616D706C65036F7267" + "00" + "001C0001",
-        Convert.ToHexString(DnsMessage.Query(0xcafe, "www.example.org", DnsType.AAAA)));
+        Convert.ToHexString(DnsMessage.BuildQuery(0xcafe, "www.example.org", DnsType.AAAA)));
 
     // Each case has the data of one record, whose name points to the question, and the text that the check decodes from it.
     [Theory]
@@ -34,7 +34,7 @@ public sealed class DnsProbeTests : IDisposable
     [InlineData(DnsType.TXT, "0261620163", "abc")]
     public void Record_data_is_decoded(DnsType type, string data, string text)
     {
-        var query = DnsMessage.Query(7, "www.example.org", type);
+        var query = DnsMessage.BuildQuery(7, "www.example.org", type);
 
         var answer = DnsMessage.Read(Reply(query, (ushort)type, data.Replace(" ", "")), query, type)!;
 
@@ -49,7 +49,7 @@ public sealed class DnsProbeTests : IDisposable
     [InlineData(DnsType.CNAME, "3f61")]
     public void Broken_data_is_a_failure(DnsType type, string data)
     {
-        var query = DnsMessage.Query(7, "www.example.org", type);
+        var query = DnsMessage.BuildQuery(7, "www.example.org", type);
 
         Assert.Throws<ProbeFailure>(() => DnsMessage.Read(Reply(query, (ushort)type, data), query, type));
     }
@@ -57,7 +57,7 @@ public sealed class DnsProbeTests : IDisposable
     [Fact]
     public void Reply_to_another_query_is_ignored()
     {
-        var query = DnsMessage.Query(7, "www.example.org", DnsType.A);
+        var query = DnsMessage.BuildQuery(7, "www.example.org", DnsType.A);
         var reply = Reply(query, 1, "c0000201");
 
         Assert.NotNull(DnsMessage.Read(reply, query, DnsType.A));
@@ -74,7 +74,7 @@ public sealed class DnsProbeTests : IDisposable
     [Fact]
     public void Corrupt_reply_throws_only_ProbeFailure()
     {
-        var query = DnsMessage.Query(7, "www.example.org", DnsType.MX);
+        var query = DnsMessage.BuildQuery(7, "www.example.org", DnsType.MX);
         var reply = Reply(query, (ushort)DnsType.MX, "000a026d78c010");
         var random = new Random(3);
         for (var i = 0; i < 20_000; i++)

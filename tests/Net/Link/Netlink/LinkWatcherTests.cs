@@ -13,7 +13,7 @@ public sealed class LinkWatcherTests
     {
         using var watcher = new LinkWatcher();
         Ip("link set eth0 address 02:00:00:00:00:07");
-        Assert.True(watcher.TryNext(out var notice));
+        Assert.True(watcher.TryReadNext(out var notice));
         Assert.Equal(new LinkNotice(InterfaceInfo.Find("eth0")!.Index, false, false) { Mac = new MacAddress(0x0200_0000_0007) }, notice);
     });
 }

@@ -38,8 +38,8 @@ public sealed class NetlinkMessageTests
         {
             Assert.True(NetlinkMessage.TryReadNext(ref datagram, out var type, out var body));
             Assert.Equal(i, type);
-            Assert.Equal([i], NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], 9).ToArray());
-            Assert.True(NetlinkMessage.Find(body[NetlinkMessage.AddressSize..], 8).IsEmpty);
+            Assert.Equal([i], NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], 9).ToArray());
+            Assert.True(NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], 8).IsEmpty);
         }
 
         Assert.False(NetlinkMessage.TryReadNext(ref datagram, out _, out _));
@@ -56,7 +56,7 @@ public sealed class NetlinkMessageTests
             bytes[1] = bytes[2] = bytes[3] = 0;
             ReadOnlySpan<byte> datagram = bytes;
             while (NetlinkMessage.TryReadNext(ref datagram, out _, out var body))
-                _ = NetlinkMessage.Find(body, 1);
+                _ = NetlinkMessage.FindAttribute(body, 1);
         }
     }
 }

@@ -22,12 +22,13 @@ public sealed class AbortOnCloseTests
         using var server = Accept(listener);
         using var second = plane.Connect();
         second.SendText(HttpProxyFixture.Get);
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 1, "the second to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 1, "the second to wait");
 
         second.Shutdown(SocketShutdown.Send);
 
         second.ExpectReset();
         WaitUntil(
-            () => plane.OutcomeCount(SessionOutcome.ClientReset) == 1 && plane.Plane.Read().Backends.Single().Waiting == 0, "the outcome");
+            () => plane.OutcomeCount(SessionOutcome.ClientReset) == 1
+                && plane.Plane.ReadCounters().Backends.Single().Waiting == 0, "the outcome");
     }
 }

@@ -19,7 +19,7 @@ public sealed class QueueTests
         using var listener = plane.Listen();
         plane.Plane.ReplacePool(Pool(3, listener) with { Balancing = new() { QueueTimeout = TestTimeout } });
         var clients = Enumerable.Range(0, 40).Select(_ => plane.Connect()).ToList();
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 37, "37 to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 37, "37 to wait");
 
         Task<bool>[] answered = [.. clients.Select(client => DedicatedThread.Run(() =>
         {
@@ -36,7 +36,7 @@ public sealed class QueueTests
         await Task.WhenAll(answered);
         Assert.InRange(plane.Server("s1").MostSessions, 1, 3);
         WaitUntil(() => plane.Www.Sessions == 0, "all sessions to end");
-        Assert.Equal(0, plane.Plane.Read().Backends.Single().Waiting);
+        Assert.Equal(0, plane.Plane.ReadCounters().Backends.Single().Waiting);
         Assert.Equal(40, plane.Server("s1").Total);
     }
 
@@ -63,7 +63,7 @@ public sealed class QueueTests
         using var second = plane.Connect();
         second.SendText("question");
         second.Shutdown(SocketShutdown.Send);
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 1, "the second to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 1, "the second to wait");
 
         firstServer.Dispose();
         first.Dispose();
@@ -84,7 +84,7 @@ public sealed class QueueTests
         using var first = plane.Connect();
         using var firstServer = Accept(one);
         using var second = plane.Connect();
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 1, "the second to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 1, "the second to wait");
 
         plane.Plane.ReplacePool(Pool(1, one, two) with { Balancing = new() { QueueTimeout = TestTimeout } });
 
@@ -101,10 +101,10 @@ public sealed class QueueTests
         plane.Plane.ReplacePool(
             Pool(1, listeners) with { Balancing = new() { QueueTimeout = TestTimeout }, Balance = BalanceAlgorithm.Source });
         using var first = plane.Connect();
-        WaitUntil(() => plane.Plane.Read().Servers.Any(each => each.Sessions == 1), "a session");
+        WaitUntil(() => plane.Plane.ReadCounters().Servers.Any(each => each.Sessions == 1), "a session");
         var hashed = plane.Server("s1").Sessions == 1 ? 0 : 1;
         using var second = plane.Connect();
-        WaitUntil(() => plane.Plane.Read().Servers[hashed].Waiting == 1, "the second to wait for its own server");
+        WaitUntil(() => plane.Plane.ReadCounters().Servers[hashed].Waiting == 1, "the second to wait for its own server");
 
         var rest = Pool(1, listeners) with { Balancing = new() { QueueTimeout = TestTimeout }, Balance = BalanceAlgorithm.Source };
         plane.Plane.ReplacePool(rest with { Servers = rest.Servers.RemoveAt(hashed) });
@@ -169,13 +169,13 @@ public sealed class QueueTests
         plane.Plane.ReplacePool(pool);
         Socket[] clients = [plane.Connect(), plane.Connect(), plane.Connect()];
         Socket[] servers = [Accept(listeners[0]), Accept(listeners[1])];
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 1, "the third to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 1, "the third to wait");
 
         plane.Plane.ReplacePool(pool with { Servers = [pool.Servers[1]], BoundOnly = [pool.Servers[0]] });
         clients[0].Dispose();
         servers[0].Dispose();
         WaitUntil(() => plane.Server("s1").Sessions == 0, "the end of the drain");
-        Assert.Equal(1, plane.Plane.Read().Backends.Single().Waiting);
+        Assert.Equal(1, plane.Plane.ReadCounters().Backends.Single().Waiting);
 
         clients[1].Dispose();
         servers[1].Dispose();
@@ -193,7 +193,7 @@ public sealed class QueueTests
         plane.Plane.ReplacePool(Pool(2, listener) with { Balancing = new() { QueueTimeout = TestTimeout } });
         Socket[] clients = [.. Enumerable.Range(0, 4).Select(_ => plane.Connect())];
         Socket[] servers = [Accept(listener), Accept(listener)];
-        WaitUntil(() => plane.Plane.Read().Backends.Single().Waiting == 2, "two to wait");
+        WaitUntil(() => plane.Plane.ReadCounters().Backends.Single().Waiting == 2, "two to wait");
 
         plane.Plane.ReplacePool(Pool(1, listener) with { Balancing = new() { QueueTimeout = TestTimeout } });
         servers[0].Dispose();
@@ -201,11 +201,11 @@ public sealed class QueueTests
         WaitUntil(() => (ended = clients.FirstOrDefault(client => client.Poll(0, SelectMode.SelectRead))) is not null, "the end of one");
         ended!.Dispose();
         WaitUntil(() => plane.Server("s1").Sessions == 1, "one session less");
-        Assert.Equal(2, plane.Plane.Read().Backends.Single().Waiting);
+        Assert.Equal(2, plane.Plane.ReadCounters().Backends.Single().Waiting);
     }
 
     private static IEnumerable<IPAddress> Addresses => Enumerable.Range(2, 250).Select(i => IPAddress.Parse($"127.0.0.{i}"));
 
     private static PoolServer ServerOf(ServerPool pool, IPAddress client) =>
-        pool.Servers[new MaglevTable([.. pool.Servers.Select(each => (each.Name, each.Weight))])[StableHash.Of(client)]];
+        pool.Servers[new MaglevTable([.. pool.Servers.Select(each => (each.Name, each.Weight))])[StableHash.Compute(client)]];
 }

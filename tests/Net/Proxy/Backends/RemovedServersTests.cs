@@ -14,7 +14,7 @@ public sealed class RemovedServersTests
     {
         using var plane = new DataPlane(loops: 1);
         EventLoop? loop = null;
-        plane.OnEveryLoop((each, _) => loop = each);
+        plane.RunOnEveryLoop((each, _) => loop = each);
         var backend = new SharedBackend("app", [loop!]);
         var stick = new StickTable(new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromHours(1)));
         PlannedServer Use(string name)
@@ -35,7 +35,7 @@ public sealed class RemovedServersTests
         for (var i = 0; i < 1000; i++)
             Use($"s{i}").Load.Release();
 
-        var servers = backend.Read().Servers;
+        var servers = backend.ReadCounters().Servers;
         Assert.InRange(servers.Length, 3, 300);
         Assert.Equal(1, stick.Count(now: 1));
         Assert.Equal(1003, servers.Sum(server => server.Total));

@@ -23,8 +23,8 @@ public sealed class RetryTests
         client.SendText("found");
         server.Expect("found");
 
-        Assert.Equal([1, 1, 1, 0], plane.Plane.Read().Servers.Select(each => each.ConnectErrors));
-        Assert.Equal([1, 1, 1, 0], plane.Plane.Read().Servers.Select(each => each.Redispatches));
+        Assert.Equal([1, 1, 1, 0], plane.Plane.ReadCounters().Servers.Select(each => each.ConnectErrors));
+        Assert.Equal([1, 1, 1, 0], plane.Plane.ReadCounters().Servers.Select(each => each.Redispatches));
     }
 
     [Fact]
@@ -98,8 +98,8 @@ public sealed class RetryTests
         using var client = plane.Connect();
         using var server = Accept(listener);
 
-        Assert.Equal(errors, plane.Plane.Read().Servers.Select(each => each.ConnectErrors));
-        Assert.Equal(moves, plane.Plane.Read().Servers.Select(each => each.Redispatches));
+        Assert.Equal(errors, plane.Plane.ReadCounters().Servers.Select(each => each.ConnectErrors));
+        Assert.Equal(moves, plane.Plane.ReadCounters().Servers.Select(each => each.Redispatches));
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public sealed class RetryTests
 
         client.ExpectReset();
         WaitUntil(() => plane.Www.Refused == 1, "the refusal");
-        Assert.Equal([2, 0], plane.Plane.Read().Servers.Select(each => each.ConnectErrors));
+        Assert.Equal([2, 0], plane.Plane.ReadCounters().Servers.Select(each => each.ConnectErrors));
     }
 
     private static ServerPool UnreachablePool(int retries) =>

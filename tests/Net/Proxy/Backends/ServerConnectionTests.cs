@@ -24,7 +24,7 @@ public sealed class ServerConnectionTests
             client.Expect(Ok);
         }
 
-        ProxyFixture.WaitUntil(() => plane.Plane.Read().Servers[0] is { Total: 3, Sessions: 0 }, "three requests of one server");
+        ProxyFixture.WaitUntil(() => plane.Plane.ReadCounters().Servers[0] is { Total: 3, Sessions: 0 }, "three requests of one server");
         client.Dispose();
         plane.AssertOutcome(SessionOutcome.ClientClosed);
     }

@@ -15,10 +15,10 @@ public sealed class SharedServerTests
         loops[0].RecordConnectionError();
         loops[1].RecordConnectionError();
         loops[1].RecordBadResponse();
-        Assert.True(shared.Read() is { ErrorsInARow: 2, BadAnswersInARow: 1 });
+        Assert.True(shared.ReadCounters() is { ErrorsInARow: 2, BadAnswersInARow: 1 });
 
         loops[2].RecordResponse(status: 200);
 
-        Assert.True(shared.Read() is { ErrorsInARow: 0, BadAnswersInARow: 0 });
+        Assert.True(shared.ReadCounters() is { ErrorsInARow: 0, BadAnswersInARow: 0 });
     }
 }

@@ -34,7 +34,7 @@ internal sealed class WaitingPair : IDisposable
 
     public Socket Second { get; }
 
-    public long Waiting => Plane.Plane.Read().Backends.Single().Waiting;
+    public long Waiting => Plane.Plane.ReadCounters().Backends.Single().Waiting;
 
     public void Dispose()
     {

@@ -148,7 +148,7 @@ public sealed class CompressionTests
         var (bytes, isFirst) = (Encoding.ASCII.GetBytes(part), text.Length == 0);
         text.Append(part);
         if (coding == "br")
-            return compressors.Brotli(bytes, into, isFirst, isLast);
+            return compressors.CompressBrotli(bytes, into, isFirst, isLast);
         fixed (byte* start = bytes)
             return compressors.Deflate(text, start, bytes.Length, into, isFirst, isLast);
     }

@@ -16,17 +16,17 @@ public sealed class AcceptQueueTests
         var endpoint = (IPEndPoint)listener.LocalEndPoint!;
         var frontend = new SharedFrontend("www", 1, new SessionLimit()) { Binds = { [endpoint] = [(int)listener.Handle] } };
         using var first = Connect(endpoint, listener, 1);
-        frontend.Sample();
-        Assert.Equal(0, frontend.Read("www").FullQueues);
+        frontend.SampleRates();
+        Assert.Equal(0, frontend.ReadCounters("www").FullQueues);
 
         using var second = Connect(endpoint, listener, 2);
-        frontend.Sample();
-        frontend.Sample();
-        Assert.Equal((2, 1), (frontend.Read("www").FullQueues, frontend.Read("www").QueueSize));
+        frontend.SampleRates();
+        frontend.SampleRates();
+        Assert.Equal((2, 1), (frontend.ReadCounters("www").FullQueues, frontend.ReadCounters("www").QueueSize));
 
         using var accepted = listener.Accept();
-        frontend.Sample();
-        Assert.Equal(2, frontend.Read("www").FullQueues);
+        frontend.SampleRates();
+        Assert.Equal(2, frontend.ReadCounters("www").FullQueues);
     }
 
     private static Socket Connect(IPEndPoint endpoint, Socket listener, int waiting)

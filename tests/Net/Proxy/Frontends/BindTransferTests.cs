@@ -22,7 +22,8 @@ public sealed class BindTransferTests
         queued.SendText("still there");
         using var server = Accept(listener);
         server.Expect("still there");
-        Assert.Equal([("renamed", true), ("www", false)], plane.Plane.Read().Frontends.Select(each => (each.Frontend, each.IsOpen)));
+        Assert.Equal(
+            [("renamed", true), ("www", false)], plane.Plane.ReadCounters().Frontends.Select(each => (each.Frontend, each.IsOpen)));
     }
 
     [Fact]

@@ -55,7 +55,7 @@ public sealed class ListenSocketsTests
 
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
         Assert.Throws<SocketException>(() => client.Connect(free));
-        Assert.Empty(plane.Read().Frontends);
+        Assert.Empty(plane.ReadCounters().Frontends);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ListenSocketsTests
             client.ExpectReset();
         }
 
-        WaitUntil(() => plane.Read().Frontends.Single().Refused == 2, "both connections");
+        WaitUntil(() => plane.ReadCounters().Frontends.Single().Refused == 2, "both connections");
     }
 
     private static FrontendSettings Frontend(params IPEndPoint[] binds) => new("www", [.. binds], "app", 100, Timeouts);

@@ -98,7 +98,7 @@ public sealed class PendingConnectionTests : IDisposable
     {
         (var plane, _) = Plane(isHttp: false, tls: false);
         Session? first = null, candidate = null;
-        plane.Plane.OnEveryLoop((loop, _) =>
+        plane.Plane.RunOnEveryLoop((loop, _) =>
         {
             var sessions = Enumerable.Range(0, pending).Select(_ => loop.TcpSessions.Rent()).ToList();
             var line = new PendingConnections(new SessionLimit());

@@ -86,5 +86,5 @@ public sealed class PortChangeTests : IDisposable
         Assert.Equal(before + Connections, Accepted(expected));
     }
 
-    private long Accepted(string name) => _plane.Read().Frontends.Single(frontend => frontend.Frontend == name).Total;
+    private long Accepted(string name) => _plane.ReadCounters().Frontends.Single(frontend => frontend.Frontend == name).Total;
 }

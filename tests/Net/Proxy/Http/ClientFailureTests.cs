@@ -64,7 +64,7 @@ public sealed class ClientFailureTests
         using var plane = new HttpProxyFixture();
         var client = plane.Connect();
         client.SendText("GET / HTTP/1.1\r\nHos");
-        WaitUntil(() => plane.Plane.Sessions(new SessionFilter(), 1).Length == 1, "the session");
+        WaitUntil(() => plane.Plane.ListSessions(new SessionFilter(), 1).Length == 1, "the session");
         End(client, abort);
 
         Assert.Matches(
@@ -175,7 +175,7 @@ public sealed class ClientFailureTests
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = limit });
         var client = plane.Connect();
         WaitUntil(
-            () => plane.Plane.Sessions(new SessionFilter(), 1) is [var session] && session.Age > 0.5 * limit,
+            () => plane.Plane.ListSessions(new SessionFilter(), 1) is [var session] && session.Age > 0.5 * limit,
             "a client that is silent for half of its time");
         client.SendText("GET / HTTP/1.1\r\nHos");
 

@@ -36,7 +36,7 @@ public sealed class FloodTests
             1,
             plane.Plane.KillSessions(
                 new SessionFilter(
-                    Id: plane.Plane.Sessions(new SessionFilter(), 10).Single(each => each.Phase == SessionPhase.Response).Id)));
+                    Id: plane.Plane.ListSessions(new SessionFilter(), 10).Single(each => each.Phase == SessionPhase.Response).Id)));
         Assert.False(await flood);
         client.ExpectReset();
         Assert.Contains(" KH-- ", plane.NextLogLine());
@@ -69,7 +69,8 @@ public sealed class FloodTests
         server.Shutdown(SocketShutdown.Send);
         client.Expect(ForwardedRefusal);
         var flood = DedicatedThread.Run(() => client.TrySendBulk("", long.MaxValue));
-        WaitUntil(() => plane.Plane.Sessions(new SessionFilter(), 10).Any(each => each.Phase == SessionPhase.Last), "the client to linger");
+        WaitUntil(
+            () => plane.Plane.ListSessions(new SessionFilter(), 10).Any(each => each.Phase == SessionPhase.Last), "the client to linger");
 
         AssertOthersAreServed(plane);
         Assert.False(await flood);

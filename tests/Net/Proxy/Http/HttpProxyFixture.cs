@@ -57,13 +57,14 @@ internal sealed class HttpProxyFixture : IDisposable
     public ServerCounters S1 => _plane.Server("s1");
 
     /// <summary>The number of sessions in backend and server queues.</summary>
-    public long Waiting => Plane.Read().Backends.Sum(backend => backend.Waiting) + Plane.Read().Servers.Sum(server => server.Waiting);
+    public long Waiting =>
+        Plane.ReadCounters().Backends.Sum(backend => backend.Waiting) + Plane.ReadCounters().Servers.Sum(server => server.Waiting);
 
     /// <summary>Sets whether the node is stopping. Every loop has seen the change when this returns.</summary>
     public void SetStopping(bool isStopping)
     {
         Plane.SetStopping(isStopping);
-        Plane.OnEveryLoop((_, _) => { });
+        Plane.RunOnEveryLoop((_, _) => { });
     }
 
     public Socket Connect() => Keep(_plane.Connect());

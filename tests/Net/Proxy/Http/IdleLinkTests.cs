@@ -12,7 +12,7 @@ public sealed class IdleLinkTests
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { IdleTimeout = 2 * ProxyFixture.TestTimeout });
         (_, var server) = plane.StartRequest();
-        plane.Plane.OnEveryLoop((loop, _) => loop.IdleConnections = int.MaxValue / 2);
+        plane.Plane.RunOnEveryLoop((loop, _) => loop.IdleConnections = int.MaxValue / 2);
 
         server.SendText(HttpProxyFixture.Ok);
 

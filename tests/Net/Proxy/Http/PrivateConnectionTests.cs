@@ -43,7 +43,7 @@ public sealed class PrivateConnectionTests
         client.Expect(Ok);
         client.Dispose();
         own.ExpectReset();
-        ProxyFixture.WaitUntil(() => plane.Plane.Read().Servers[0].Sessions == 0, "no session");
+        ProxyFixture.WaitUntil(() => plane.Plane.ReadCounters().Servers[0].Sessions == 0, "no session");
     }
 
     [Fact]
@@ -148,7 +148,7 @@ public sealed class PrivateConnectionTests
 
         server.Expect("PROXY TCP4 192.0.2.7 198.51.100.1 1111 443\r\n"
             + "GET / HTTP/1.1\r\nHost: a\r\nX-Forwarded-For: 192.0.2.7\r\nX-Forwarded-Proto: http\r\n\r\n");
-        Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.Sessions(new SessionFilter(), 10)).Client.ToString());
+        Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.ListSessions(new SessionFilter(), 10)).Client.ToString());
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public sealed class PrivateConnectionTests
         plane.Plane.ReplacePool(ProxyFixture.Pool(0, plane.Listeners[0]));
         (var client, var former) = plane.StartRequest();
         plane.Plane.ReplacePool(ProxyFixture.Pool(0, plane.Listeners[1]));
-        plane.Plane.OnEveryLoop((_, _) => { });
+        plane.Plane.RunOnEveryLoop((_, _) => { });
         former.SendText(Ok);
         client.Expect(Ok);
 

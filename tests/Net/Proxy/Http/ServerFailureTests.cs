@@ -33,7 +33,7 @@ public sealed class ServerFailureTests
         Assert.Matches(
             @" www app/<NOSRV> \d+/-1/-1/-1/\d+ 503 \d+ - - SC-- 1/1/0/0/0 0/0 ""GET / HTTP/1\.1""$",
             plane.AssertOutcome(SessionOutcome.NoServer, "SC"));
-        Assert.Equal((1, 1), (plane.Plane.Read().Backends[0].Exchanges.NoServer, plane.Www.Answers[4]));
+        Assert.Equal((1, 1), (plane.Plane.ReadCounters().Backends[0].Exchanges.NoServer, plane.Www.Answers[4]));
     }
 
     [Fact]
@@ -182,7 +182,7 @@ public sealed class ServerFailureTests
         using var plane = new HttpProxyFixture(servers: 2, balance: BalanceAlgorithm.Source, maxConnections: 1);
         var first = plane.Connect();
         first.SendText(Get);
-        WaitUntil(() => plane.Plane.Read().Servers.Any(each => each.Sessions == 1), "a session");
+        WaitUntil(() => plane.Plane.ReadCounters().Servers.Any(each => each.Sessions == 1), "a session");
         var hashed = plane.S1.Sessions == 1 ? 0 : 1;
         var second = plane.Connect();
         second.SendText(Get);

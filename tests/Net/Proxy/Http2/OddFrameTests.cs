@@ -139,7 +139,8 @@ public sealed class OddFrameTests
         while (client.Next() is var next && next != "GOAWAY EnhanceYourCalm")
             Assert.NotEqual("end", next);
         ProxyFixture.WaitUntil(() => plane.Www.Offences[(int)abuse] == 1, "the reason is counted");
-        ProxyFixture.WaitUntil(() => plane.Plane.Read().Http2Violations is [{ IsServer: false, Name: "www" }], "the violation is reported");
+        ProxyFixture.WaitUntil(
+            () => plane.Plane.ReadCounters().Http2Violations is [{ IsServer: false, Name: "www" }], "the violation is reported");
         ProxyFixture.WaitUntil(() => plane.Www.Sessions == 0, "the connection ends");
         await flood.WaitAsync(ProxyFixture.TestTimeout);
     }

@@ -275,7 +275,7 @@ public sealed class ServerStreamTests
         client.Expect("HTTP/1.1 502 Bad Gateway\r\n");
         server.Expect("GOAWAY Protocol");
         plane.AssertOutcome(SessionOutcome.ServerReset, "SH");
-        var report = Assert.Single(plane.Plane.Read().Http2Violations);
+        var report = Assert.Single(plane.Plane.ReadCounters().Http2Violations);
         Assert.Equal((true, "app", "server push is not enabled"), (report.IsServer, report.Name, report.Description));
         Assert.Equal(plane.Listeners[0].LocalEndPoint, report.Peer);
     }

@@ -12,7 +12,7 @@ public sealed class KernelBansTests
         var guard = new ClientGuard();
         guard.ApplyLists(new ClientLists([IPNetwork.Parse("10.0.0.0/8")], []));
 
-        var script = KernelBans.ElementsScript(
+        var script = KernelBans.BuildElementsScript(
             [(IPNetwork.Parse("192.0.2.1/32"), 61_000), (IPNetwork.Parse("2001:db8::/64"), 0), (IPNetwork.Parse("10.0.0.1/32"), 61_000)],
             nowUnixMs: 1000,
             guard);
@@ -43,7 +43,7 @@ public sealed class KernelBansTests
         guard.ApplyLists(new ClientLists([network], []));
 
         Assert.Equal((network, end), Assert.Single(changes));
-        Assert.DoesNotContain("timeout", KernelBans.ElementsScript(changes, 0, guard));
+        Assert.DoesNotContain("timeout", KernelBans.BuildElementsScript(changes, 0, guard));
     }
 
     [Fact]

@@ -22,8 +22,8 @@ public sealed class LimitCountersTests
         var counters = New(Rate);
         counters.Add(Client, Start + offset, 3);
 
-        Assert.Equal(3, counters.Total(Client, Start + offset + Period - 1));
-        Assert.Equal(0, counters.Total(Client, Start + offset + Period));
+        Assert.Equal(3, counters.GetClusterTotal(Client, Start + offset + Period - 1));
+        Assert.Equal(0, counters.GetClusterTotal(Client, Start + offset + Period));
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class LimitCountersTests
         {
             var now = Start + 300 + (i * Period / 4);
             counters.Add(Client, now, 1);
-            Assert.Equal(Math.Min(i + 1, 4), counters.Total(Client, now));
+            Assert.Equal(Math.Min(i + 1, 4), counters.GetClusterTotal(Client, now));
         }
     }
 
@@ -47,8 +47,8 @@ public sealed class LimitCountersTests
 
         Merge(there, here.TakeChanges(() => Start), Start);
 
-        Assert.DoesNotContain(clients, client => there.Total(client, Start) != 3);
-        Assert.Equal(0, here.TakeDropped() + there.TakeDropped());
+        Assert.DoesNotContain(clients, client => there.GetClusterTotal(client, Start) != 3);
+        Assert.Equal(0, here.TakeOverflowCount() + there.TakeOverflowCount());
         Assert.Empty(here.TakeChanges(() => Start));
     }
 
@@ -60,7 +60,7 @@ public sealed class LimitCountersTests
 
         Merge(there, here.TakeChanges(() => Start + 11_000), now: 5_555_000);
 
-        Assert.Equal((3, 0), (there.Total(Client, 5_555_000 + 7999), there.Total(Client, 5_555_000 + 8000)));
+        Assert.Equal((3, 0), (there.GetClusterTotal(Client, 5_555_000 + 7999), there.GetClusterTotal(Client, 5_555_000 + 8000)));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class LimitCountersTests
         Merge(there, [.. late, .. early, .. late, .. early], Start);
         Merge(here, there.ReadAll(() => Start), Start);
 
-        Assert.Equal((7, 7), (here.Total(Client, Start), there.Total(Client, Start)));
+        Assert.Equal((7, 7), (here.GetClusterTotal(Client, Start), there.GetClusterTotal(Client, Start)));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class LimitCountersTests
         Merge(restarted, peer.ReadAll(() => Start), Start);
         Merge(peer, restarted.TakeChanges(() => Start), Start);
 
-        Assert.Equal((4, 4), (restarted.Total(Client, Start), peer.Total(Client, Start)));
+        Assert.Equal((4, 4), (restarted.GetClusterTotal(Client, Start), peer.GetClusterTotal(Client, Start)));
     }
 
     [Fact]
@@ -107,7 +107,8 @@ public sealed class LimitCountersTests
 
         Merge(smallPeer, large.TakeChanges(() => Start), Start);
 
-        Assert.All([small, smallPeer], counters => Assert.Equal((9, true), (counters.Total(Client, Start), counters.TakeDropped() > 800)));
+        Assert.All([small, smallPeer], counters =>
+            Assert.Equal((9, true), (counters.GetClusterTotal(Client, Start), counters.TakeOverflowCount() > 800)));
     }
 
     [Fact]
@@ -121,27 +122,27 @@ public sealed class LimitCountersTests
             Merge(there, here.TakeChanges(() => now), now);
         }
 
-        Assert.Equal(0, here.TakeDropped() + there.TakeDropped());
+        Assert.Equal(0, here.TakeOverflowCount() + there.TakeOverflowCount());
     }
 
     [Fact]
     public void Open_connections_count_on_a_peer_until_they_close()
     {
         var (here, there) = (New(Open), New(Open));
-        Assert.True(here.TryEnter(Client));
+        Assert.True(here.TryAddConnection(Client));
         var first = here.TakeChanges(() => Start).ToList();
         Merge(there, first, Start);
         var now = Start;
         for (; now < Start + (5 * LimitCounters.Lease); now += 250)
         {
-            Assert.Equal(1, there.Total(Client, now));
+            Assert.Equal(1, there.GetClusterTotal(Client, now));
             Merge(there, here.TakeChanges(() => now), now);
         }
 
-        here.Leave(Client);
+        here.RemoveConnection(Client);
         Merge(there, [.. here.TakeChanges(() => now), .. first], now);
 
-        Assert.Equal(0, there.Total(Client, now));
+        Assert.Equal(0, there.GetClusterTotal(Client, now));
         Assert.Empty(here.TakeChanges(() => now + Period));
     }
 
@@ -149,11 +150,11 @@ public sealed class LimitCountersTests
     public void Connection_counts_of_a_dead_node_expire_and_are_not_replicated_further()
     {
         var (dead, peer) = (New(Open), New(Open));
-        Assert.True(dead.TryEnter(Client));
+        Assert.True(dead.TryAddConnection(Client));
         Merge(peer, dead.TakeChanges(() => Start), Start);
 
         Assert.Empty(peer.ReadAll(() => Start));
-        Assert.Equal((1, 0), (peer.Total(Client, Start), peer.Total(Client, Start + LimitCounters.Lease)));
+        Assert.Equal((1, 0), (peer.GetClusterTotal(Client, Start), peer.GetClusterTotal(Client, Start + LimitCounters.Lease)));
     }
 
     [Fact]
@@ -194,7 +195,7 @@ public sealed class LimitCountersTests
             for (var end = next + 1000; next < end; next++)
             {
                 here.Add(next, Start, 1);
-                _ = here.Total(next, Start) + here.Total(Client, Start);
+                _ = here.GetClusterTotal(next, Start) + here.GetClusterTotal(Client, Start);
             }
         });
     }

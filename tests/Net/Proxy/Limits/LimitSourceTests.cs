@@ -19,7 +19,7 @@ public sealed class LimitSourceTests
     public void Translated_ipv4_clients_are_not_grouped_by_their_ipv6_prefix(string client, int length4, string network)
     {
         var key = new LimitKey(StickKey.Source) { Length4 = length4 };
-        var source = LimitSource.Of(IPAddress.Parse(client).GetAddressBytes(), key);
-        Assert.Equal(network, Networks.TextOf(Networks.Of(source.Number, key.Length4, key.Length6)));
+        var source = LimitSource.FromAddress(IPAddress.Parse(client).GetAddressBytes(), key);
+        Assert.Equal(network, Networks.Format(Networks.FromUInt128(source.Number, key.Length4, key.Length6)));
     }
 }

@@ -29,7 +29,7 @@ public sealed class LimitTests
 
         third.ExpectReset();
         WaitUntil(() => plane.Www.Denied == 1, "the count");
-        Assert.Equal(1, plane.Plane.Guard.Read().Single().Refused);
+        Assert.Equal(1, plane.Plane.Guard.ReadLimits().Single().Refused);
     }
 
     [Fact]
@@ -45,11 +45,11 @@ public sealed class LimitTests
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.OpenConnections, 2, default, Reject));
         plane.Plane.Guard.RetainFrontends([plane.Frontend.Name]);
-        Assert.Single(plane.Plane.Guard.Read());
+        Assert.Single(plane.Plane.Guard.ReadLimits());
 
         plane.Plane.Guard.RetainFrontends([]);
 
-        Assert.Empty(plane.Plane.Guard.Read());
+        Assert.Empty(plane.Plane.Guard.ReadLimits());
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class LimitTests
             WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMinutes(1))));
         var client = plane.Connect();
         client.SendText(HttpProxyFixture.Get);
-        WaitUntil(() => plane.Plane.Guard.Read().Single().Refused == 1, "the refusal");
+        WaitUntil(() => plane.Plane.Guard.ReadLimits().Single().Refused == 1, "the refusal");
 
         client.Dispose();
 
@@ -218,7 +218,7 @@ public sealed class LimitTests
         var hit = Assert.Single(plane.Plane.Guard.TakeHits(10));
         Assert.Equal(
             ("www", "l", IPNetwork.Parse("127.0.0.1/32"), "127.0.0.1"), (hit.Frontend, hit.Limit.Name, hit.Network!.Value, hit.Source));
-        Assert.Equal(4, plane.Plane.Guard.Read().Single().Refused);
+        Assert.Equal(4, plane.Plane.Guard.ReadLimits().Single().Refused);
     }
 
     [Fact]

@@ -30,11 +30,11 @@ public sealed class HttpLogTests
             plane.NextLogLine());
         Assert.Matches(@" www app/s1 \d+/0/0/\d+/\d+ 404 45 - - ---- 1/1/0/0/0 0/0 ""HEAD /x\?y HTTP/1\.1""$", plane.NextLogLine());
         Assert.Equal((2, 1, 1), (plane.Www.Requests, plane.Www.Answers[1], plane.Www.Answers[3]));
-        var s1 = plane.Plane.Read().Servers[0];
+        var s1 = plane.Plane.ReadCounters().Servers[0];
         Assert.Equal(
             (2, 1, 1, 1, 1),
             (s1.Exchanges.Requests, s1.Exchanges.Answers[1], s1.Exchanges.Answers[3], s1.Exchanges.Connects, s1.Exchanges.Reuses));
-        Assert.Equal<long>([0, 1, 0, 1, 0, 0], plane.Plane.Read().Backends[0].Exchanges.Answers);
+        Assert.Equal<long>([0, 1, 0, 1, 0, 0], plane.Plane.ReadCounters().Backends[0].Exchanges.Answers);
     }
 
     [Fact]
@@ -131,11 +131,11 @@ public sealed class HttpLogTests
         for (var i = 1; i <= 4; i++)
             ExchangeCounter.AddTimes(cell, 0, -1, 0, i, 10 * i);
 
-        var read = ExchangeCounters.Of([cell], 0);
+        var read = ExchangeCounters.FromCells([cell], 0);
         Assert.Equal<(long, long)>([(0, 0), (0, 0), (3, 4), (25, 40)], read.Times);
         for (var i = 0; i < 5000; i++)
             ExchangeCounter.AddTimes(cell, 0, 0, 0, 0, 7);
-        Assert.Equal(7, ExchangeCounters.Of([cell], 0).Times[3].Average);
+        Assert.Equal(7, ExchangeCounters.FromCells([cell], 0).Times[3].Average);
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class HttpLogTests
         ExchangeCounter.AddTimes(cell, 0, 1, 1, 1, 100);
         ExchangeCounter.AddTimes(cell, 0, 1, 1, -1, 100);       // no response
 
-        var read = ExchangeCounters.Of([cell], 0);
+        var read = ExchangeCounters.FromCells([cell], 0);
         Assert.Equal<long>([1, 1, 3, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2], read.Latencies);
         Assert.Equal(1_032_780, read.LatencyTotal);
     }

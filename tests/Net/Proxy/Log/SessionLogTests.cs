@@ -71,7 +71,7 @@ public sealed class SessionLogTests
         try
         {
             Assert.Equal(requests, client.ReceiveToEnd().Split("HTTP/1.1 200 ").Length - 1);
-            Assert.InRange(plane.Read().LostLogLines, 1, requests);
+            Assert.InRange(plane.ReadCounters().LostLogLines, 1, requests);
         }
         finally
         {

@@ -183,7 +183,7 @@ public sealed class TerminationTests
     {
         using var pair = new WaitingPair(logs: 1);
         var plane = pair.Plane.Plane;
-        var waiting = plane.Sessions(new SessionFilter(), 10).Single(each => each.Phase == SessionPhase.Queue).Id;
+        var waiting = plane.ListSessions(new SessionFilter(), 10).Single(each => each.Phase == SessionPhase.Queue).Id;
         Assert.Equal(1, plane.KillSessions(new SessionFilter(Id: waiting)));
 
         Assert.Contains(" KQ ", pair.Plane.NextLogLine());

@@ -64,7 +64,7 @@ public sealed class CapturePatternTests
         for (var group = 0; expected.Success && group < 10; group++)
         {
             Assert.True(
-                expected.Groups[group].Value == Encoding.Latin1.GetString(found.Group(bytes, group)),
+                expected.Groups[group].Value == Encoding.Latin1.GetString(found.GetGroup(bytes, group)),
                 $"{pattern} in {text}: group {group}");
         }
     }

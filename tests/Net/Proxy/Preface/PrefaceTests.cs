@@ -52,7 +52,7 @@ public sealed class PrefaceTests
         using var server = Accept(listener);
 
         server.Expect("PROXY TCP4 192.0.2.7 198.51.100.1 1111 443\r\nhello");
-        Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.Sessions(new SessionFilter(), 10)).Client.ToString());
+        Assert.Equal("192.0.2.7:1111", Assert.Single(plane.Plane.ListSessions(new SessionFilter(), 10)).Client.ToString());
     }
 
     [Fact]
@@ -215,7 +215,7 @@ public sealed class PrefaceTests
 
         client.SendText("six");
         server.Expect("six");
-        Assert.Equal(client.LocalEndPoint, Assert.Single(plane.Plane.Sessions(new SessionFilter(), 10)).Client);
+        Assert.Equal(client.LocalEndPoint, Assert.Single(plane.Plane.ListSessions(new SessionFilter(), 10)).Client);
     }
 
     /// <param name="timeout">How long to wait for a server name; null for <see cref="TestTimeout"/>.</param>

@@ -236,7 +236,7 @@ public sealed class HttpRuleTests
         client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
         client.Expect("HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n\r\n");
         plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, []));
-        plane.Plane.OnEveryLoop((_, _) => { });
+        plane.Plane.RunOnEveryLoop((_, _) => { });
         client.SendText("GET /alive HTTP/1.1\r\nHost: a\r\n\r\n");
         Assert.StartsWith("HTTP/1.1 503 ", client.ReceiveToEnd());
     }
@@ -320,7 +320,7 @@ public sealed class HttpRuleTests
         }
 
         Assert.Equal(same, ServerFor(first) == ServerFor(second));
-        Assert.Equal(entries, plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries.Count);
+        Assert.Equal(entries, plane.Plane.ReadStickEntries("app", StickCursor.Start, 100).Entries.Count);
     }
 
     [Fact]
@@ -333,7 +333,7 @@ public sealed class HttpRuleTests
         server.Expect("GET / HTTP/1.1\r\nHost: admin\r\n\r\n");
         server.SendText(Ok);
         client.Expect(Ok);
-        Assert.Equal("admin", Assert.Single(plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries).Key);
+        Assert.Equal("admin", Assert.Single(plane.Plane.ReadStickEntries("app", StickCursor.Start, 100).Entries).Key);
     }
 
     [Theory]

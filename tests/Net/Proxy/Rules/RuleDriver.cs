@@ -32,7 +32,7 @@ public sealed class RuleDriver : IDisposable
 
     /// <param name="headers">Header lines, separated by <c>|</c>.</param>
     internal bool Matches(HttpCondition condition, string target = "/", string headers = "Host: h", bool normalizes = true) =>
-        CompiledCondition.Of(condition, _loop).Evaluate(View(target, headers, normalizes, null));
+        CompiledCondition.Compile(condition, _loop).Evaluate(View(target, headers, normalizes, null));
 
     internal string Expand(string template, string target, string headers)
     {

@@ -165,7 +165,7 @@ public sealed class UriMatchingTests : IDisposable
             }
 
             var allocated = 0L;
-            plane.Plane.OnEveryLoop((_, _) => allocated = GC.GetAllocatedBytesForCurrentThread());
+            plane.Plane.RunOnEveryLoop((_, _) => allocated = GC.GetAllocatedBytesForCurrentThread());
             return allocated;
         }
 

@@ -27,7 +27,7 @@ public sealed class RateMeterTests
 
         WaitUntil(() => plane.Www.MostRate == 1, "the frontend's rate");
         WaitUntil(
-            () => plane.Server("s1").MostRate == 1 && plane.Plane.Read().Backends.Single().MostRate == 1,
+            () => plane.Server("s1").MostRate == 1 && plane.Plane.ReadCounters().Backends.Single().MostRate == 1,
             "the server's and the backend's rate");
     }
 }

@@ -19,16 +19,16 @@ public sealed class StickTests
         plane.Plane.ReplacePool(pool);
 
         ConnectInTurn(plane, 6);
-        var first = Assert.Single(plane.Plane.Read().Servers, server => server.Total > 0);
+        var first = Assert.Single(plane.Plane.ReadCounters().Servers, server => server.Total > 0);
         Assert.Equal(6, first.Total);
 
         plane.Plane.ReplacePool(pool with { Servers = [.. pool.Servers.Where(server => server.Name != first.Server)] });
         ConnectInTurn(plane, 3);
-        Assert.Equal([0, 3, 6], plane.Plane.Read().Servers.Select(server => server.Total).Order());
+        Assert.Equal([0, 3, 6], plane.Plane.ReadCounters().Servers.Select(server => server.Total).Order());
 
         plane.Plane.ReplacePool(pool);
         ConnectInTurn(plane, 3);
-        Assert.Equal([0, 6, 6], plane.Plane.Read().Servers.Select(server => server.Total).Order());
+        Assert.Equal([0, 6, 6], plane.Plane.ReadCounters().Servers.Select(server => server.Total).Order());
     }
 
     [Fact]
@@ -54,13 +54,13 @@ public sealed class StickTests
         Socket[] listeners = [plane.Listen(), plane.Listen()];
         var pool = Pool(0, listeners) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
-        plane.Plane.MergeStick([new StickEntry("app", "127.0.0.1", "s1", StickTable.UnixNow)]);
+        plane.Plane.MergeStickEntries([new StickEntry("app", "127.0.0.1", "s1", StickTable.UnixNow)]);
         listeners[0].Dispose();
 
         using var client = plane.Connect();
         using var server = Accept(listeners[1]);
 
-        WaitUntil(() => plane.Plane.ReadStick("app", StickCursor.Start, 100).Entries.Single().Server == "s2", "the entry");
+        WaitUntil(() => plane.Plane.ReadStickEntries("app", StickCursor.Start, 100).Entries.Single().Server == "s2", "the entry");
         Assert.Equal("s2", Assert.Single(plane.Plane.TakeStickChanges(100)).Server);
     }
 
@@ -70,10 +70,10 @@ public sealed class StickTests
         using var plane = new ProxyFixture(loops: 1);
         Socket[] listeners = [plane.Listen(), plane.Listen()];
         var entry = new StickEntry("app", "127.0.0.1", "s2", StickTable.UnixNow);
-        Assert.Equal(entry, Assert.Single(plane.Plane.MergeStick([entry])));
+        Assert.Equal(entry, Assert.Single(plane.Plane.MergeStickEntries([entry])));
 
         plane.Plane.ReplacePool(Pool(0, listeners) with { Balancing = new() { Stick = Hour } });
-        Assert.Empty(plane.Plane.MergeStick([entry]));
+        Assert.Empty(plane.Plane.MergeStickEntries([entry]));
 
         for (var i = 0; i < 3; i++)
         {
@@ -82,7 +82,7 @@ public sealed class StickTests
         }
 
         Assert.Empty(plane.Plane.TakeStickChanges(100));
-        Assert.Equal([entry], plane.Plane.ReadStick(null, StickCursor.Start, 100).Entries);
+        Assert.Equal([entry], plane.Plane.ReadStickEntries(null, StickCursor.Start, 100).Entries);
     }
 
     [Fact]
@@ -91,14 +91,14 @@ public sealed class StickTests
         using var plane = new ProxyFixture(loops: 1);
         var pool = Pool(0, plane.Listen()) with { Balancing = new() { Stick = Hour } };
         plane.Plane.ReplacePool(pool);
-        plane.Plane.MergeStick([new StickEntry("app", "192.0.2.1", "s1", StickTable.UnixNow)]);
+        plane.Plane.MergeStickEntries([new StickEntry("app", "192.0.2.1", "s1", StickTable.UnixNow)]);
 
         plane.Plane.ReplacePool(pool with { Balancing = new() { Stick = Hour with { Size = 5000 } } });
-        Assert.Equal((5000, 1), (plane.Plane.StickTables().Single().Settings.Size, plane.Plane.StickTables().Single().Used));
+        Assert.Equal((5000, 1), (plane.Plane.ListStickTables().Single().Settings.Size, plane.Plane.ListStickTables().Single().Used));
         plane.Plane.ReplacePool(pool with { Balancing = new() { Stick = Hour with { On = StickKey.Cookie, Name = "ID" } } });
-        Assert.Equal(0, Assert.Single(plane.Plane.StickTables()).Used);
+        Assert.Equal(0, Assert.Single(plane.Plane.ListStickTables()).Used);
         plane.Plane.ReplacePool(pool with { Balancing = new() { Stick = null } });
-        Assert.Empty(plane.Plane.StickTables());
+        Assert.Empty(plane.Plane.ListStickTables());
     }
 
     [Fact]
@@ -113,12 +113,12 @@ public sealed class StickTests
             .. Enumerable.Range(0, 300)
                 .Select(i => new StickEntry(new[] { "app", "mail", "shop" }[i % 3], $"10.0.{i / 100}.{i % 100}", "s1", StickTable.UnixNow)),
         ];
-        plane.Plane.MergeStick(entries);
+        plane.Plane.MergeStickEntries(entries);
 
         var read = new List<StickEntry>();
         for (var cursor = StickCursor.Start; cursor is not null;)
         {
-            var page = plane.Plane.ReadStick(null, cursor, 20);
+            var page = plane.Plane.ReadStickEntries(null, cursor, 20);
             Assert.InRange(page.Entries.Count, 0, 20);
             read.AddRange(page.Entries);
             cursor = page.Next;
@@ -126,16 +126,16 @@ public sealed class StickTests
 
         Assert.Equal(entries.Length, read.Count);
         Assert.Equal(entries.ToHashSet(), [.. read]);
-        Assert.Equal(100, plane.Plane.ReadStick("mail", StickCursor.Start, 1000).Entries.Count);
+        Assert.Equal(100, plane.Plane.ReadStickEntries("mail", StickCursor.Start, 1000).Entries.Count);
     }
 
     private static void ConnectInTurn(ProxyFixture plane, int sessions)
     {
-        var before = plane.Plane.Read().Servers.Sum(server => server.Total);
+        var before = plane.Plane.ReadCounters().Servers.Sum(server => server.Total);
         for (var i = 1; i <= sessions; i++)
         {
             using var client = plane.Connect();
-            WaitUntil(() => plane.Plane.Read().Servers.Sum(server => server.Total) == before + i, "the session");
+            WaitUntil(() => plane.Plane.ReadCounters().Servers.Sum(server => server.Total) == before + i, "the session");
         }
     }
 }

@@ -171,7 +171,7 @@ public sealed class ClientAuthTests : IDisposable
         plane.Plane.OpenFrontend(
             plane.Frontend with { ServerNames = [new("www.test", "public")], InspectTimeout = TimeSpan.FromMilliseconds(10) });
         using var client = new SslStream(new NetworkStream(plane.Connect(), ownsSocket: true), false, (_, _, _, _) => true);
-        ProxyFixture.WaitUntil(() => plane.Plane.Sessions(new(), 1) is [{ Age.TotalMilliseconds: > 200 }], "the end of the inspection");
+        ProxyFixture.WaitUntil(() => plane.Plane.ListSessions(new(), 1) is [{ Age.TotalMilliseconds: > 200 }], "the end of the inspection");
 
         _ = Record.Exception(() => client.AuthenticateAsClient("www.test"));
         ProxyFixture.WaitUntil(() => plane.OutcomeCount(SessionOutcome.HandshakeFailed) == 1, "the refusal");
@@ -192,7 +192,7 @@ public sealed class ClientAuthTests : IDisposable
                 Http = new HttpPoolSettings { ServerClose = true },
                 Tls = new TlsServerSettings("localhost", true, _authority.CaFile) { CrlFile = crlFile, CaFingerprint = fingerprint },
             });
-            plane.Plane.OnEveryLoop((_, _) => { });
+            plane.Plane.RunOnEveryLoop((_, _) => { });
             using var client = plane.Connect();
             client.SendText("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
             client.Expect(expected);

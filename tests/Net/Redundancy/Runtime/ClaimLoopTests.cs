@@ -114,7 +114,7 @@ public sealed class ClaimLoopTests : IDisposable
         Span<byte> frame = stackalloc byte[NeighbourAdvert.FrameSize];
         var length = address.IsV6 ? NeighbourAdvert.WriteUnsolicited(frame, mac, address, router: false)
             : ArpFrame.WriteGratuitous(frame, ArpFrame.Request, mac, address.V4);
-        _test.Link.Accept(frame[..length]);
+        _test.Link.EnqueueFrame(frame[..length]);
         _test.Loop.ProcessPending();
     }
 

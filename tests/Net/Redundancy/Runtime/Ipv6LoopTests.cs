@@ -95,5 +95,5 @@ public sealed class Ipv6LoopTests : IDisposable
         Assert.Equal(["OwnFrame"], _test.Drops.Read().Keys);
     }
 
-    private VipState State() => _test.Link.Find(51, v6: true)?.State.State ?? VipState.Initialize;
+    private VipState State() => _test.Link.FindMachine(51, v6: true)?.State.State ?? VipState.Initialize;
 }

@@ -40,13 +40,13 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
             node => Ended.Add(node[0]),
             Wire);
         Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this };
-        Loop.Add(Link);
+        Loop.AddLink(Link);
         Vips.Subscribe(new Subscription(Transitions.Enqueue));
     }
 
     public RedundancyLoop Loop { get; }
 
-    public WireMonitor Wire { get; } = new(TimeProvider.System);
+    public SegmentMonitor Wire { get; } = new(TimeProvider.System);
 
     /// <summary>Nodes whose process was reported as ended.</summary>
     public List<IPAddress> Ended { get; } = [];
@@ -139,10 +139,10 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     public void ReceiveAdvert(byte priority, byte id = 51, WireAddress? source = null, int interval = 20, byte[]? addresses = null)
     {
         var from = source ?? Peer;
-        addresses ??= Link.Find(id, from.IsV6)?.AddressBytes ?? new byte[from.Size];
+        addresses ??= Link.FindMachine(id, from.IsV6)?.AddressBytes ?? new byte[from.Size];
         Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(from, addresses.Length / from.Size)];
         VrrpAdvert.Write(frame, AdvertPath.ToGroup(default, from), id, priority, interval, addresses, VrrpChecksum.PseudoHeader);
-        Link.Accept(frame);
+        Link.EnqueueFrame(frame);
         Loop.ProcessPending();
     }
 
@@ -158,7 +158,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     {
         Span<byte> frame = stackalloc byte[CarpAdvert.FrameSize];
         CarpAdvert.Write(frame, AdvertPath.ToGroup(default, Peer), 51, advBase, advSkew, 7, new CarpKey(password, 51, [0x0a4d0065]));
-        Link.Accept(frame);
+        Link.EnqueueFrame(frame);
         Loop.ProcessPending();
     }
 

@@ -18,7 +18,7 @@ public sealed class LostAddressTests : IDisposable
     public void Vip_is_released_while_its_interface_has_no_IPv4_address_of_its_own()
     {
         BecomeMaster();
-        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Removed = _test.Link.SourceOf(v6: false) });
+        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Removed = _test.Link.SelectSource(v6: false) });
         Assert.Same(_test.Link, Assert.Single(_test.V4CheckRequests));
         Assert.Equal(VipState.Master, _test.StateOf(51));
         _test.Loop.Links.OnV4Lost(_test.Link);

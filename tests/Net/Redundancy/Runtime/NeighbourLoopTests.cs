@@ -106,7 +106,7 @@ public sealed class NeighbourLoopTests : IDisposable
             frame[EthernetHeader.Size + 7] = (byte)ArpFrame.Reply;
         }
 
-        _test.Link.Accept(frame.AsSpan(0, length));
+        _test.Link.EnqueueFrame(frame.AsSpan(0, length));
         _test.Loop.ProcessPending();
     }
 

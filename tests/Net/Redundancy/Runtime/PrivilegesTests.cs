@@ -6,7 +6,8 @@ namespace HaActors.Net.Tests.Redundancy.Runtime;
 public sealed class PrivilegesTests
 {
     [Fact]
-    public void Check_passes_with_CAP_NET_ADMIN_and_CAP_NET_RAW() => Privileges.Demand(["Name:\tx", "CapEff:\t0000000000003000"]);
+    public void Check_passes_with_CAP_NET_ADMIN_and_CAP_NET_RAW() =>
+        Privileges.EnsureCapabilities(["Name:\tx", "CapEff:\t0000000000003000"]);
 
     [Theory]
     [InlineData("0000000000000000", "CAP_NET_ADMIN")]
@@ -14,7 +15,7 @@ public sealed class PrivilegesTests
     [InlineData("0000000000001000", "CAP_NET_RAW")]
     public void Missing_capability_is_named_in_one_sentence(string held, string name)
     {
-        var failure = Assert.Throws<LinkException>(() => Privileges.Demand([$"CapEff:\t{held}"]));
+        var failure = Assert.Throws<LinkException>(() => Privileges.EnsureCapabilities([$"CapEff:\t{held}"]));
         Assert.Contains(name, failure.Message, StringComparison.Ordinal);
         Assert.EndsWith(".", failure.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', failure.Message);

@@ -253,7 +253,7 @@ public sealed class RedundancyLoopTests : IDisposable
     {
         BecomeMaster();
         _test.ReceiveAdvert(200, id: 52);
-        _test.ReceiveAdvert(200, source: _test.Link.SourceOf(v6: false));
+        _test.ReceiveAdvert(200, source: _test.Link.SelectSource(v6: false));
         Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(0, _test.Loop.Receiver.Received);
         Assert.Equal(2, _test.FlushReports().Count);

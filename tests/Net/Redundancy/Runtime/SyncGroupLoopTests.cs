@@ -84,7 +84,8 @@ public sealed class SyncGroupLoopTests : IDisposable
         _test.RunUntil(() =>
         {
             var frame = new byte[Heartbeat.MaxFrameLength];
-            var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.IdOf("test"), 7, [0x0a4d000c]);
+            var length =
+                Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.HashClusterName("test"), 7, [0x0a4d000c]);
             Heartbeat.Update(frame, ++sequence, 0, Heartbeat.Group);
             _test.IncomingHeartbeats.Enqueue(frame[..length]);
             _test.Loop.ProcessPending();

@@ -26,5 +26,5 @@ public sealed class TimerDueTests
         Assert.Equal(12_345 + Ticks.PerSecond, DueOf(RedundancyTimer.MasterDown, Second, 12_345));
 
     private static long DueOf(RedundancyTimer timer, long delay, long now) =>
-        VipStepper.DueOf(new RedundancyEffect(RedundancyEffectKind.StartTimer, Timer: timer, Delay: delay), now);
+        VipStepper.ComputeDueTime(new RedundancyEffect(RedundancyEffectKind.StartTimer, Timer: timer, Delay: delay), now);
 }

@@ -48,7 +48,7 @@ public sealed class VirtualMacLoopTests : IDisposable
         Assert.Equal(_test.Link.Mac, SourceOf(Assert.Single(_test.Frames)));
         Assert.Equal([machine], _test.LinksLowered);
         _test.Frames.Clear();
-        _test.Vips.Suspect("web");
+        _test.Vips.SuspectOwner("web");
         Assert.Equal(_test.Link.Mac, SourceOf(Assert.Single(_test.Frames)));
     }
 
@@ -75,12 +75,12 @@ public sealed class VirtualMacLoopTests : IDisposable
     public void Looped_back_frames_are_filtered_and_peer_frames_are_received()
     {
         var machine = BecomeMaster();
-        _test.Link.Accept(_test.LastAdvert);
-        _test.Link.Accept(_test.LastAnnouncement);
+        _test.Link.EnqueueFrame(_test.LastAdvert);
+        _test.Link.EnqueueFrame(_test.LastAnnouncement);
         Assert.Equal(0, _test.Link.Frames.Count);
         Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(PeerAddress, 1)];
         VrrpAdvert.Write(frame, AdvertPath.ToGroup(Virtual, PeerAddress), 51, 200, 1, [10, 77, 0, 101], VrrpChecksum.PseudoHeader);
-        _test.Link.Accept(frame);
+        _test.Link.EnqueueFrame(frame);
         _test.Loop.ProcessPending();
         Assert.Equal(VipState.Backup, machine.State.State);
         Assert.Empty(_test.Drops.Read());
@@ -100,7 +100,7 @@ public sealed class VirtualMacLoopTests : IDisposable
             var reply = new byte[ArpFrame.FrameSize];
             ArpFrame.WriteRequest(reply, neighbour, 0x0a4d0001, to, 0x0a4d0065);
             reply[21] = (byte)ArpFrame.Reply;      // RFC 826: operation
-            _test.Link.Accept(reply);
+            _test.Link.EnqueueFrame(reply);
             _test.Loop.ProcessPending();
             Assert.Equal(left, machine.Unanswered);
         }

@@ -105,7 +105,7 @@ public sealed class ChunkFilterTests
             var room = new byte[ChunkFilter.Headroom + readSize];
             var count = Math.Min(readSize, bytes.Length - at);
             bytes.AsSpan(at, count).CopyTo(room.AsSpan(ChunkFilter.Headroom));
-            at += filter.Run(room, ChunkFilter.Headroom, count, out var start, out var length);
+            at += filter.Process(room, ChunkFilter.Headroom, count, out var start, out var length);
             passed.Append(Encoding.Latin1.GetString(room, start, length));
         }
 

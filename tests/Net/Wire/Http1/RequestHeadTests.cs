@@ -21,7 +21,7 @@ public sealed class RequestHeadTests
         Assert.Equal("?q=1", Text(head.Query(bytes)));
         Assert.True(head.TryGetValue(bytes, "host"u8, out var host));
         Assert.Equal("a.example:8080", Text(host));
-        Assert.Equal("*/*", Text(head.Value(bytes, head.Fields[1])));
+        Assert.Equal("*/*", Text(head.GetValue(bytes, head.Fields[1])));
         Assert.True(head.KeepsAlive);
         Assert.Equal(BodyKind.None, head.Body);
     }

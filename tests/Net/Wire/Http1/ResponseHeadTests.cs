@@ -53,7 +53,7 @@ public sealed class ResponseHeadTests
 
         Assert.Equal(HeadError.None, head.Parse(bytes, isHeadResponse: false));
 
-        Assert.Equal("1  \t 2   " + " 3", Encoding.Latin1.GetString(head.Value(bytes, head.Fields[0])));
+        Assert.Equal("1  \t 2   " + " 3", Encoding.Latin1.GetString(head.GetValue(bytes, head.Fields[0])));
         Assert.Equal(2, head.Fields.Length);
     }
 

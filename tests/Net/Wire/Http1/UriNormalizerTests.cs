@@ -34,7 +34,7 @@ public sealed class UriNormalizerTests
     public void Host_is_lower_case_without_a_trailing_dot(string host, string withPort, string name)
     {
         var buffer = new byte[host.Length];
-        var length = UriNormalizer.Host(Encoding.ASCII.GetBytes(host), buffer, out var nameLength);
+        var length = UriNormalizer.NormalizeHost(Encoding.ASCII.GetBytes(host), buffer, out var nameLength);
         Assert.Equal((withPort, name), (Encoding.ASCII.GetString(buffer, 0, length), Encoding.ASCII.GetString(buffer, 0, nameLength)));
     }
 
@@ -51,14 +51,14 @@ public sealed class UriNormalizerTests
             var path = "/" + string.Concat(random.GetItems(parts, random.Next(10)));
             var (once, _) = Normalize(path);
             Assert.Equal((once, false), Normalize(once));
-            Assert.True(once == path || UriNormalizer.MayChange(Encoding.ASCII.GetBytes(path), default), path);
+            Assert.True(once == path || UriNormalizer.MayNeedNormalizing(Encoding.ASCII.GetBytes(path), default), path);
         }
     }
 
     private static (string Path, bool HasDotSegments) Normalize(string path)
     {
         var buffer = new byte[path.Length];
-        var length = UriNormalizer.Path(Encoding.ASCII.GetBytes(path), buffer, out var hasDotSegments);
+        var length = UriNormalizer.NormalizePath(Encoding.ASCII.GetBytes(path), buffer, out var hasDotSegments);
         return (Encoding.ASCII.GetString(buffer, 0, length), hasDotSegments);
     }
 }

@@ -49,55 +49,59 @@ internal static class HaproxyMetrics
         .. "1xx 2xx 3xx 4xx 5xx other".Split(' ').Select(code => (HaproxyColumns.IndexOf($"hrsp_{code}"), new LabelSet(("code", code)))),
     ];
 
-    public static PrometheusText Add(PrometheusText text, ImmutableArray<Line> lines)
+    public static PrometheusText AddMetrics(PrometheusText text, ImmutableArray<Line> lines)
     {
-        var byType = lines.ToLookup(line => line.Of("type"), line => new Row(line, LabelsOf(line), StateOf(line)));
+        var byType = lines.ToLookup(line => line.GetValue("type"), line => new LabeledLine(line, LabelsOf(line), StateOf(line)));
         foreach (var (type, owner) in new[] { ("0", "frontend"), ("1", "backend"), ("2", "server") })
         {
             var own = byType[type].ToArray();
             foreach (var (metric, column, unit) in Metrics.Where(each => owner == "backend" || each.Column is not ("act" or "bck")))
-                Add(text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", ColumnSamples(own, column, unit));
+            {
+                AddMetric(
+                    text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", GetColumnSamples(own, column, unit));
+            }
 
             // A frontend has only the states up and down. Servers and their checks have more states.
-            text.Gauge(
+            text.AddGauge(
                 $"haproxy_{owner}_status",
                 "1 for the current state.",
                 own.SelectMany(
                     _ => owner == "server" ? States : States[..2],
                     (row, state) => new Sample(row.State == state.Name ? 1 : 0, row.Labels, state.Label)));
-            text.Counter(
+            text.AddCounter(
                 $"haproxy_{owner}_http_responses_total",
                 "HTTP responses by status class.",
-                own.Where(row => row.Line.Of("hrsp_1xx").Length > 0)
-                    .SelectMany(_ => Classes, (row, code) => new Sample(Number(row.Line[code.Column]), row.Labels, code.Label)));
+                own.Where(row => row.Line.GetValue("hrsp_1xx").Length > 0)
+                    .SelectMany(_ => Classes, (row, code) => new Sample(ParseNumber(row.Line[code.Column]), row.Labels, code.Label)));
         }
 
         var servers = byType["2"];
         return text
-            .Gauge(
+            .AddGauge(
                 "haproxy_server_check_status",
                 "1 for the result of the last health check; other results are omitted.",
-                servers.Where(row => row.Line.Of("check_status").Length > 0).Select(
-                    row => new Sample(1, row.Labels, new LabelSet(("state", row.Line.Of("check_status"))))))
-            .Gauge("haproxy_backend_agg_server_status", "Servers in this state.", servers.GroupBy(row => row.Line.Of("pxname")).SelectMany(
+                servers.Where(row => row.Line.GetValue("check_status").Length > 0).Select(
+                    row => new Sample(1, row.Labels, new LabelSet(("state", row.Line.GetValue("check_status"))))))
+            .AddGauge("haproxy_backend_agg_server_status", "Servers in this state.", servers.GroupBy(row => row.Line.GetValue("pxname"))
+                .SelectMany(
                 backend => States.Select(state =>
                     new Sample(backend.Count(row => row.State == state.Name), new LabelSet(("proxy", backend.Key)), state.Label))));
     }
 
-    private static IEnumerable<Sample> ColumnSamples(Row[] rows, string column, double unit)
+    private static IEnumerable<Sample> GetColumnSamples(LabeledLine[] rows, string column, double unit)
     {
         var index = HaproxyColumns.IndexOf(column);
         foreach (var row in rows)
         {
             if (row.Line[index] is { Length: > 0 } value)
-                yield return new Sample(Number(value) * unit, row.Labels);
+                yield return new Sample(ParseNumber(value) * unit, row.Labels);
         }
     }
 
-    private static void Add(PrometheusText text, string name, string help, IEnumerable<Sample> samples) =>
-        _ = name.EndsWith("_total", StringComparison.Ordinal) ? text.Counter(name, help, samples) : text.Gauge(name, help, samples);
+    private static void AddMetric(PrometheusText text, string name, string help, IEnumerable<Sample> samples) =>
+        _ = name.EndsWith("_total", StringComparison.Ordinal) ? text.AddCounter(name, help, samples) : text.AddGauge(name, help, samples);
 
-    private static string StateOf(Line line) => line.Of("status") switch
+    private static string StateOf(Line line) => line.GetValue("status") switch
     {
         // An unchecked server counts as up. HAProxy reports a closed frontend as STOP.
         "OPEN" or "no check" => "UP",
@@ -105,12 +109,12 @@ internal static class HaproxyMetrics
         var status => status,
     };
 
-    private static LabelSet LabelsOf(Line line) => line.Of("type") == "2"
-        ? new LabelSet(("proxy", line.Of("pxname")), ("server", line.Of("svname")))
-        : new LabelSet(("proxy", line.Of("pxname")));
+    private static LabelSet LabelsOf(Line line) => line.GetValue("type") == "2"
+        ? new LabelSet(("proxy", line.GetValue("pxname")), ("server", line.GetValue("svname")))
+        : new LabelSet(("proxy", line.GetValue("pxname")));
 
     // Most counters of a large backend are 0.
-    private static double Number(string value) => value == "0" ? 0 : double.Parse(value, CultureInfo.InvariantCulture);
+    private static double ParseNumber(string value) => value == "0" ? 0 : double.Parse(value, CultureInfo.InvariantCulture);
 
-    private sealed record Row(Line Line, LabelSet Labels, string State);
+    private sealed record LabeledLine(Line Line, LabelSet Labels, string State);
 }

@@ -11,14 +11,14 @@ internal readonly struct LabelSet
     {
         var text = "";
         foreach (var (name, value) in labels)
-            text = $"{text}{(text.Length > 0 ? "," : "")}{name}=\"{Escaped(value)}\"";
+            text = $"{text}{(text.Length > 0 ? "," : "")}{name}=\"{EscapeValue(value)}\"";
         _text = Encoding.UTF8.GetBytes(text);
     }
 
     /// <summary>The comma-separated labels as UTF-8, without braces.</summary>
     public ReadOnlySpan<byte> Text => _text;
 
-    private static string Escaped(string value) =>
+    private static string EscapeValue(string value) =>
         value.Replace("\\", "\\\\", StringComparison.Ordinal)
             .Replace("\"", "\\\"", StringComparison.Ordinal)
             .Replace("\n", "\\n", StringComparison.Ordinal);

@@ -22,19 +22,19 @@ internal sealed class PrometheusText
 
     /// <summary>A value that goes up and down.</summary>
     /// <param name="help">One sentence that describes the metric and its unit.</param>
-    public PrometheusText Gauge(string name, string help, IEnumerable<Sample> samples) => Add(name, "gauge", help, samples);
+    public PrometheusText AddGauge(string name, string help, IEnumerable<Sample> samples) => AddMetric(name, "gauge", help, samples);
 
     /// <summary>A count since the start of a process; its name ends with <c>_total</c>.</summary>
-    /// <inheritdoc cref="Gauge"/>
-    public PrometheusText Counter(string name, string help, IEnumerable<Sample> samples) => Add(name, "counter", help, samples);
+    /// <inheritdoc cref="AddGauge"/>
+    public PrometheusText AddCounter(string name, string help, IEnumerable<Sample> samples) => AddMetric(name, "counter", help, samples);
 
     /// <summary>Counts by upper bounds, with their sum.</summary>
-    /// <inheritdoc cref="Gauge"/>
-    public PrometheusText Histogram(string name, string help, IEnumerable<Distribution> distributions) =>
-        Add(name, "histogram", help, distributions.SelectMany(SamplesOf));
+    /// <inheritdoc cref="AddGauge"/>
+    public PrometheusText AddHistogram(string name, string help, IEnumerable<Distribution> distributions) =>
+        AddMetric(name, "histogram", help, distributions.SelectMany(SamplesOf));
 
     /// <summary>Returns the text as UTF-8, in chunks of whole lines. Each chunk is valid until the next one is requested.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Chunks()
+    public IEnumerable<ReadOnlyMemory<byte>> RenderChunks()
     {
         var buffer = new ArrayBufferWriter<byte>(2 * ChunkSize);
         foreach (var (name, type, help, samples) in _metrics)
@@ -56,7 +56,7 @@ internal sealed class PrometheusText
         yield return buffer.WrittenMemory;
     }
 
-    public override string ToString() => string.Concat(Chunks().Select(chunk => Encoding.UTF8.GetString(chunk.Span)));
+    public override string ToString() => string.Concat(RenderChunks().Select(chunk => Encoding.UTF8.GetString(chunk.Span)));
 
     private static IEnumerable<Sample> SamplesOf(Distribution distribution)
     {
@@ -113,7 +113,7 @@ internal sealed class PrometheusText
         return length;
     }
 
-    private PrometheusText Add(string name, string type, string help, IEnumerable<Sample> samples)
+    private PrometheusText AddMetric(string name, string type, string help, IEnumerable<Sample> samples)
     {
         _metrics.Add(new Metric(name, type, help, samples));
         return this;

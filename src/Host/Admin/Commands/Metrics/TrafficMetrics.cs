@@ -14,41 +14,43 @@ internal static class TrafficMetrics
     // Bounds of the proxy's latency buckets, in seconds.
     private static readonly ImmutableArray<double> Bounds = [.. Enumerable.Range(0, 15).Select(power => (1 << power) / 1000.0)];
 
-    public static PrometheusText Add(PrometheusText text, ImmutableArray<Row> rows)
+    public static PrometheusText AddMetrics(PrometheusText text, ImmutableArray<Row> rows)
     {
         var frontends = Of("frontend");
         var backends = Of("backend");
         return text
-            .Gauge(
+            .AddGauge(
                 "haactors_frontend_up",
                 "1 if the frontend is listening on the node.",
-                Each(frontends.FindAll(row => row.State.Length > 0), row => row.State == "open" ? 1 : 0))
-            .Gauge("haactors_frontend_sessions", "Open client connections.", Each(frontends, row => row.Sessions))
-            .Counter("haactors_frontend_sessions_total", "Total client connections.", Each(frontends, row => row.Total))
-            .Counter("haactors_frontend_requests_total", "Total requests, in mode http.", Each(frontends, row => row.Requests))
-            .Counter("haactors_frontend_answers_total", "HTTP responses by status class.", frontends.SelectMany(ResponseSamples))
-            .Counter("haactors_frontend_received_bytes_total", "Bytes from clients.", Each(frontends, row => row.BytesIn))
-            .Counter("haactors_frontend_sent_bytes_total", "Bytes to clients.", Each(frontends, row => row.BytesOut))
-            .Counter("haactors_frontend_denied_total", "Requests that a rule denied.", Each(frontends, row => row.Denied))
-            .Counter("haactors_frontend_bad_requests_total", "Invalid requests from clients.", Each(frontends, row => row.BadRequests))
-            .Gauge("haactors_backend_queue", "Sessions that wait for a server.", Each(backends, row => row.Waiting))
-            .Counter("haactors_backend_answers_total", "HTTP responses by status class.", backends.SelectMany(ResponseSamples))
-            .Counter(
+                SamplesOf(frontends.FindAll(row => row.State.Length > 0), row => row.State == "open" ? 1 : 0))
+            .AddGauge("haactors_frontend_sessions", "Open client connections.", SamplesOf(frontends, row => row.Sessions))
+            .AddCounter("haactors_frontend_sessions_total", "Total client connections.", SamplesOf(frontends, row => row.Total))
+            .AddCounter("haactors_frontend_requests_total", "Total requests, in mode http.", SamplesOf(frontends, row => row.Requests))
+            .AddCounter("haactors_frontend_answers_total", "HTTP responses by status class.", frontends.SelectMany(ResponseSamples))
+            .AddCounter("haactors_frontend_received_bytes_total", "Bytes from clients.", SamplesOf(frontends, row => row.BytesIn))
+            .AddCounter("haactors_frontend_sent_bytes_total", "Bytes to clients.", SamplesOf(frontends, row => row.BytesOut))
+            .AddCounter("haactors_frontend_denied_total", "Requests that a rule denied.", SamplesOf(frontends, row => row.Denied))
+            .AddCounter(
+                "haactors_frontend_bad_requests_total", "Invalid requests from clients.", SamplesOf(frontends, row => row.BadRequests))
+            .AddGauge("haactors_backend_queue", "Sessions that wait for a server.", SamplesOf(backends, row => row.Waiting))
+            .AddCounter("haactors_backend_answers_total", "HTTP responses by status class.", backends.SelectMany(ResponseSamples))
+            .AddCounter(
                 "haactors_backend_connect_errors_total",
                 "Failed server connections, and sessions for which no server was available.",
-                Each(backends, row => row.ConnectErrors))
-            .Counter("haactors_backend_bad_answers_total", "Truncated or invalid responses.", Each(backends, row => row.BadAnswers))
-            .Counter("haactors_backend_retries_total", "Connection retries.", Each(backends, row => row.Retries))
-            .Counter(
-                "haactors_backend_redispatches_total", "Sessions redispatched to another server.", Each(backends, row => row.Redispatches))
-            .Histogram("haactors_backend_latency_seconds", "Time from the request to the server's response; in mode tcp, from accepting "
+                SamplesOf(backends, row => row.ConnectErrors))
+            .AddCounter("haactors_backend_bad_answers_total", "Truncated or invalid responses.", SamplesOf(backends, row => row.BadAnswers))
+            .AddCounter("haactors_backend_retries_total", "Connection retries.", SamplesOf(backends, row => row.Retries))
+            .AddCounter(
+                "haactors_backend_redispatches_total", "Sessions redispatched to another server.",
+                SamplesOf(backends, row => row.Redispatches))
+            .AddHistogram("haactors_backend_latency_seconds", "Time from the request to the server's response; in mode tcp, from accepting "
                 + "the client to connecting to the server.", backends.Select(
-                row => new Distribution(Bounds, CountsOf(row.Latencies), row.LatencyTotal / 1000.0, Labels(row))));
+                row => new Distribution(Bounds, ParseBucketCounts(row.Latencies), row.LatencyTotal / 1000.0, Labels(row))));
 
         List<Row> Of(string type) => [.. rows.Where(row => row.Type == type)];
     }
 
-    private static IEnumerable<Sample> Each(List<Row> rows, Func<Row, double> value) =>
+    private static IEnumerable<Sample> SamplesOf(List<Row> rows, Func<Row, double> value) =>
         rows.Select(row => new Sample(value(row), Labels(row)));
 
     private static IEnumerable<Sample> ResponseSamples(Row row)
@@ -63,6 +65,6 @@ internal static class TrafficMetrics
 
     private static (string Name, string Value)[] Labels(Row row) => [(row.Type, row.Name), ("node", row.Node)];
 
-    private static long[] CountsOf(string latencies) =>
+    private static long[] ParseBucketCounts(string latencies) =>
         [.. latencies.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(count => long.Parse(count, CultureInfo.InvariantCulture))];
 }

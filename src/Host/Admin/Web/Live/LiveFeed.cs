@@ -29,14 +29,14 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
     /// <returns>An empty sequence if there are too many viewers.</returns>
     public async IAsyncEnumerable<(string Event, byte[] Json)> FollowAsync([EnumeratorCancellation] CancellationToken stop)
     {
-        if (!TryEnter())
+        if (!TryAddViewer())
             yield break;
         try
         {
             LiveFrame? seen = null;
             while (true)
             {
-                var frame = await NextAsync(seen, stop);
+                var frame = await NextFrameAsync(seen, stop);
                 yield return frame.After(seen);
                 seen = frame;
             }
@@ -48,7 +48,7 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
         }
     }
 
-    private bool TryEnter()
+    private bool TryAddViewer()
     {
         lock (_lock)
         {
@@ -65,7 +65,7 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
         return true;
     }
 
-    private async Task<LiveFrame> NextAsync(LiveFrame? seen, CancellationToken stop)
+    private async Task<LiveFrame> NextFrameAsync(LiveFrame? seen, CancellationToken stop)
     {
         while (true)
         {

@@ -40,7 +40,7 @@ internal sealed record LiveState(
             ImmutableArray<ILiveTable> tables =
             [
                 new LiveTable<Finding>(
-                    "verdict", StatusSummary.Of(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
+                    "verdict", StatusSummary.CollectFindings(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
                 // Omit columns that change every second and are of little use.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),
@@ -49,10 +49,10 @@ internal sealed record LiveState(
                 new LiveTable<AdminMessages.HealthRow>(
                     "health", health.Select(row => row with { DurationMs = 0 }), row => $"{row.Backend}/{row.Server}@{row.Node}"),
                 new LiveTable<LiveTraffic>(
-                    "traffic", LiveTraffic.Of(StatusSummary.WithoutStaleStates(traffic, nodes), lines), row => row.Key),
+                    "traffic", LiveTraffic.FromRows(StatusSummary.WithoutStaleStates(traffic, nodes), lines), row => row.Key),
                 new LiveTable<ServerMessages.SourceRow>(
                     "sources",
-                    (await console.SourcesAsync()).Select(row => row with { Age = null }),
+                    (await console.GetSourcesAsync()).Select(row => row with { Age = null }),
                     row => $"{row.Backend} {row.Source}@{row.Node}"),
                 new LiveTable<AdminMessages.CertificateRow>(
                     "certificates", certificates.Rows.Distinct(), row => $"{row.Key} {row.Certificate}"),

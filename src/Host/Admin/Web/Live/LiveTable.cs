@@ -17,7 +17,7 @@ internal sealed class LiveTable<T>(string name, IEnumerable<T> rows, Func<T, str
             .Select(column => (JsonNamingPolicy.CamelCase.ConvertName(column.Name), column)),
     ];
 
-    private readonly OrderedDictionary<string, T> _rows = ByKey(rows, keyOf);
+    private readonly OrderedDictionary<string, T> _rows = IndexByKey(rows, keyOf);
 
     public string Name => name;
 
@@ -63,7 +63,7 @@ internal sealed class LiveTable<T>(string name, IEnumerable<T> rows, Func<T, str
         }
     }
 
-    private static OrderedDictionary<string, T> ByKey(IEnumerable<T> rows, Func<T, string> keyOf)
+    private static OrderedDictionary<string, T> IndexByKey(IEnumerable<T> rows, Func<T, string> keyOf)
     {
         var byKey = new OrderedDictionary<string, T>(StringComparer.Ordinal);
         foreach (var row in rows)

@@ -32,7 +32,7 @@ internal sealed record LiveTraffic(
     public string Key => $"{Type} {Name}";
 
     /// <summary>Sums the rows per frontend and backend, in configuration order. Has no side effects.</summary>
-    public static IEnumerable<LiveTraffic> Of(
+    public static IEnumerable<LiveTraffic> FromRows(
         IEnumerable<AdminMessages.TrafficRow> rows, IReadOnlyDictionary<string, TrafficSeries> lines) =>
         from row in rows
         where row.Type != "server"

@@ -20,33 +20,33 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
         ["release"] = (node, value) => node.ReleaseVipAsync(value("vip")),
         ["drain"] = (node, value) => node.DrainAsync(value("node"), "no", "1s", _ => { }, CancellationToken.None),
         ["undrain"] = (node, value) => node.UndrainAsync(value("node")),
-        ["forget"] = (node, value) => node.ForgetAsync(value("node")),
+        ["forget"] = (node, value) => node.ForgetNodeAsync(value("node")),
         ["frontend"] = (node, value) => node.SetFrontendAsync(value("frontend"), value("state")),
         ["server"] = (node, value) => node.SetServerAsync(value("backend"), value("server"), value("state"), value("weight")),
-        ["kill"] = (node, value) => node.KillAsync("", "", value("backend"), value("server")),
+        ["kill"] = (node, value) => node.KillSessionsAsync("", "", value("backend"), value("server")),
     };
 
-    public void Map(WebApplication app)
+    public void MapEndpoints(WebApplication app)
     {
         foreach (var (name, handler) in Handlers)
             app.MapPost($"/order/{name}", context => ExecuteAsync(context, handler));
         // Read-only previews of what a command would do.
-        app.MapGet("/plan.json", PlanAsync);
-        app.MapGet("/explain.json", ExplainAsync);
-        app.MapGet("/errors.json", ErrorsAsync);
-        app.MapGet("/frontends.json", FrontendsAsync);
-        app.MapGet("/route.json", RouteAsync);
+        app.MapGet("/plan.json", ServePlanAsync);
+        app.MapGet("/explain.json", ServeExplanationAsync);
+        app.MapGet("/errors.json", ServeErrorsAsync);
+        app.MapGet("/frontends.json", ServeFrontendsAsync);
+        app.MapGet("/route.json", ServeRouteTraceAsync);
     }
 
-    private Task FrontendsAsync(HttpContext context) =>
-        RespondToOperatorAsync(context, node => new RouteConsole(node).FrontendsAsync("json"));
+    private Task ServeFrontendsAsync(HttpContext context) =>
+        RespondToOperatorAsync(context, node => new RouteConsole(node).ShowFrontendsAsync("json"));
 
-    private Task RouteAsync(HttpContext context) => RespondToOperatorAsync(context, node =>
-        new RouteConsole(node).TraceAsync(Value(context, "url"), "", "GET", RouteConsole.DefaultClient, "", "json"));
+    private Task ServeRouteTraceAsync(HttpContext context) => RespondToOperatorAsync(context, node =>
+        new RouteConsole(node).TraceAsync(GetQueryValue(context, "url"), "", "GET", RouteConsole.DefaultClient, "", "json"));
 
-    private Task ErrorsAsync(HttpContext context) => RespondAsync(context, node =>
+    private Task ServeErrorsAsync(HttpContext context) => RespondAsync(context, node =>
         new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator))
-            .ShowAsync(Value(context, "frontend"), Value(context, "backend"), Value(context, "view"), "json"));
+            .ShowAsync(GetQueryValue(context, "frontend"), GetQueryValue(context, "backend"), GetQueryValue(context, "view"), "json"));
 
     // Rules are configuration, which read-only users may not see.
     private Task RespondToOperatorAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query) =>
@@ -54,10 +54,12 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
             ? RespondAsync(context, query)
             : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "Rules and routes require a login from ha.admin.http.auth.");
 
-    private Task PlanAsync(HttpContext context) =>
-        RespondAsync(context, node => node.PlanAsync(Value(context, "lose"), Value(context, "drain"), Value(context, "join"), "json"));
+    private Task ServePlanAsync(HttpContext context) =>
+        RespondAsync(context, node => node.SimulateMovesAsync(
+            GetQueryValue(context, "lose"), GetQueryValue(context, "drain"), GetQueryValue(context, "join"), "json"));
 
-    private Task ExplainAsync(HttpContext context) => RespondAsync(context, node => node.ExplainAsync(Value(context, "vip"), "json"));
+    private Task ServeExplanationAsync(HttpContext context) =>
+        RespondAsync(context, node => node.ExplainVipAsync(GetQueryValue(context, "vip"), "json"));
 
     private async Task ExecuteAsync(HttpContext context, CommandHandler handler)
     {
@@ -70,7 +72,8 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
 
         await RespondAsync(
             context,
-            node => handler(node.WithIssuer($"{CsrfGuard.UserOf(context)} from {AddressOf(context)}"), name => Value(context, name)));
+            node =>
+                handler(node.WithIssuer($"{CsrfGuard.UserOf(context)} from {AddressOf(context)}"), name => GetQueryValue(context, name)));
     }
 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)
@@ -89,5 +92,5 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
     private static IPAddress? AddressOf(HttpContext context) =>
         context.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : context.Connection.RemoteIpAddress;
 
-    private static string Value(HttpContext context, string name) => context.Request.Query[name].ToString();
+    private static string GetQueryValue(HttpContext context, string name) => context.Request.Query[name].ToString();
 }

@@ -26,7 +26,7 @@ internal static class PageFiles
 
     /// <param name="isReady">Whether the node is in service. Monitors read this from the status code of the root page.</param>
     /// <param name="tables">The plain HTML version, served as the root page to clients such as curl that run no scripts.</param>
-    public static void Map(WebApplication app, Func<bool> isReady, RequestDelegate tables)
+    public static void MapEndpoints(WebApplication app, Func<bool> isReady, RequestDelegate tables)
     {
         app.MapGet("/", context =>
         {

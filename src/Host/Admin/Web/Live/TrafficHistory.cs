@@ -40,13 +40,13 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
     /// <summary>Adds a sample and drops frontends and backends that are no longer configured.</summary>
     public void Add(IEnumerable<LiveTraffic> now) =>
         _lines = now.ToImmutableDictionary(
-            row => row.Key, row => _lines.GetValueOrDefault(row.Key, TrafficSeries.Empty).With(row.Total, row.Failed, row.LatencyMs));
+            row => row.Key, row => _lines.GetValueOrDefault(row.Key, TrafficSeries.Empty).WithSample(row.Total, row.Failed, row.LatencyMs));
 
     private async Task SampleAsync(NodeConsole node)
     {
         try
         {
-            Add(LiveTraffic.Of((await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows, _lines));
+            Add(LiveTraffic.FromRows((await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows, _lines));
         }
         catch (Akka.Actor.AskTimeoutException)
         {

@@ -39,7 +39,7 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
     /// <summary>Adds a sample. A counter that decreased was reset by a restart and adds nothing.</summary>
     /// <param name="total">Cumulative sessions or requests.</param>
     /// <param name="failed">Cumulative failures.</param>
-    public TrafficSeries With(long total, long failed, long latencyMs)
+    public TrafficSeries WithSample(long total, long failed, long latencyMs)
     {
         if (Total is not { } before)
             return this with { Total = total, Failed = [failed] };

@@ -61,7 +61,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                     ? "ip"
                     : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.All.IsEmpty ? "bool" : "str");
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch));
-        var isStale = StaleSample.ReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
+        var isStale =
+            StaleSample.PartsReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
         if (isStale || files.Any(facts.Variables.IsModified))
             return unknown with { Reason = "it depends on a rule that is not imported" };
@@ -69,7 +70,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown;
         var all =
             match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
-        var formula = TryTranslate(sample, match, all, lines => Formula.Test.Of(name, ByFile(lines), at)) ?? unknown;
+        var formula = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, ByFile(lines), at)) ?? unknown;
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
             || header.Equals("host", StringComparison.OrdinalIgnoreCase))
         {
@@ -78,7 +79,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
         // ACLs test every header of a name, so the position of a value is known only if the header is not repeated.
         var isSingle =
-            Formula.Test.Of("", [new AclLine($"{(SampleLocation.IsList(header) ? "f" : "")}hdr-cnt({header})", false, ["1"])], at);
+            Formula.AclTest.Create(
+                "", [new AclLine($"{(SampleLocation.IsListHeader(header) ? "f" : "")}hdr-cnt({header})", false, ["1"])], at);
         return Formula.And(formula, Formula.Or(isSingle, unknown with { Reason = "not supported for requests that repeat the header" }));
 
         // If the values are exactly those of a file, refer to the file instead of listing them.
@@ -96,7 +98,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     {
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = "this condition needs mode http" };
         return facts.IsTls == false
-            ? Formula.And(Formula.Not(Formula.Test.Of("", [new AclLine("ssl-hello", false, [])], at)), unknown)
+            ? Formula.And(Formula.Not(Formula.AclTest.Create("", [new AclLine("ssl-hello", false, [])], at)), unknown)
             : unknown;
     }
 
@@ -134,7 +136,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         {
             ImmutableArray<string> keys = [.. entries.Select(entry => entry.Split([' ', '\t'], 2)[0])];
             return TryTranslate(
-                sample with { Converters = [] }, MapMatch(map), [.. keys.Select(key => new AclPattern(key, IgnoresCase: false))],
+                sample with { Converters = [] }, MatchMethodOfMap(map), [.. keys.Select(key => new AclPattern(key, IgnoresCase: false))],
                 lines => test(
                     lines is [var line] && call[0].StartsWith('/') && line.Values.SequenceEqual(keys)
                         ? [line with { Values = ["-M", "-f", call[0]] }]
@@ -142,7 +144,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         }
 
         ImmutableArray<string> values = [.. patterns.Select(pattern => pattern.Text)];
-        if (facts.Rates.Criterion(fetch, backend.Length > 0 ? backend : facts.Name, facts.IsHttp) is { } rate)
+        if (facts.Rates.ToAclCriterion(fetch, backend.Length > 0 ? backend : facts.Name, facts.IsHttp) is { } rate)
         {
             return converters.IsEmpty && values is [var comparison, var number] && int.TryParse(number, out var limit)
                 ? TranslateRate(rate, comparison, limit, test)
@@ -243,7 +245,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
     private static Formula TranslateNumber(
         string criterion, int min, int max, ImmutableArray<string> values, Func<ImmutableArray<AclLine>, Formula> test) =>
-        ConstantMatcher.Ranges(min, max, number => ConstantMatcher.MatchesNumber(number, values)) is { IsEmpty: false } ranges
+        ConstantMatcher.FindMatchingRanges(min, max, number => ConstantMatcher.MatchesNumber(number, values)) is { IsEmpty: false } ranges
             ? test([new AclLine(criterion, false, ranges)])
             : Formula.False;
 
@@ -257,7 +259,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
     private static Formula ToConstant(bool value) => value ? Formula.True : Formula.False;
 
-    private static string MapMatch(string map) => map.Split('_') is [_, var kind, ..] ? kind : "str";
+    private static string MatchMethodOfMap(string map) => map.Split('_') is [_, var kind, ..] ? kind : "str";
 
     /// <summary>ACLs can only test whether fewer than N servers are usable.</summary>
     private Formula? TranslateServerCount(SampleCall fetch, ImmutableArray<string> values, Func<ImmutableArray<AclLine>, Formula> test)

@@ -16,10 +16,10 @@ internal static class AddressPattern
         if (address.AddressFamily != AddressFamily.InterNetwork)
             return length is [] or ["128"] ? System.Text.RegularExpressions.Regex.Escape(address.ToString()) : null;
         var bits = length is [var written] ? int.Parse(written) : 32;
-        return string.Join(@"\.", address.GetAddressBytes().Select((octet, index) => Octet(octet, bits - (index * 8))));
+        return string.Join(@"\.", address.GetAddressBytes().Select((octet, index) => BuildOctetRegex(octet, bits - (index * 8))));
     }
 
     /// <param name="bits">The number of prefix bits in this octet; 8 or more fixes the whole octet.</param>
-    private static string Octet(byte octet, int bits) => bits >= 8 ? $"{octet}" : bits <= 0 ? AnyOctet
+    private static string BuildOctetRegex(byte octet, int bits) => bits >= 8 ? $"{octet}" : bits <= 0 ? AnyOctet
         : $"(?:{string.Join('|', Enumerable.Range(octet, 1 << (8 - bits)))})";
 }

@@ -61,7 +61,7 @@ internal static class ConstantMatcher
     }
 
     /// <summary>Returns the matching numbers as <c>NUMBER</c> and <c>FIRST-LAST</c>.</summary>
-    public static ImmutableArray<string> Ranges(int min, int max, Func<int, bool> matches)
+    public static ImmutableArray<string> FindMatchingRanges(int min, int max, Func<int, bool> matches)
     {
         var ranges = ImmutableArray.CreateBuilder<string>();
         for (var number = min; number <= max; number++)

@@ -92,11 +92,11 @@ internal abstract record Formula
     }
 
     /// <summary>True if an ACL matches.</summary>
-    internal sealed record Test(ImportedAcl Acl) : Formula
+    internal sealed record AclTest(ImportedAcl Acl) : Formula
     {
         /// <param name="name">The ACL name; empty to generate one from the criterion.</param>
-        public static Formula Of(string name, ImmutableArray<AclLine> lines, Statement at) =>
-            new Test(new ImportedAcl(name.Length > 0 ? name : ImportedAcl.NameFor(lines[0]), lines, [.. lines.Select(_ => at)]));
+        public static Formula Create(string name, ImmutableArray<AclLine> lines, Statement at) =>
+            new AclTest(new ImportedAcl(name.Length > 0 ? name : ImportedAcl.NameFor(lines[0]), lines, [.. lines.Select(_ => at)]));
 
         public override string Key => Acl.Key;
 
@@ -104,7 +104,7 @@ internal abstract record Formula
 
         public override Formula Approximate(bool widen) => this;
 
-        public override bool Excludes(Formula other) => other is Test test ? Acl.Excludes(test.Acl) : base.Excludes(other);
+        public override bool Excludes(Formula other) => other is AclTest test ? Acl.Excludes(test.Acl) : base.Excludes(other);
 
         public override string Write(Func<ImportedAcl, string> name) => name(Acl);
     }
@@ -136,7 +136,7 @@ internal abstract record Formula
         public override Formula Approximate(bool widen) => Not(Part.Approximate(!widen));
 
         public override string Write(Func<ImportedAcl, string> name) =>
-            Part is Test ? $"not {Part.Write(name)}" : $"not ( {Part.Write(name)} )";
+            Part is AclTest ? $"not {Part.Write(name)}" : $"not ( {Part.Write(name)} )";
     }
 
     private sealed record All(ImmutableArray<Formula> Parts) : Formula

@@ -13,7 +13,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     private const string PlaceholderPeriod = "1m";
 
     private readonly Dictionary<string, Statement> _tables = sections
-        .Select(section => (section.Name, Line: section.Last("stick-table")))
+        .Select(section => (section.Name, Line: section.FindLast("stick-table")))
         .Where(table => table.Line is not null)
         .DistinctBy(table => table.Name)
         .ToDictionary(table => table.Name, table => table.Line!);
@@ -29,21 +29,21 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     ];
 
     /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
-    public string? RequestRule(ImmutableArray<string> action, string section) =>
-        TrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period
+    public string? ToRequestRule(ImmutableArray<string> action, string section) =>
+        FindTrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period
             ? $"track-src {ImportNames.Sanitize(table)} {period}"
             : null;
 
     /// <summary>Converts a tracking action to a connection rule; null if it tracks no supported connection counter.</summary>
-    public string? ConnectionRule(ImmutableArray<string> action, string section) =>
-        TrackedTable(action, section) is { } table
-        && (PeriodOf(table, "conn_rate") ?? (Stores(table, "conn_cur") ? PlaceholderPeriod : null)) is { } period
+    public string? ToConnectionRule(ImmutableArray<string> action, string section) =>
+        FindTrackedTable(action, section) is { } table
+        && (PeriodOf(table, "conn_rate") ?? (StoresCounter(table, "conn_cur") ? PlaceholderPeriod : null)) is { } period
             ? $"track-src {ConnectionTableName(table)} {period}"
             : null;
 
     /// <summary>Converts a sample to an ACL criterion; null if the counter is unsupported or is not keyed by client address.</summary>
     /// <param name="isHttp">True if request counters are available.</param>
-    public string? Criterion(SampleCall fetch, string section, bool isHttp)
+    public string? ToAclCriterion(SampleCall fetch, string section, bool isHttp)
     {
         if (Find(fetch, section) is not var (table, counterType, _)
             || (counterType is not ("conn_rate" or "conn_cur") && !(counterType == "http_req_rate" && isHttp)))
@@ -52,7 +52,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         }
 
         if (counterType == "conn_cur")
-            return Stores(table, counterType) ? $"src-conns({ConnectionTableName(table)})" : null;
+            return StoresCounter(table, counterType) ? $"src-conns({ConnectionTableName(table)})" : null;
         return PeriodOf(table, counterType) is { } period
             ? $"src-rate({(counterType == "conn_rate" ? ConnectionTableName(table) : ImportNames.Sanitize(table))},{period})"
             : null;
@@ -64,7 +64,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// </summary>
     public (string What, string Period)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
     {
-        (var table, "conn_cur", true) when Stores(table, "conn_cur") => ("conn_cur", ""),
+        (var table, "conn_cur", true) when StoresCounter(table, "conn_cur") => ("conn_cur", ""),
         (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var counterType, true)
             when PeriodOf(table, counterType) is { } period => (counterType, period),
         _ => null,
@@ -96,7 +96,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             : null;
     }
 
-    private string? TrackedTable(ImmutableArray<string> action, string section) =>
+    private string? FindTrackedTable(ImmutableArray<string> action, string section) =>
         action is [var name, "src", ..] && name.StartsWith("track-sc", StringComparison.Ordinal) ? TableOf(action, 0, section) : null;
 
     // The requests and connections of one stick table are counted in separate tables.
@@ -109,11 +109,11 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 
         // Counter tables have a fixed size, and their entries expire with their period.
         foreach (var option in new[] { "type", "size", "expire", "store" })
-            line.Consume(1).TakeOption(option);
+            line.Consume(1).ConsumeOption(option);
         return line.Words.SelectMany(word => word.Split(','));
     }
 
-    private bool Stores(string table, string counterType) => StoredCounters(table).Contains(counterType);
+    private bool StoresCounter(string table, string counterType) => StoredCounters(table).Contains(counterType);
 
     private string? PeriodOf(string table, string rate) =>
         StoredCounters(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored

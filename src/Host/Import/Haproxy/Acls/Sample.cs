@@ -54,7 +54,7 @@ internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Conve
             ImmutableArray<string> arguments = [];
             if (end < text.Length && text[end] == '(')
             {
-                if (Arguments(text, ref end) is not { } read)
+                if (ParseArguments(text, ref end) is not { } read)
                     return null;
                 arguments = read;
             }
@@ -74,7 +74,7 @@ internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Conve
 
     /// <summary>Parses an argument list, which has its own quoting and escaping (section 2.2).</summary>
     /// <param name="at">On entry, the index of the opening parenthesis; on return, the index after the closing one.</param>
-    private static ImmutableArray<string>? Arguments(string text, ref int at)
+    private static ImmutableArray<string>? ParseArguments(string text, ref int at)
     {
         var arguments = ImmutableArray.CreateBuilder<string>();
         var argument = new StringBuilder();

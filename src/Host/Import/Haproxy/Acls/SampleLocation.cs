@@ -29,19 +29,20 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
     private bool IsWhole => (Begin, CharacterClass, End, IsEncoded) == ("^", ".", "$", false);
 
     /// <summary>True if the header may have several comma-separated values.</summary>
-    public static bool IsList(string header) => ListHeaders.Contains(header.ToLowerInvariant());
+    public static bool IsListHeader(string header) => ListHeaders.Contains(header.ToLowerInvariant());
 
     /// <summary>Locates a comma-separated value of a header.</summary>
     /// <param name="occurrence">1 for the first value, -1 for the last, empty for any.</param>
-    public static SampleLocation Header(string name, string occurrence) =>
-        occurrence.Length == 0 || !IsList(name) ? new SampleLocation($"hdr({name.ToLowerInvariant()})")
+    public static SampleLocation ForHeader(string name, string occurrence) =>
+        occurrence.Length == 0 || !IsListHeader(name) ? new SampleLocation($"hdr({name.ToLowerInvariant()})")
         : occurrence == "1" ? new SampleLocation($"fhdr({name.ToLowerInvariant()})", @"^\s*", "[^,]", @"\s*(?:,|$)")
         : new SampleLocation($"fhdr({name.ToLowerInvariant()})", @"(?:^|,)\s*", "[^,]", @"\s*$");
 
     /// <summary>Locates a cookie's value, which also ends at a comma.</summary>
-    public static SampleLocation Cookie(string name) => new("hdr(cookie)", $@"(?:^|;\s*){Regex.Escape(name)}=", "[^;]", @"\s*(?:;|$)");
+    public static SampleLocation ForCookie(string name) => new("hdr(cookie)", $@"(?:^|;\s*){Regex.Escape(name)}=", "[^;]", @"\s*(?:;|$)");
 
-    public static SampleLocation Parameter(string name) => new("url", $@"\?(?:.*[?&;])?{Regex.Escape(name)}=", "[^&;#]", "(?:[&;#]|$)");
+    public static SampleLocation ForQueryParameter(string name) =>
+        new("url", $@"\?(?:.*[?&;])?{Regex.Escape(name)}=", "[^&;#]", "(?:[&;#]|$)");
 
     /// <summary>Returns ACL lines that match any of the patterns; null if they cannot be expressed.</summary>
     /// <param name="match">A match method of <c>-m</c>.</param>
@@ -97,10 +98,10 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
 
     private string? ToRegex(string match, string value) => match switch
     {
-        "str" => Begin + Literal(value) + End,
-        "beg" => Begin + Literal(value),
-        "end" => $"{Begin}{CharacterClass}*{Literal(value)}{End}",
-        "sub" => $"{Begin}{CharacterClass}*{Literal(value)}",
+        "str" => Begin + EscapeLiteral(value) + End,
+        "beg" => Begin + EscapeLiteral(value),
+        "end" => $"{Begin}{CharacterClass}*{EscapeLiteral(value)}{End}",
+        "sub" => $"{Begin}{CharacterClass}*{EscapeLiteral(value)}",
         "reg" => EmbedRegex(value),
         // pattern.c, match_word: between delimiters, or the beginning or end of the sample.
         "dir" => DelimitedRegex(value, "/?"),
@@ -115,7 +116,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
     private string DelimitedRegex(string value, string delimiters)
     {
         var set = Regex.Escape(delimiters);
-        return $"{Begin}(?:{CharacterClass}*[{set}])?{Literal(value.Trim(delimiters.ToCharArray()))}(?:[{set}]|{End})";
+        return $"{Begin}(?:{CharacterClass}*[{set}])?{EscapeLiteral(value.Trim(delimiters.ToCharArray()))}(?:[{set}]|{End})";
     }
 
     /// <summary>Adapts a regular expression for the sample so that it matches within the surrounding field.</summary>
@@ -130,7 +131,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
         return $"{Begin}{begin}(?:{expression.TrimStart('^')[..^(isEndAnchored ? 1 : 0)]}){(isEndAnchored ? End : "")}";
     }
 
-    private string Literal(string value)
+    private string EscapeLiteral(string value)
     {
         if (!IsEncoded)
             return Regex.Escape(value);

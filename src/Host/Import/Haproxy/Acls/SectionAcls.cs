@@ -93,13 +93,13 @@ internal sealed class SectionAcls(HaproxySection section, AclCriterionImport cri
                 : new Formula.Unknown(name, IdentifiesClient: true) { Reason = "this ACL is not defined or not supported" };
         }
 
-        var parts = lines.Select(line => criteria.Read(name, line.From(2), line)).ToArray();
-        return parts.Length > 1 && Array.TrueForAll(parts, part => part is Formula.Test)
-            ? new Formula.Test(
+        var parts = lines.Select(line => criteria.Read(name, line.WordsFrom(2), line)).ToArray();
+        return parts.Length > 1 && Array.TrueForAll(parts, part => part is Formula.AclTest)
+            ? new Formula.AclTest(
                 new ImportedAcl(
                     name,
-                    [.. parts.SelectMany(part => ((Formula.Test)part).Acl.Lines)],
-                    [.. parts.SelectMany(part => ((Formula.Test)part).Acl.At)]))
+                    [.. parts.SelectMany(part => ((Formula.AclTest)part).Acl.Lines)],
+                    [.. parts.SelectMany(part => ((Formula.AclTest)part).Acl.At)]))
             : Formula.Or(parts);
     }
 }

@@ -12,7 +12,7 @@ internal static class StaleSample
 
     private const string AnyHeader = "hdr";
 
-    public static string[] WrittenBy(ImmutableArray<string> action) => action switch
+    public static string[] PartsWrittenBy(ImmutableArray<string> action) => action switch
     {
         ["set-src" or "expect-proxy" or "expect-netscaler-cip", ..] => [Source],
         ["set-dst" or "set-dst-port", ..] => ["dst"],
@@ -22,23 +22,23 @@ internal static class StaleSample
         ["set-query" or "normalize-uri", ..] => ["query"],
         ["set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri", ..] => ["path", "query"],
         ["reqrep" or "reqirep", ..] => ["path", "query", "method", AnyHeader],
-        ["set-header" or "add-header" or "del-header" or "replace-header" or "replace-value", var name, ..] => [Header(name)],
+        ["set-header" or "add-header" or "del-header" or "replace-header" or "replace-value", var name, ..] => [FormatHeaderSample(name)],
         [var name, ..] when name.StartsWith("track-sc", StringComparison.Ordinal) => ["counter"],
         _ => [],
     };
 
-    public static string[] ReadBy(SampleCall fetch) => fetch.Name.Split('_') switch
+    public static string[] PartsReadBy(SampleCall fetch) => fetch.Name.Split('_') switch
     {
         ["src"] => [Source],
         ["src" or "sc" or "sc0" or "sc1" or "sc2", "conn", ..] => [Source, ConnectionCounter],
         ["src" or "sc" or "sc0" or "sc1" or "sc2", ..] => [Source, "counter"],
         ["url" or "pathq", ..] => ["query"],
-        ["base"] => ["path", Header("host")],
-        ["hdr" or "fhdr", ..] => [AnyHeader, Header(fetch[0])],
-        ["cook", ..] => [AnyHeader, Header("cookie")],
-        ["http", "auth", ..] => [AnyHeader, Header("authorization")],
+        ["base"] => ["path", FormatHeaderSample("host")],
+        ["hdr" or "fhdr", ..] => [AnyHeader, FormatHeaderSample(fetch[0])],
+        ["cook", ..] => [AnyHeader, FormatHeaderSample("cookie")],
+        ["http", "auth", ..] => [AnyHeader, FormatHeaderSample("authorization")],
         var parts => [parts[0]],
     };
 
-    private static string Header(string name) => $"hdr({name.ToLowerInvariant()})";
+    private static string FormatHeaderSample(string name) => $"hdr({name.ToLowerInvariant()})";
 }

@@ -22,11 +22,11 @@ internal static class TextSample
             ("ssl_fc_sni", 0) => new SampleLocation("ssl-fc-sni"),
             ("pathq", 0) => new SampleLocation("url"),
             ("query", 0) => new SampleLocation("url", @"\?"),
-            ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => SampleLocation.Header(fetch[0], fetch[1]),
+            ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => SampleLocation.ForHeader(fetch[0], fetch[1]),
             ("var", 1) => new SampleLocation($"var({fetch[0]})"),
             ("fhdr", 1) => new SampleLocation($"fhdr({fetch[0].ToLowerInvariant()})"),
-            ("cook", 1) => SampleLocation.Cookie(fetch[0]),
-            ("url_param", 1) => SampleLocation.Parameter(fetch[0]),
+            ("cook", 1) => SampleLocation.ForCookie(fetch[0]),
+            ("url_param", 1) => SampleLocation.ForQueryParameter(fetch[0]),
             _ => null,
         };
         foreach (var converter in sample.Converters)

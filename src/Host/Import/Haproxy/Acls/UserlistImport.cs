@@ -13,20 +13,20 @@ internal static class UserlistImport
     public static ImmutableArray<ImportedUser> Read(HaproxySection list)
     {
         var groups = list.Lines.Where(line => line.Keyword == "group")
-            .Select(line => (Name: line[1], Users: After(line, "users").Split(',')))
+            .Select(line => (Name: line[1], Users: ReadOptionValue(line, "users").Split(',')))
             .ToArray();
         return
         [
             .. list.Lines.Where(line => line.Keyword == "user").Select(line => new ImportedUser(
                 line[1],
-                After(line, "insecure-password") is { Length: > 0 } password ? password : null,
-                After(line, "password"),
+                ReadOptionValue(line, "insecure-password") is { Length: > 0 } password ? password : null,
+                ReadOptionValue(line, "password"),
                 [
-                    .. After(line, "groups").Split(',', StringSplitOptions.RemoveEmptyEntries),
+                    .. ReadOptionValue(line, "groups").Split(',', StringSplitOptions.RemoveEmptyEntries),
                     .. groups.Where(group => group.Users.Contains(line[1])).Select(group => group.Name),
                 ])),
         ];
     }
 
-    private static string After(Statement line, string word) => line.Consume(2).TakeOption(word, 2) ?? "";
+    private static string ReadOptionValue(Statement line, string word) => line.Consume(2).ConsumeOption(word, 2) ?? "";
 }

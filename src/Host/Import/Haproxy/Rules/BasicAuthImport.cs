@@ -13,7 +13,7 @@ internal static class BasicAuthImport
     public static (ImportedAction Action, Formula When)? TryRead(
         Statement line, HaproxySection section, FrontendFacts facts, string backend)
     {
-        var (action, condition) = SectionRuleImport.SplitCondition(line.From(1));
+        var (action, condition) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
         var lists = new Dictionary<string, ImportedUser[]>();
         if (action is not (["auth"] or ["auth", "realm", _]) || Assuming(Formula.True) != Formula.False || lists.Count != 1)
             return null;

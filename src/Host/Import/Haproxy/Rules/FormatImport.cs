@@ -40,7 +40,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         var text = new StringBuilder();
         var rest = format.Replace("?%[query]", "%[query-with-mark]").Replace("?%[req.query]", "%[query-with-mark]");
         var at = 0;
-        foreach (Match placeholder in Placeholder().Matches(rest))
+        foreach (Match placeholder in PlaceholderRegex().Matches(rest))
         {
             text.Append(rest, at, placeholder.Index - at);
             at = placeholder.Index + placeholder.Length;
@@ -60,11 +60,12 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
 
         text.Append(rest, at, rest.Length - at);
         var whole = text.ToString();
-        return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercent().IsMatch(whole) ? null : whole;
+        return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercentRegex().IsMatch(whole) ? null : whole;
     }
 
     /// <summary>Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. Rules support its other escapes.</summary>
-    public static string DecodeReplacement(string format) => PlaceholderOrEscape().Replace(format, match => match.Value is ['\\', 'x', ..]
+    public static string DecodeReplacement(string format) => PlaceholderOrEscapeRegex()
+        .Replace(format, match => match.Value is ['\\', 'x', ..]
         ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
         : match.Value);
 
@@ -89,7 +90,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             ("var", 1) when facts.Variables.IsAvailable(fetch[0]) => $"var({fetch[0]})",
             ("fhdr", >= 1) => $"fhdr({fetch[0]})",
             // Only the last of several values is available.
-            ("hdr", >= 1) when fetch[1] is "" or "-1" || !SampleLocation.IsList(fetch[0]) =>
+            ("hdr", >= 1) when fetch[1] is "" or "-1" || !SampleLocation.IsListHeader(fetch[0]) =>
                 fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase) && !isResponse ? "host" : $"hdr({fetch[0]})",
             _ when isResponse => null,
             ("method" or "path", 0) => fetch.Name,
@@ -119,12 +120,12 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     {
         if (call.Arguments is not [var regex, var with, .. var flags]
             || with.Contains(',')
-            || Escape().Matches(with).Select(Decode).Any(character => character is < ' ' or > '~' || @"\,()[]".Contains(character)))
+            || EscapeRegex().Matches(with).Select(Decode).Any(character => character is < ' ' or > '~' || @"\,()[]".Contains(character)))
         {
             return null;
         }
 
-        return $"{call with { Arguments = [PosixClasses.Expand(regex), Escape().Replace(with, match => $"{Decode(match)}"), .. flags] }}";
+        return $"{call with { Arguments = [PosixClasses.Expand(regex), EscapeRegex().Replace(with, match => $"{Decode(match)}"), .. flags] }}";
     }
 
     /// <summary>An incomplete <c>\x</c> becomes a null character, which no text may contain.</summary>
@@ -159,14 +160,14 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     }
 
     [GeneratedRegex(PlaceholderPattern)]
-    private static partial Regex Placeholder();
+    private static partial Regex PlaceholderRegex();
 
     [GeneratedRegex(EscapePattern)]
-    private static partial Regex Escape();
+    private static partial Regex EscapeRegex();
 
     [GeneratedRegex($"{PlaceholderPattern}|{EscapePattern}")]
-    private static partial Regex PlaceholderOrEscape();
+    private static partial Regex PlaceholderOrEscapeRegex();
 
     [GeneratedRegex(@"(?<!%)(?:%%)*%(?![%\[])")]
-    private static partial Regex LonePercent();
+    private static partial Regex LonePercentRegex();
 }

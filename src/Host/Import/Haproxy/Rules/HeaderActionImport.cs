@@ -13,13 +13,13 @@ internal static class HeaderActionImport
     {
         if (words.Length < 2)
             return null;
-        if (HttpNames.IsFraming(words[1]))
+        if (HttpNames.IsFramingHeader(words[1]))
             return new ImportedAction(ActionKind.Missing, $"the proxy manages the {words[1]} header itself.");
         if (!HttpNames.IsToken(words[1]))
             return new ImportedAction(ActionKind.Missing, $"{words[1]} is not a valid header name.");
         var name = words[1];
         var isHost = !isResponse && name.Equals("Host", StringComparison.OrdinalIgnoreCase);
-        var isWhole = words[0] == "replace-header" || !SampleLocation.IsList(name);
+        var isWhole = words[0] == "replace-header" || !SampleLocation.IsListHeader(name);
         return words switch
         {
             ["set-header", _, .. var value] when format.TranslateFormat(string.Join(' ', value)) is { } text =>

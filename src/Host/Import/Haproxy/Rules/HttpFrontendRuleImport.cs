@@ -28,8 +28,8 @@ internal sealed class HttpFrontendRuleImport(
     public string? Backend { get; private set; }
 
     /// <summary>Returns the name of the default backend in the HAProxy file, or null if it has none.</summary>
-    public static string? DefaultBackend(HaproxySection section) =>
-        section.Take("default_backend")?[1] ?? (section.IsBackend && section.HasServers ? section.Name : null);
+    public static string? ReadDefaultBackend(HaproxySection section) =>
+        section.Consume("default_backend")?[1] ?? (section.IsBackend && section.HasServers ? section.Name : null);
 
     public void Read()
     {
@@ -40,15 +40,15 @@ internal sealed class HttpFrontendRuleImport(
         ClosedBy = own.ClosedBy;
         foreach (var fail in section.Lines.Where(line => line.Words is ["monitor", "fail", ..]))
         {
-            var when = own.Acls.ParseIfOrUnless(fail.Consume().From(2), fail);
+            var when = own.Acls.ParseIfOrUnless(fail.Consume().WordsFrom(2), fail);
             if (when != Formula.False)
                 MonitorFail = (Formula.Or(MonitorFail?.When ?? Formula.False, when.Approximate(widen: true)), fail);
             if (!when.IsExact)
-                warnings.Changed(fail, $"{when.UnknownReasons}. The monitor fails until you correct monitor-fail.");
+                warnings.AddChanged(fail, $"{when.UnknownReasons}. The monitor fails until you correct monitor-fail.");
         }
 
         ReadUseBackend(own.Acls);
-        foreach (var name in _chosen.Select(each => each.Backend).Append(DefaultBackend(section)).OfType<string>().Distinct())
+        foreach (var name in _chosen.Select(each => each.Backend).Append(ReadDefaultBackend(section)).OfType<string>().Distinct())
         {
             if (!backends.TryGetValue(name, out var backend))
                 continue;
@@ -74,7 +74,7 @@ internal sealed class HttpFrontendRuleImport(
 
     private void ReadUseBackend(SectionAcls acls)
     {
-        var defaultBackend = DefaultBackend(section);
+        var defaultBackend = ReadDefaultBackend(section);
         var choices = new UseBackendImport(acls, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
         foreach (var (line, backend, when) in section.Lines.Where(line => line.Keyword == "use_backend").SelectMany(choices.Read).ToArray())
         {
@@ -97,7 +97,7 @@ internal sealed class HttpFrontendRuleImport(
     private Formula SelectionCondition(string backend)
     {
         var ways = _chosen.Select((choice, i) => (choice.Backend, choice.When, Before: _chosen.Take(i)))
-            .Append((DefaultBackend(section) ?? "", Formula.True, _chosen));
+            .Append((ReadDefaultBackend(section) ?? "", Formula.True, _chosen));
         return Formula.Or(
             ways.Where(way => way.Backend == backend)
                 .Select(way => Formula.And([way.When, .. way.Before.Select(each => Formula.Not(each.When))]))
@@ -108,11 +108,11 @@ internal sealed class HttpFrontendRuleImport(
     {
         foreach (var line in backend.Lines.Where(line => line.Keyword == "use-server"))
         {
-            var when = acls.ParseIfOrUnless(line.Consume().From(2), line);
+            var when = acls.ParseIfOrUnless(line.Consume().WordsFrom(2), line);
             if (when.IsExact && facts.BackendName(UseServerImport.NameOf(backend, line)) is { } name)
                 _useServerRules.Add(new ImportedRule($"use-backend {name}", Formula.And(chosen, when), line));
             else
-                warnings.Changed(line, "not imported: give the server its own backend, and select it with a use-backend rule.");
+                warnings.AddChanged(line, "not imported: give the server its own backend, and select it with a use-backend rule.");
         }
     }
 }

@@ -28,13 +28,13 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
             if (Read(line) is not var (over, then))
                 continue;
             line.Consume();
-            warnings.BuiltIn(
+            warnings.AddDifference(
                 line, "imported as a limit. Limits apply before all rules and count on all nodes, and tarpit responds with 429.");
-            var limits = frontend.Block("limits", line);
+            var limits = frontend.GetOrAddBlock("limits", line);
             var name = over.Split(' ')[1];
             for (var i = 2; limits.Has(name); i++)
                 name = $"{over.Split(' ')[1]}-{i}";
-            var limit = limits.Block(name, line);
+            var limit = limits.GetOrAddBlock(name, line);
             limit.SetQuoted("over", over, line);
             limit.Set("then", then, line);
         }
@@ -44,7 +44,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
     {
         if (!section.IsHttp || !section.IsFrontend || line.Keyword != "http-request" || line.HasParseError)
             return null;
-        var (action, when) = SectionRuleImport.SplitCondition(line.From(1));
+        var (action, when) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
         // Limits apply before all rules, so they cannot honour an earlier allow rule.
         if (TranslateAction(action) is not { } then
             || section.Lines.TakeWhile(other => other != line).Any(other => other is { Keyword: "http-request", Words: [_, "allow", ..] }))
@@ -55,7 +55,8 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
         var test = when switch
         {
             ["if", "{", .. var inner, "}"] => inner,
-            ["if", var name] when section.Lines.Where(acl => acl.Keyword == "acl" && acl[1] == name).ToArray() is [var acl] => acl.From(2),
+            ["if", var name] when section.Lines.Where(acl => acl.Keyword == "acl" && acl[1] == name).ToArray() is [var acl] =>
+                acl.WordsFrom(2),
             _ => ImmutableArray<string>.Empty,
         };
         if (test is not [var expression, "gt" or "ge", var number]
@@ -88,7 +89,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
 
     private string TarpitDuration()
     {
-        var line = section.Take("timeout", "tarpit") ?? section.Last("timeout", "connect");
+        var line = section.Consume("timeout", "tarpit") ?? section.FindLast("timeout", "connect");
         return line is null || ImportDurations.TryParse(line[2], 1) is not { } time ? DefaultTarpit
             : ImportDurations.Format(time < MinTarpit ? MinTarpit : time > MaxTarpit ? MaxTarpit : time);
     }

@@ -14,12 +14,14 @@ internal static class PathActionImport
     public static ImportedAction? Read(ImmutableArray<string> words, FormatImport format) => words switch
     {
         ["set-path", ['/' or '%', ..] path]
-            when format.TranslateFormat(path) is { } text && !TextFormat.TryParse(text)!.Literal.Contains('?') => Rule(null, text),
+            when format.TranslateFormat(path) is { } text && !TextFormat.TryParse(text)!.Literal.Contains('?') =>
+                CreatePathAction(null, text),
         ["set-pathq" or "set-uri", ['/' or '%', ..] path]
             when QueryPreservingSuffixes.FirstOrDefault(path.EndsWith) is { } end
-                && format.TranslateFormat(path[..^end.Length] + "%[path]") is { } text => Rule(null, text),
+                && format.TranslateFormat(path[..^end.Length] + "%[path]") is { } text => CreatePathAction(null, text),
         ["replace-path", var regex, var path]
-            when !path.Contains('?') && format.TranslateFormat(path) is { } text && IsSupportedRegex(regex) => Rule(regex, text),
+            when !path.Contains('?') && format.TranslateFormat(path) is { } text && IsSupportedRegex(regex) =>
+                CreatePathAction(regex, text),
         // If the regex and the replacement both end with the last group, the query is unchanged.
         ["replace-pathq" or "replace-uri", var regex, var path]
             when regex.TrimEnd('$').EndsWith("(.*)", StringComparison.Ordinal)
@@ -27,12 +29,12 @@ internal static class PathActionImport
             && !path.Contains('?')
             && AsPathRegex(regex) is { } expression
             && format.TranslateFormat(path) is { } text
-            && IsSupportedRegex(expression) => Rule(expression, text),
+            && IsSupportedRegex(expression) => CreatePathAction(expression, text),
         _ => null,
     };
 
     /// <param name="regex">The pattern that the path must match; null to always replace it.</param>
-    private static ImportedAction Rule(string? regex, string text) => regex is null
+    private static ImportedAction CreatePathAction(string? regex, string text) => regex is null
         ? new ImportedAction(ActionKind.Change, $"set-path {RuleText.Quote(text)}")
         : new ImportedAction(ActionKind.Change, $"replace-path {RuleText.Quote(regex)} {RuleText.Quote(text)}");
 

@@ -14,7 +14,7 @@ internal static class ResponseRuleImport
         var allowed = Formula.False;
         foreach (var line in section.Lines.Where(line => line.Keyword is "http-response" or "http-after-response"))
         {
-            var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().From(1));
+            var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().WordsFrom(1));
             var action = ActionImport.Read(words, format, isResponse: true);
             var when = acls.ParseIfOrUnless(condition, line);
             var full = Formula.And(when, Formula.Not(allowed));
@@ -28,17 +28,17 @@ internal static class ResponseRuleImport
             if (action.Kind == ActionKind.Allow)
                 allowed = Formula.Or(allowed, when);
             else if (action.Kind == ActionKind.Cosmetic)
-                warnings.Cosmetic(line, $"not imported: {action.Text}");
+                warnings.AddCosmetic(line, $"not imported: {action.Text}");
             else if (action.Kind == ActionKind.Missing && full != Formula.False)
-                warnings.Changed(line, $"not imported: {action.Text}");
+                warnings.AddChanged(line, $"not imported: {action.Text}");
             else if (action.Kind == ActionKind.Change && !full.IsExact)
-                warnings.Changed(line, $"not imported: {full.UnknownReasons}.");
+                warnings.AddChanged(line, $"not imported: {full.UnknownReasons}.");
             else if (action.Kind == ActionKind.Change && full != Formula.False)
                 rules.Add(new ImportedRule(action.Text, full, line));
             if (line.Keyword == "http-after-response" && action.Kind == ActionKind.Change && full.IsExact && full != Formula.False)
-                warnings.Changed(line, "applies only to responses from servers, not to the node's own redirects and errors.");
+                warnings.AddChanged(line, "applies only to responses from servers, not to the node's own redirects and errors.");
             if (action is { Kind: ActionKind.Change, LossWarning: not null } && full != Formula.False)
-                warnings.Changed(line, action.LossWarning);
+                warnings.AddChanged(line, action.LossWarning);
         }
 
         return rules;

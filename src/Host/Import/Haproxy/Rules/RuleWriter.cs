@@ -39,7 +39,7 @@ internal sealed class RuleWriter(HoconBlock frontend)
         for (var i = 2; !_usedNames.Add(free); i++)
             free = $"{name}-{i}";
         _names[acl.Key] = free;
-        var acls = frontend.Block("acls");
+        var acls = frontend.GetOrAddBlock("acls");
         if (acl.Lines is [var line])
             acls.SetQuoted(free, line.ToString(), acl.At[0]);
         else

@@ -54,7 +54,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             _allowed = Formula.False;
             _isConnectionStage = backend.Length == 0 && (stage != "content" || !facts.IsHttp);
             foreach (var line in section.Lines.Where(line => line.Keyword == "tcp-request" && line[1] == stage))
-                ImportRule(line, NormalizeConnectionAction(line.From(2)));
+                ImportRule(line, NormalizeConnectionAction(line.WordsFrom(2)));
         }
 
         // The remaining rule types need mode http.
@@ -69,11 +69,11 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         foreach (var line in section.Lines.Where(line =>
             line.Keyword == "http-request" && !(backend.Length == 0 && limits.CanImport(line))))
         {
-            ImportRule(line, line.From(1));
+            ImportRule(line, line.WordsFrom(1));
         }
 
         if (backend.Length == 0 && facts.IsHttp && section.Stats is var (uri, statsBackend, at))
-            Serve(at, statsBackend, StatsCondition(uri, at));
+            AddUseBackendRule(at, statsBackend, StatsCondition(uri, at));
         (_allowed, _canEmitAllow) = (_served, false);
 
         // Unlike http-request redirect, this keyword takes its target literally.
@@ -84,21 +84,24 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         }
     }
 
-    public static Formula StatsCondition(string uri, Statement at) => Formula.Test.Of("stats", [new AclLine("url-beg", false, [uri])], at);
+    public static Formula StatsCondition(string uri, Statement at) =>
+        Formula.AclTest.Create("stats", [new AclLine("url-beg", false, [uri])], at);
 
     /// <summary>True if the line may deny access in a way that no request rule can express.</summary>
     private bool IsUnsupportedGuard(Statement line) => line.Words switch
     {
         ["mode", not ("http" or "tcp"), ..] => true,
-        ["tcp-response", "content", ..] => ClassifyAction(NormalizeConnectionAction(line.From(2)), isResponse: true) == ActionKind.Guard,
+        ["tcp-response", "content", ..] =>
+            ClassifyAction(NormalizeConnectionAction(line.WordsFrom(2)), isResponse: true) == ActionKind.Guard,
         ["tcp-request", not ("connection" or "session" or "content" or "inspect-delay"), ..] => true,
         ["filter", var name, ..] => name.StartsWith("lua.", StringComparison.Ordinal),
         ["option", "checkcache"] => section.IsHttp,
         ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>
-            (section.IsHttp || HasHttpBackend) && ClassifyAction(line.From(1), isResponse: true) == ActionKind.Guard,
+            (section.IsHttp || HasHttpBackend) && ClassifyAction(line.WordsFrom(1), isResponse: true) == ActionKind.Guard,
         ["http-request", ..] =>
-            HasHttpBackend && ClassifyAction(line.From(1), isResponse: false) is ActionKind.Guard or ActionKind.Answer or ActionKind.Serve,
+            HasHttpBackend
+            && ClassifyAction(line.WordsFrom(1), isResponse: false) is ActionKind.Guard or ActionKind.Answer or ActionKind.Serve,
         ["redirect", ..] => HasHttpBackend,
         _ => false,
     };
@@ -124,14 +127,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     {
         var (action, condition) = SplitCondition(words);
         line.Consume();
-        var imported = facts.IsHttp && facts.Rates.RequestRule(action, section.Name) is { } counts
+        var imported = facts.IsHttp && facts.Rates.ToRequestRule(action, section.Name) is { } counts
             ? new ImportedAction(ActionKind.Change, counts)
             : ActionImport.Read(action, _format, isResponse: false);
         var when = (imported.Kind is ActionKind.Guard or ActionKind.Allow ? _guardAcls : _acls).ParseIfOrUnless(condition, line);
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
         var full = Formula.And(Formula.Not(_allowed), when);
         // A track action may also count connections, which needs a connection rule.
-        if (facts.Rates.ConnectionRule(action, section.Name) is { } connections)
+        if (facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
         {
             if (backend.Length == 0 && full.IsExact && (_isConnectionStage || full == Formula.True))
                 ConnectionRules.Add(new ImportedRule(connections, full, line));
@@ -147,20 +150,20 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 Rules.Add(new ImportedRule("allow", when, line));
                 return;
             case ActionKind.Allow:
-                _allowed = Formula.Or(_allowed, line.Keyword == "http-request" ? Remember(when, line) : when);
+                _allowed = Formula.Or(_allowed, line.Keyword == "http-request" ? StoreInVariable(when, line) : when);
                 return;
             case ActionKind.Serve when backend.Length == 0 && full.IsExact && facts.IsHttp:
-                Serve(line, imported.Text, full);
+                AddUseBackendRule(line, imported.Text, full);
                 return;
             case ActionKind.Serve:
                 AddDenyRule(line, new ImportedAction(ActionKind.Guard, "deny 503"), full);
-                warnings.Changed(line, "this route is closed. Scrape /metrics at admin.http.bind instead.");
+                warnings.AddChanged(line, "this route is closed. Scrape /metrics at admin.http.bind instead.");
                 return;
             case ActionKind.Cosmetic:
-                warnings.Cosmetic(line, $"not imported: {imported.Text}");
+                warnings.AddCosmetic(line, $"not imported: {imported.Text}");
                 return;
             case ActionKind.Missing:
-                warnings.Changed(line, $"not imported: {imported.Text}");
+                warnings.AddChanged(line, $"not imported: {imported.Text}");
                 MarkDropped(action);
                 return;
             case ActionKind.Guard:
@@ -168,7 +171,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 AddDenyRule(line, imported, full);
                 break;
             case ActionKind.Answer when !full.IsExact:
-                warnings.Changed(line, $"not imported: {full.UnknownReasons}.");
+                warnings.AddChanged(line, $"not imported: {full.UnknownReasons}.");
                 return;
             case ActionKind.Answer:
                 Rules.Add(new ImportedRule(imported.Text, full, line));
@@ -181,24 +184,24 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         if (imported.LossWarning is null || (_isConnectionStage && action is ["reject"]))
             return;
         var isReset = _isConnectionStage && action is ["silent-drop", ..];
-        warnings.Changed(line, isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning);
+        warnings.AddChanged(line, isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning);
         MarkDropped(action);
     }
 
-    private void Serve(Statement line, string name, Formula when)
+    private void AddUseBackendRule(Statement line, string name, Formula when)
     {
         Rules.Add(new ImportedRule($"use-backend {facts.BackendName(name)}", when, line));
         (_allowed, _served) = (Formula.Or(_allowed, when), Formula.Or(_served, when));
     }
 
     /// <summary>Stores the result of an <c>allow</c> condition, because later rules may change what it tests.</summary>
-    private Formula Remember(Formula when, Statement line)
+    private Formula StoreInVariable(Formula when, Statement line)
     {
         if (!when.IsExact || when.Acls.SelectMany(acl => acl.Lines).All(test => test.Criterion is "src" or "method"))
             return when;
         var variable = backend.Length == 0 ? "allowed.frontend" : "allowed.backend";
         Rules.Add(new ImportedRule($"set-var {variable} 1", when, line));
-        return Formula.Test.Of("allowed", [new AclLine($"var({variable})", false, [])], line);
+        return Formula.AclTest.Create("allowed", [new AclLine($"var({variable})", false, [])], line);
     }
 
     private void AddDenyRule(Statement line, ImportedAction imported, Formula condition)
@@ -220,14 +223,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var effect = bound != Formula.True ? "The route is closed to every client that the rule might match."
             : backend.Length > 0 ? "The backend is closed: it denies all requests."
             : ClosedFrontend.Notice;
-        warnings.Changed(line, $"{condition.UnknownReasons}. {effect}");
+        warnings.AddChanged(line, $"{condition.UnknownReasons}. {effect}");
     }
 
     private void AddModifyRule(Statement line, ImportedAction imported, Formula condition, ImmutableArray<string> action)
     {
         if (!facts.IsHttp && !section.IsHttp)
         {
-            warnings.Changed(line, "not imported: this action needs mode http.");
+            warnings.AddChanged(line, "not imported: this action needs mode http.");
             MarkDropped(action);
             return;
         }
@@ -240,7 +243,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 
         var isHeader = action is ["set-header" or "del-header", var header, ..]
             && !header.Equals("Host", StringComparison.OrdinalIgnoreCase);
-        warnings.Changed(line,
+        warnings.AddChanged(line,
             $"not imported: {condition.UnknownReasons}.{(isHeader ? " The header is deleted to prevent forgery." : "")}");
         if (isHeader)
             Rules.Add(new ImportedRule($"del-header {action[1]}", condition.Approximate(widen: true), line));
@@ -250,7 +253,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// <summary>Records the samples and variables that a dropped rule sets, so that conditions on them become unknown.</summary>
     private void MarkDropped(ImmutableArray<string> action)
     {
-        facts.StaleSamples.UnionWith(StaleSample.WrittenBy(action));
+        facts.StaleSamples.UnionWith(StaleSample.PartsWrittenBy(action));
         if (action is [var name, ..] && name.Contains("set-var", StringComparison.Ordinal))
             facts.Variables.MarkUnsupported(ImportedVariables.NameOf(name));
     }

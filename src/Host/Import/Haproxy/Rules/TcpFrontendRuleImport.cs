@@ -27,7 +27,7 @@ internal sealed class TcpFrontendRuleImport(
     public void Read()
     {
         var own = ReadAccessRules(section, "");
-        var defaultBackend = HttpFrontendRuleImport.DefaultBackend(section);
+        var defaultBackend = HttpFrontendRuleImport.ReadDefaultBackend(section);
         var choices = new UseBackendImport(own, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
         var chosen = new List<BackendChoice>();
         foreach (var choice in section.Lines.Where(line => line.Keyword == "use_backend").SelectMany(choices.Read).ToArray())
@@ -40,7 +40,7 @@ internal sealed class TcpFrontendRuleImport(
 
             if (!IsSupported(choice.When))
             {
-                warnings.Changed(
+                warnings.AddChanged(
                     choice.Line, "this condition is not supported in mode tcp. Connections that match no earlier rule reach no server.");
                 defaultBackend = "";
                 break;
@@ -88,7 +88,7 @@ internal sealed class TcpFrontendRuleImport(
             Rules.Add(rule);
         if (rules.Rules.Concat(rules.ConnectionRules.Where(rule => !IsSupported(rule.When))).FirstOrDefault() is { } guard)
         {
-            warnings.Changed(guard.At,
+            warnings.AddChanged(guard.At,
                 $"not supported in mode tcp. Replace it by connection-rules of the frontend. {ClosedFrontend.Notice}");
             ClosedBy ??= guard.At;
         }
@@ -104,13 +104,13 @@ internal sealed class TcpFrontendRuleImport(
             if (byName
                 && facts.BackendName(backend.Name) == Backend
                 && facts.BackendName(UseServerImport.NameOf(backend, line)) is not null
-                && HostsOf(acls.ParseIfOrUnless(line.Consume().From(2), line)) is { } hosts)
+                && HostsOf(acls.ParseIfOrUnless(line.Consume().WordsFrom(2), line)) is { } hosts)
             {
                 AddServerNames(hosts, UseServerImport.NameOf(backend, line), line);
             }
             else
             {
-                warnings.Changed(line, "not imported: give the server its own backend, and select it in connection-rules.");
+                warnings.AddChanged(line, "not imported: give the server its own backend, and select it in connection-rules.");
             }
         }
     }
@@ -140,7 +140,7 @@ internal sealed class TcpFrontendRuleImport(
         // The formula must be a plain OR of its tests.
         if (lines.Any(line => line.Values is [] or ["-f" or "-M" or "-m", ..]))
             return null;
-        if (lines.Length == 0 || !when.IsExact || when.Key != Formula.Or(when.Acls.Select(test => new Formula.Test(test))).Key)
+        if (lines.Length == 0 || !when.IsExact || when.Key != Formula.Or(when.Acls.Select(test => new Formula.AclTest(test))).Key)
             return null;
         return Array.TrueForAll(
             lines, line => line.Criterion == "sni" || (line.Criterion == "sni-end" && line.Values.All(value => value.StartsWith('.'))))

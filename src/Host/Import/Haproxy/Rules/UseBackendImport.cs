@@ -25,7 +25,7 @@ internal sealed partial class UseBackendImport(
         foreach (var choice in Expand(line.Consume()))
         {
             if (!backends.TryGetValue(choice.Backend, out var backend) && (choice.Backend.Length > 0 || !line[1].Contains('%')))
-                warnings.Changed(line, $"backend {choice.Backend} is not defined, so this route is closed.");
+                warnings.AddChanged(line, $"backend {choice.Backend} is not defined, so this route is closed.");
             if (choice.When.Approximate(widen: false) is var certain && certain != Formula.False)
                 yield return choice with { When = certain };
             if (choice.When.IsExact)
@@ -33,7 +33,7 @@ internal sealed partial class UseBackendImport(
 
             // Traffic that might be meant for a restricted backend must not fall through to an open one.
             var isGuard = choice.When.Unknowns.Any(unknown => unknown.IdentifiesClient) || backend is null || RestrictsAccess(backend);
-            warnings.Changed(line, isGuard
+            warnings.AddChanged(line, isGuard
                 ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match."
                 : $"not imported: {choice.When.UnknownReasons}.");
             if (isGuard)
@@ -47,7 +47,7 @@ internal sealed partial class UseBackendImport(
 
     private IEnumerable<BackendChoice> Expand(Statement line)
     {
-        var (words, condition) = SectionRuleImport.SplitCondition(line.From(1));
+        var (words, condition) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
         var when = acls.ParseIfOrUnless(condition, line);
         if (when == Formula.False)
             return [];
@@ -59,10 +59,10 @@ internal sealed partial class UseBackendImport(
     {
         // HAProxy manual, use_backend: a dynamic name that matches no backend selects the default backend.
         BackendChoice[] rest = [new(line, defaultBackend ?? "", when)];
-        if (Placeholder().Match(name) is not { Success: true } placeholder
+        if (PlaceholderPattern().Match(name) is not { Success: true } placeholder
             || Sample.Parse(placeholder.Groups["sample"].Value) is not { } sample)
         {
-            warnings.Changed(line, "the name is not supported, so this route is closed. Add a use-backend rule for each backend.");
+            warnings.AddChanged(line, "the name is not supported, so this route is closed. Add a use-backend rule for each backend.");
             return [new BackendChoice(line, "", when)];
         }
 
@@ -88,11 +88,11 @@ internal sealed partial class UseBackendImport(
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
         if (PatternFile.TryReadLines(map[0]) is not { } entries)
         {
-            warnings.Changed(line, $"{map[0]} cannot be read on this machine, so this route is closed.");
+            warnings.AddChanged(line, $"{map[0]} cannot be read on this machine, so this route is closed.");
             return [new BackendChoice(line, "", when)];
         }
 
-        warnings.NeedsAction(line, $"the entries of {map[0]} were copied to acls. Make future changes there.");
+        warnings.AddNeedsAction(line, $"the entries of {map[0]} were copied to acls. Make future changes there.");
         var kind = map.Name.Split('_') is [_, var written, ..] && written is not ("str" or "int") ? written : "str";
         var pairs = entries.Select(entry => entry.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(pair => pair.Length == 2);
         // HAProxy keeps prefixes and networks in trees, where the longest match wins. Otherwise the first match wins.
@@ -119,5 +119,5 @@ internal sealed partial class UseBackendImport(
     }
 
     [GeneratedRegex(@"%\[(?<sample>.*)\]")]
-    private static partial Regex Placeholder();
+    private static partial Regex PlaceholderPattern();
 }

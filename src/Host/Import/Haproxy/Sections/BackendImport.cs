@@ -27,7 +27,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             return;
         BalanceImport.Write(block, section, _warnings);
         WriteSettings(block, servers);
-        if (section.Take("retries") is { } retries)
+        if (section.Consume("retries") is { } retries)
             block.Set("retries", retries[1], retries);
         WriteRetryConditions(block);
 
@@ -45,19 +45,19 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             // Check settings of discovered servers are set on the backend, where they would also affect its static servers.
             if (server.SrvName is not null && servers.Length > 1)
             {
-                _warnings.Changed(server.Line, "not imported: SRV records beside other servers. Add a discovery block to the backend.");
+                _warnings.AddChanged(server.Line, "not imported: SRV records beside other servers. Add a discovery block to the backend.");
                 continue;
             }
 
             var one = server.SrvName is null
-                ? block.Block("servers").Block(server.Name, server.Line)
+                ? block.GetOrAddBlock("servers").GetOrAddBlock(server.Name, server.Line)
                 : ResolverImport.WriteDiscovery(block, server, file);
             written.Add(one);
             if (server.SrvName is null)
                 server.Write(one, ResolveTrackedServer, clientPort);
             else
                 server.WriteOptions(one, ResolveTrackedServer);
-            if (block.Value("balance") == "first" && one.Value("maxconn") is "" or "0")
+            if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
                 one.Set("maxconn", UnlimitedConnections);
             check.WriteServerOverrides(server.SrvName is null ? one : block, server, servers);
         }
@@ -72,7 +72,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         rules.Read();
         if (section.IsFrontend && rules.Rules.Count > 0)
         {
-            _warnings.Changed(
+            _warnings.AddChanged(
                 section.Head, section.Title, "its rules run twice for its own clients. Split it into a frontend and a backend.");
         }
 
@@ -89,7 +89,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         var (backend, server) = track.Split('/') is [var named, var other] ? (named, other) : (section.Name, track);
         return file.Backends.TryGetValue(backend, out var found)
             && file.Servers(found).FirstOrDefault(each => each.Line[1] == server).Name is { } name
-            ? $"{file.Names.For(backend)}/{name}"
+            ? $"{file.Names.GetUniqueName(backend)}/{name}"
             : null;
     }
 
@@ -108,35 +108,35 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         }
 
         // HAProxy manual, balance first: servers are ordered by id, if they have one.
-        return section.Last("balance")?[1] == "first" ? [.. servers.OrderBy(server => server.Id)] : servers.ToImmutable();
+        return section.FindLast("balance")?[1] == "first" ? [.. servers.OrderBy(server => server.Id)] : servers.ToImmutable();
     }
 
     private void WriteSettings(HoconBlock block, ImmutableArray<ServerImport> servers)
     {
-        if (section.TakeOption("allbackups") is not null)
+        if (section.ConsumeOption("allbackups") is not null)
             block.Set("all-backups", "true");
         if (file.FrontendsOf(section).Append(section).Count(ClosesServerConnections) > 0)
             block.Set("http-server-close", "true");
-        if ((section.TakeOption("srvtcpka") ?? section.TakeOption("tcpka")) is { } keepAlive)
+        if ((section.ConsumeOption("srvtcpka") ?? section.ConsumeOption("tcpka")) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
-        if (section.TakeOption("abortonclose") is { } abort)
+        if (section.ConsumeOption("abortonclose") is { } abort)
             block.Set("abortonclose", "true", abort);
-        if (section.Take("hash-balance-factor") is { } factor)
+        if (section.Consume("hash-balance-factor") is { } factor)
             block.Set("hash-balance-factor", factor[1], factor);
 
         // Without an idle pool, a client's server connection is never reused for another client.
-        var reuse = section.Effective(line => line.Keyword == "http-reuse");
+        var reuse = section.FindEffective(line => line.Keyword == "http-reuse");
         if (reuse?.Words is [_, "always"])
             block.Set("http-reuse", "always", reuse.Consume());
         else if (reuse?.Words is [_, "never"])
             block.Set("pool-max-conn", "0", reuse.Consume());
-        if (section.Last("source") is { Words: [_, _, "usesrc", "clientip" or "client", ..] } source)
+        if (section.FindLast("source") is { Words: [_, _, "usesrc", "clientip" or "client", ..] } source)
             block.Set("source-client", "true", source.Consume(4));
-        if (!section.IsHttp || section.Effective(line => line.Keyword == "cookie") is not { } cookie)
+        if (!section.IsHttp || section.FindEffective(line => line.Keyword == "cookie") is not { } cookie)
             return;
-        WriteCookie(block.Block("cookie"), cookie.Consume(2));
+        WriteCookie(block.GetOrAddBlock("cookie"), cookie.Consume(2));
         foreach (var server in servers.Where(server => server.PeekOption("cookie") is null && !cookie.Words.Contains("dynamic")))
-            _warnings.Changed(server.Line, $"server {server.Name}", "it has no cookie value, but clients now stick to it by its name.");
+            _warnings.AddChanged(server.Line, $"server {server.Name}", "it has no cookie value, but clients now stick to it by its name.");
     }
 
     /// <summary>
@@ -145,36 +145,39 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
     /// </summary>
     private void WriteRedispatch(HoconBlock block, ImmutableArray<ServerImport> servers)
     {
-        var line = section.Effective(each => each.Words is ["option", "redispatch", ..]);
+        var line = section.FindEffective(each => each.Words is ["option", "redispatch", ..]);
         line?.Consume(line[2] is "0" or "1" or "-1" ? 3 : 2);
-        var isUnbound = block.Value("balance") is "" or "roundrobin" or "static-rr" or "leastconn" or "first"
+        var isUnbound = block.GetValue("balance") is "" or "roundrobin" or "static-rr" or "leastconn" or "first"
             && !block.Has("cookie")
-            && section.Last("stick") is null
+            && section.FindLast("stick") is null
             && servers.Where(server => !server.Has("backup")).Sum(server => server.Line.Keyword == "server" ? 1 : 2) > 1;
         block.Set("redispatch", line?[2] switch { null or "0" => "never", "1" => "each", _ => isUnbound ? "each" : "last" });
     }
 
     private void WriteRetryConditions(HoconBlock block)
     {
-        if (section.Effective(line => line.Keyword == "retry-on") is not { } line)
+        if (section.FindEffective(line => line.Keyword == "retry-on") is not { } line)
             return;
-        if (line.Consume(1).TakeFlag("none"))
+        if (line.Consume(1).ConsumeFlag("none"))
             block.Set("retries", "0", line);
-        line.TakeFlag("conn-failure");
-        string[] failures = line.TakeFlag("all-retryable-errors") ? ["empty-response", "response-timeout", "500", "502", "503", "504"] : [];
+        line.ConsumeFlag("conn-failure");
+        string[] failures = line.ConsumeFlag("all-retryable-errors")
+            ? ["empty-response", "response-timeout", "500", "502", "503", "504"]
+            : [];
         failures = [.. failures.Union(line.Arguments.Where(word => word is "empty-response" or "response-timeout" or ['4' or '5', _, _])
-            .Where(word => line.TakeFlag(word)))];
+            .Where(word => line.ConsumeFlag(word)))];
         if (failures.Length == 0 || !section.IsHttp)
             return;
         block.SetList("retry-on", failures, line);
-        _warnings.Changed(line, "retry-on", "only idempotent requests are sent again, not POST or PATCH.");
+        _warnings.AddChanged(line, "retry-on", "only idempotent requests are sent again, not POST or PATCH.");
     }
 
     private bool ClosesServerConnections(HaproxySection proxy)
     {
-        var mode = proxy.Effective(line => line.Words is ["option", "http-server-close" or "httpclose" or "http-keep-alive"])?.Consume();
+        var mode =
+            proxy.FindEffective(line => line.Words is ["option", "http-server-close" or "httpclose" or "http-keep-alive"])?.Consume();
         if (mode?[1] == "httpclose" && proxy.IsHttp)
-            _warnings.Cosmetic(mode, "server connections are closed after each request, but client connections stay open.");
+            _warnings.AddCosmetic(mode, "server connections are closed after each request, but client connections stay open.");
         return proxy.IsHttp && mode?[1] is "http-server-close" or "httpclose";
     }
 
@@ -188,7 +191,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         block.SetQuoted("name", isInserted ? line[1] : $"{line[1]}-SRV", line);
         if (!isInserted)
         {
-            _warnings.Changed(line, $"{line}",
+            _warnings.AddChanged(line, $"{line}",
                 $"the application's cookie is not modified. Persistence uses a separate cookie, {line[1]}-SRV.");
         }
 

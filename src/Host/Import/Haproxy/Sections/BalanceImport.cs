@@ -11,7 +11,7 @@ internal static class BalanceImport
 {
     public static void Write(HoconBlock block, HaproxySection section, ImportWarnings warnings)
     {
-        if (section.Effective(line => line.Keyword == "balance")?.Consume(2) is not { Words.Length: > 1 } line)
+        if (section.FindEffective(line => line.Keyword == "balance")?.Consume(2) is not { Words.Length: > 1 } line)
             return;
         var sample = Sample.Parse(line[1] == "hash" ? line.Consume(3)[2] : line[1]);
         var (name, argument) = (sample is { Converters: [] } ? sample.Fetch.Name : "", sample?.Fetch[0] ?? "");
@@ -36,7 +36,7 @@ internal static class BalanceImport
                 break;
             default:
                 block.Set("balance", "source");
-                warnings.Changed(line,
+                warnings.AddChanged(line,
                     "this algorithm is not supported. Imported as balance = source, which keeps each client on one server.");
                 break;
         }

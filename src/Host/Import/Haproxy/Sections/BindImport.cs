@@ -17,7 +17,7 @@ internal sealed record BindImport(
     public ImmutableArray<(string Name, ClientAuthImport Auth)> AuthByName { get; private init; } = [];
 
     /// <summary>The settings that all binds of one HaActors frontend must share.</summary>
-    public BindKind Kind => Certificates.IsEmpty
+    public BindGroupKey Kind => Certificates.IsEmpty
         ? new(false, new(), "", new(), AcceptProxy, $"{DeferAccept} {ClosedBy is null}")
         : new(true, Certificates[0].Auth, string.Join(' ', AuthByName), Options, AcceptProxy,
             $"{DeferAccept} {ClosedBy is null} {Alpn ?? "*"} {MinVersion} {string.Join(' ', Certificates.Select(each => each.File))}");
@@ -75,7 +75,7 @@ internal sealed record BindImport(
                     i++;
                     break;
                 case "ciphers" or "ciphersuites" or "curves" or "ecdhe":
-                    bind = bind with { Options = bind.Options.With(line[i++], value, line, warnings) };
+                    bind = bind with { Options = bind.Options.WithOption(line[i++], value, line, warnings) };
                     break;
                 case "accept-proxy":
                     bind = bind with { AcceptProxy = true };
@@ -84,11 +84,11 @@ internal sealed record BindImport(
                     bind = bind with { DeferAccept = true };
                     break;
                 case "interface" or "namespace" or "sigalgs" or "client-sigalgs" or "accept-netscaler-cip" or "tcp-md5sig":
-                    warnings.Changed(line, $"bind … {line[i++]}", $"this restriction is not supported. {ClosedFrontend.Notice}");
+                    warnings.AddChanged(line, $"bind … {line[i++]}", $"this restriction is not supported. {ClosedFrontend.Notice}");
                     bind = bind with { ClosedBy = line };
                     break;
                 case var flag when TlsOptionImport.IsFlag(flag):
-                    bind = bind with { Options = bind.Options.With(flag, "", line, warnings) };
+                    bind = bind with { Options = bind.Options.WithOption(flag, "", line, warnings) };
                     break;
 
                 // A socket's name may look like an option.
@@ -104,7 +104,7 @@ internal sealed record BindImport(
 
         if (isTls && bind.Certificates.IsEmpty)
         {
-            warnings.Changed(line, "not imported: ssl needs a certificate (crt).");
+            warnings.AddChanged(line, "not imported: ssl needs a certificate (crt).");
             return null;
         }
 
@@ -115,7 +115,7 @@ internal sealed record BindImport(
         bind = bind with { Certificates = [.. bind.Certificates.Select(each => each with { Auth = each.Auth.WithBindDefaults(auth) })] };
         if (bind.Certificates.Any(each => each.IsRestricted || each.Auth is { Verify: not null, CaFile: null }))
         {
-            warnings.Changed(line, "bind … ssl", $"a TLS restriction cannot be imported. {ClosedFrontend.Notice}");
+            warnings.AddChanged(line, "bind … ssl", $"a TLS restriction cannot be imported. {ClosedFrontend.Notice}");
             return bind with { ClosedBy = line };
         }
 
@@ -128,7 +128,7 @@ internal sealed record BindImport(
 /// <summary>The settings by which the binds of an HAProxy frontend are grouped into HaActors frontends.</summary>
 /// <param name="AuthByName">The per-name client authentication as comparable text; empty if there is none.</param>
 /// <param name="Rest">The other shared settings as comparable text.</param>
-internal sealed record BindKind(
+internal sealed record BindGroupKey(
     bool IsTls, ClientAuthImport Auth, string AuthByName, TlsOptionImport Options, bool AcceptProxy, string Rest)
 {
     /// <summary>Null if no client certificate is requested.</summary>
@@ -148,13 +148,13 @@ internal static class BindAddresses
     {
         if (LocalSockets.IsSocket(text) || text.StartsWith("fd@", StringComparison.Ordinal))
         {
-            if (sockets.Address(text) is { } local)
+            if (sockets.GetLoopbackAddress(text) is { } local)
             {
-                warnings.NeedsAction(line, $"bind {text}", $"replaced by {local}, which every local account can connect to.");
+                warnings.AddNeedsAction(line, $"bind {text}", $"replaced by {local}, which every local account can connect to.");
                 return [local];
             }
 
-            warnings.Changed(line, $"bind {text}",
+            warnings.AddChanged(line, $"bind {text}",
                 "not imported: frontends listen only on TCP ports. Use 127.0.0.1:PORT for local clients.");
             return [];
         }
@@ -181,7 +181,7 @@ internal static class BindAddresses
             || last < first
             || last - first >= MaxPorts)
         {
-            warnings.Changed(line, $"bind {text}", $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.");
+            warnings.AddChanged(line, $"bind {text}", $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.");
             return [];
         }
 

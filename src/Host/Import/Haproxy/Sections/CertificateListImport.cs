@@ -47,7 +47,7 @@ internal static partial class CertificateListImport
     {
         var lines = PatternFile.TryReadLines(global.CertificatePath(file));
         if (lines is null)
-            warnings.Changed(line, $"bind … crt-list {file}", "not imported: the file cannot be read on this machine.");
+            warnings.AddChanged(line, $"bind … crt-list {file}", "not imported: the file cannot be read on this machine.");
         return
         [
             .. lines?.Select(text => ReadEntry(text, line, global, warnings))
@@ -68,10 +68,10 @@ internal static partial class CertificateListImport
         var entries = new List<(string Name, ClientAuthImport Auth)>();
         foreach (var certificate in certificates)
         {
-            var names = certificate.Filters.IsEmpty ? NamesIn(certificate.File) : certificate.Filters;
+            var names = certificate.Filters.IsEmpty ? ReadCertificateNames(certificate.File) : certificate.Filters;
             if (certificate.Auth != fallback && (names.IsEmpty || !names.All(ClientAuthReader.IsServerName)))
             {
-                warnings.Changed(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
+                warnings.AddChanged(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
                     + $"cannot be read or include a negative filter. List them in tls.client-auth. {ClosedFrontend.Notice}");
                 return null;
             }
@@ -90,7 +90,7 @@ internal static partial class CertificateListImport
             WriteAuth(tls, fallback, inheritsCrl: false);
         foreach (var (index, group) in byName.GroupBy(entry => entry.Auth, entry => entry.Name).Index())
         {
-            var entry = tls.Block("client-auth").Block($"crt-list-{index + 1}");
+            var entry = tls.GetOrAddBlock("client-auth").GetOrAddBlock($"crt-list-{index + 1}");
             entry.SetList("names", group);
             WriteAuth(entry, group.Key, inheritsCrl: fallback.CrlFile is not null);
         }
@@ -107,8 +107,8 @@ internal static partial class CertificateListImport
 
     private static BindCertificate ReadEntry(string text, Statement line, HaproxyGlobals global, ImportWarnings warnings)
     {
-        var parts = Entry().Match(text).Groups;
-        var (file, options) = (parts["file"].Value, Words(parts["options"].Value));
+        var parts = EntryPattern().Match(text).Groups;
+        var (file, options) = (parts["file"].Value, SplitWords(parts["options"].Value));
         var auth = new ClientAuthImport();
         var others = new List<string>();
         for (var i = 0; i < options.Length; i++)
@@ -129,15 +129,15 @@ internal static partial class CertificateListImport
 
         if (others.Count > 0)
         {
-            warnings.Changed(line, $"bind … {file} [{string.Join(' ', others)}]",
+            warnings.AddChanged(line, $"bind … {file} [{string.Join(' ', others)}]",
                 "not imported: only client authentication can differ by name.");
         }
 
-        var (path, filters) = (global.CertificatePath(file), Words(parts["filters"].Value));
-        var hasOtherNames = !filters.IsEmpty && !filters.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(NamesIn(path));
+        var (path, filters) = (global.CertificatePath(file), SplitWords(parts["filters"].Value));
+        var hasOtherNames = !filters.IsEmpty && !filters.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(ReadCertificateNames(path));
         if (hasOtherNames && auth.Verify is null)
         {
-            warnings.Changed(
+            warnings.AddChanged(
                 line, $"bind … {file}", "its SNI filters are not imported. The certificate serves the names that it contains.");
         }
 
@@ -148,9 +148,9 @@ internal static partial class CertificateListImport
         };
     }
 
-    private static ImmutableArray<string> Words(string text) => [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
+    private static ImmutableArray<string> SplitWords(string text) => [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
 
-    private static ImmutableArray<string> NamesIn(string file)
+    private static ImmutableArray<string> ReadCertificateNames(string file)
     {
         try
         {
@@ -164,5 +164,5 @@ internal static partial class CertificateListImport
     }
 
     [GeneratedRegex(@"^(?<file>[^\s\[]*)\s*(?:\[(?<options>[^\]]*)\]?)?(?<filters>[^#]*)")]
-    private static partial Regex Entry();
+    private static partial Regex EntryPattern();
 }

@@ -30,7 +30,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
 
     private bool? _isShared;
 
-    public static bool IsOption(string option) => Options.Contains(option);
+    public static bool IsCheckOption(string option) => Options.Contains(option);
 
     /// <summary>
     /// Writes one check for the backend if all its servers are checked. Otherwise each checked server gets its own
@@ -39,7 +39,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     public void Write(HoconBlock backend, ImmutableArray<ServerImport> servers)
     {
         if (CanShareCheck(servers))
-            Write(backend.Block("check"), servers.First(server => server.IsChecked));
+            Write(backend.GetOrAddBlock("check"), servers.First(server => server.IsChecked));
     }
 
     private bool CanShareCheck(ImmutableArray<ServerImport> servers) => _isShared ??=
@@ -56,12 +56,12 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         var connect = ReadConnect(check);
 
         // An explicit connect rule replaces the server's TLS and PROXY settings, unless it has the option "default".
-        var isExplicit = connect is not null && !connect.TakeFlag("default");
-        if (isExplicit && check.Value("type") != "tcp")
-            check.Set("send-proxy", connect!.TakeFlag("send-proxy") ? "v1" : "none");
-        if (connect?.TakeFlag("ssl") == true || (!isExplicit && ServerTlsImport.IsCheckedWithTls(first)))
-            ServerTlsImport.WriteCheck(check, check.Value("type"), first, warnings);
-        if (connect?.TakeOption("sni") is { } name)
+        var isExplicit = connect is not null && !connect.ConsumeFlag("default");
+        if (isExplicit && check.GetValue("type") != "tcp")
+            check.Set("send-proxy", connect!.ConsumeFlag("send-proxy") ? "v1" : "none");
+        if (connect?.ConsumeFlag("ssl") == true || (!isExplicit && ServerTlsImport.IsCheckedWithTls(first)))
+            ServerTlsImport.WriteCheck(check, check.GetValue("type"), first, warnings);
+        if (connect?.ConsumeOption("sni") is { } name)
             check.SetQuoted("sni", name, connect);
         WriteTiming(check, first);
         ReportDifferences(check, first);
@@ -69,8 +69,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
 
     private void ReportDifferences(HoconBlock check, ServerImport server)
     {
-        var option = CheckOption();
-        var text = check.Value("type") switch
+        var option = FindCheckOption();
+        var text = check.GetValue("type") switch
         {
             "http" or "https" when !check.Has("host") =>
                 "HTTP checks use HTTP/1.1 and send the server's address as Host. Set check.host if the server needs a name.",
@@ -84,21 +84,24 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             _ => null,
         };
         if (text is not null)
-            warnings.BuiltIn(option ?? server.Line, text);
-        if (section.Last("timeout", "check") is { } line && TimeoutOf(server) > ConnectTimeoutOf(server))
-            warnings.BuiltIn(line, "timeout check also covers connecting, so an unreachable server fails later. Lower check.timeout.");
+            warnings.AddDifference(option ?? server.Line, text);
+        if (section.FindLast("timeout", "check") is { } line && TimeoutOf(server) > ConnectTimeoutOf(server))
+        {
+            warnings.AddDifference(
+                line, "timeout check also covers connecting, so an unreachable server fails later. Lower check.timeout.");
+        }
     }
 
     /// <summary>Imports the target of the first <c>connect</c> rule, and returns that rule.</summary>
     private Statement? ReadConnect(HoconBlock check)
     {
-        var keyword = CheckOption()?[1] switch { "httpchk" => "http-check", "tcp-check" => "tcp-check", _ => "" };
-        if (FirstConnection(keyword).FirstOrDefault(line => line[1] == "connect")?.Consume(2) is not { } connect)
+        var keyword = FindCheckOption()?[1] switch { "httpchk" => "http-check", "tcp-check" => "tcp-check", _ => "" };
+        if (FirstConnectionRules(keyword).FirstOrDefault(line => line[1] == "connect")?.Consume(2) is not { } connect)
             return null;
-        connect.TakeOption("comment");
+        connect.ConsumeOption("comment");
         foreach (var key in new[] { "port", "addr" })
         {
-            if (connect.TakeOption(key) is { } value)
+            if (connect.ConsumeOption(key) is { } value)
                 check.Set(key, value, connect);
         }
 
@@ -106,7 +109,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     }
 
     /// <summary>Returns the rules up to the second connection. A check has only one, so the audit reports the remaining rules.</summary>
-    private Statement[] FirstConnection(string keyword) =>
+    private Statement[] FirstConnectionRules(string keyword) =>
     [
         .. section.Lines.Where(line => line.Keyword == keyword && line[1] is not ("comment" or "disable-on-404" or "send-state"))
             .Where(line => !IsDiscarded(line))
@@ -116,22 +119,22 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     /// <summary>A section's own <c>option httpchk</c> discards the <c>http-check</c> rules of <c>defaults</c>.</summary>
     private bool IsDiscarded(Statement rule)
     {
-        if (rule.Keyword != "http-check" || section.OwnLines.Contains(rule) || !section.OwnLines.Contains(CheckOption()))
+        if (rule.Keyword != "http-check" || section.OwnLines.Contains(rule) || !section.OwnLines.Contains(FindCheckOption()))
             return false;
-        warnings.NeedsAction(rule, $"not applied to {section.Title}, which has its own option httpchk, as in HAProxy since 2.2.");
+        warnings.AddNeedsAction(rule, $"not applied to {section.Title}, which has its own option httpchk, as in HAProxy since 2.2.");
         return true;
     }
 
-    private Statement? CheckOption() => section.Effective(line => line.Keyword == "option" && IsOption(line[1]))?.Consume(2);
+    private Statement? FindCheckOption() => section.FindEffective(line => line.Keyword == "option" && IsCheckOption(line[1]))?.Consume(2);
 
     private void WriteType(HoconBlock check)
     {
-        var option = CheckOption();
+        var option = FindCheckOption();
         switch (option?[1])
         {
             case "httpchk":
-                HttpCheckImport.Write(check, option, FirstConnection("http-check"));
-                if (section.Take("http-check", "disable-on-404", 0) is { } drain)
+                HttpCheckImport.Write(check, option, FirstConnectionRules("http-check"));
+                if (section.Consume("http-check", "disable-on-404", 0) is { } drain)
                     check.Set("disable-on-404", "true", drain);
                 break;
             case "smtpchk":
@@ -141,8 +144,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
                 break;
             case "mysql-check" or "pgsql-check":
                 check.Set("type", option[1] == "mysql-check" ? "mysql" : "postgresql");
-                option.TakeFlag("post-41");
-                if (option.TakeOption("user") is { } user)
+                option.ConsumeFlag("post-41");
+                if (option.ConsumeOption("user") is { } user)
                     check.SetQuoted("user", user);
                 break;
             case "redis-check" or "ldap-check":
@@ -169,32 +172,32 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     /// </summary>
     private void WriteExternalCheck(HoconBlock check, Statement option)
     {
-        if (section.Take("external-check", "command") is not { } command || !command[2].StartsWith('/'))
+        if (section.Consume("external-check", "command") is not { } command || !command[2].StartsWith('/'))
         {
             check.Set("type", "tcp");
-            warnings.Changed(option, "the command needs an absolute path, so a TCP check is used. Set type = program and command.");
+            warnings.AddChanged(option, "the command needs an absolute path, so a TCP check is used. Set type = program and command.");
             return;
         }
 
         check.Set("type", "program");
         check.SetQuoted("command", "/bin/sh");
-        var path = section.Take("external-check", "path") is { } folders ? $"PATH={ProgramImport.ToShell(folders[2])} " : "";
-        var variables = $"export {path}HAPROXY_PROXY_NAME={ProgramImport.ToShell(section.Name)} HAPROXY_SERVER_NAME=\"$HA_SERVER\" "
+        var path = section.Consume("external-check", "path") is { } folders ? $"PATH={ProgramImport.ToShellCommand(folders[2])} " : "";
+        var variables = $"export {path}HAPROXY_PROXY_NAME={ProgramImport.ToShellCommand(section.Name)} HAPROXY_SERVER_NAME=\"$HA_SERVER\" "
             + "HAPROXY_SERVER_ADDR=\"$HA_ADDRESS\" HAPROXY_SERVER_PORT=\"$HA_PORT\"";
-        var program = $"{ProgramImport.ToShell(command[2])} NOT_USED NOT_USED \"$HA_ADDRESS\" \"$HA_PORT\"";
+        var program = $"{ProgramImport.ToShellCommand(command[2])} NOT_USED NOT_USED \"$HA_ADDRESS\" \"$HA_PORT\"";
         check.SetList("arguments", ["-c", $"{variables}; exec {program}"], command);
     }
 
     private void WriteSendExpect(HoconBlock check)
     {
         var script = new List<HoconItem>();
-        foreach (var line in FirstConnection("tcp-check"))
+        foreach (var line in FirstConnectionRules("tcp-check"))
         {
             if (line.Words is [_, "send" or "send-binary", _, ..])
                 script.Add(new HoconItem($"{line[1]} {line[2]}", line.Consume(3)));
             else if (line.Words is [_, "expect", "string" or "rstring" or "binary", _, ..])
                 script.Add(new HoconItem($"expect {line[2]} {HttpCheckImport.PatternOf(line[2], line[3])}", line.Consume(4)));
-            line.TakeOption("comment", 3);
+            line.ConsumeOption("comment", 3);
         }
 
         check.Set("type", script.Count > 0 ? "send-expect" : "tcp");
@@ -212,34 +215,34 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             return;
         if (!CanShareCheck(servers))
         {
-            Write(block.Block("check"), server);
+            Write(block.GetOrAddBlock("check"), server);
         }
         else if (servers.First(each => each.IsChecked) is var first && server != first)
         {
             foreach (var (word, defaultValue) in Defaults.Where(pair => server.GetOption(pair.Key) != first.GetOption(pair.Key)))
-                block.Block("check").Set(word, Value(word, server.GetOption(word) ?? defaultValue));
+                block.GetOrAddBlock("check").Set(word, ConvertOptionValue(word, server.GetOption(word) ?? defaultValue));
             if (server.GetOption("inter") != first.GetOption("inter"))
-                WriteTimeout(block.Block("check"), server);
+                WriteTimeout(block.GetOrAddBlock("check"), server);
         }
 
         var hasOwnTarget = (server.GetOption("port") ?? server.GetOption("addr")) is not null;
-        if (server.Has("check-send-proxy") && hasOwnTarget && CheckOption() is not null)
-            block.Block("check").Set("send-proxy", server.Has("send-proxy-v2") ? "v2" : "v1");
+        if (server.Has("check-send-proxy") && hasOwnTarget && FindCheckOption() is not null)
+            block.GetOrAddBlock("check").Set("send-proxy", server.Has("send-proxy-v2") ? "v2" : "v1");
         var connect = new HoconBlock();
         ReadConnect(connect);
         if (server.GetOption("port") is { } port && !connect.Has("port"))
-            block.Block("check").Set("port", port);
+            block.GetOrAddBlock("check").Set("port", port);
         if (server.GetOption("addr") is { } addr && !connect.Has("addr"))
         {
             // The address may include a port.
             var hasPort = System.Net.IPEndPoint.TryParse(addr, out var end) && end.Port > 0;
-            block.Block("check").SetQuoted("addr", hasPort ? $"{end!.Address}" : addr);
+            block.GetOrAddBlock("check").SetQuoted("addr", hasPort ? $"{end!.Address}" : addr);
             if (hasPort && server.GetOption("port") is null)
-                block.Block("check").Set("port", $"{end!.Port}");
+                block.GetOrAddBlock("check").Set("port", $"{end!.Port}");
         }
     }
 
-    private static string Value(string word, string value) =>
+    private static string ConvertOptionValue(string word, string value) =>
         DurationOptions.Contains(word) && ImportDurations.TryParse(value, 1) is { } duration
             ? ImportDurations.Format(duration < MinDuration ? MinDuration : duration)
             : value;
@@ -249,7 +252,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         foreach (var word in Defaults.Keys)
         {
             if (server.GetOption(word) is { } value)
-                check.Set(word, Value(word, value));
+                check.Set(word, ConvertOptionValue(word, value));
         }
 
         WriteTimeout(check, server);
@@ -269,15 +272,16 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     /// </summary>
     private TimeSpan TimeoutOf(ServerImport server)
     {
-        if (ImportDurations.TryParse(section.Take("timeout", "check")?[2] ?? "", 1) is not { Ticks: > 0 } timeout)
+        if (ImportDurations.TryParse(section.Consume("timeout", "check")?[2] ?? "", 1) is not { Ticks: > 0 } timeout)
             return IntervalOf(server);
-        var sendsData = CheckOption()?[1] is { } option
-            && (option != "tcp-check" || FirstConnection(option).Any(line => line[1] != "connect"));
+        var sendsData = FindCheckOption()?[1] is { } option
+            && (option != "tcp-check" || FirstConnectionRules(option).Any(line => line[1] != "connect"));
         return sendsData ? timeout : ConnectTimeoutOf(server);
     }
 
     private TimeSpan ConnectTimeoutOf(ServerImport server) =>
-        ImportDurations.TryParse(section.Last("timeout", "connect")?[2] ?? "", 1) is { Ticks: > 0 } connect && connect < IntervalOf(server)
+        ImportDurations.TryParse(section.FindLast("timeout", "connect")?[2] ?? "", 1) is { Ticks: > 0 } connect
+        && connect < IntervalOf(server)
             ? connect
             : IntervalOf(server);
 

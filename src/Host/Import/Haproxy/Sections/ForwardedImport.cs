@@ -16,10 +16,10 @@ internal static class ForwardedImport
     /// <returns>The rule that identifies the frontend to its backends, if they need it.</returns>
     public static ImportedRule[] WriteFrontend(HoconBlock block, HaproxySection frontend, HaproxyFile file)
     {
-        if (OptionOf(frontend) is not null && !LeavesItToBackends(frontend, file))
+        if (OptionOf(frontend) is not null && !DefersToBackends(frontend, file))
             WriteKeys(block);
         return BackendsOf(frontend, file).Any(backend => RulesByFrontend(backend, file).Length > 1)
-            ? [new ImportedRule($"set-var {FrontendVariable} {file.Names.For(frontend.Name)}", Formula.True, frontend.Head)]
+            ? [new ImportedRule($"set-var {FrontendVariable} {file.Names.GetUniqueName(frontend.Name)}", Formula.True, frontend.Head)]
             : [];
     }
 
@@ -33,7 +33,8 @@ internal static class ForwardedImport
         [
             .. from each in groups
                where each.Rule is not null
-               let isFrontend = Formula.Test.Of("", [new AclLine($"var({FrontendVariable})", false, [.. each.Frontends])], backend.Head)
+               let isFrontend =
+                   Formula.AclTest.Create("", [new AclLine($"var({FrontendVariable})", false, [.. each.Frontends])], backend.Head)
                select groups.Length == 1 ? each.Rule : each.Rule! with { When = Formula.And(isFrontend, each.Rule.When) },
         ];
     }
@@ -42,35 +43,43 @@ internal static class ForwardedImport
     private static (ImportedRule? Rule, IEnumerable<string> Frontends)[] RulesByFrontend(HaproxySection backend, HaproxyFile file)
     {
         var frontends =
-            file.FrontendsOf(backend).Select(section => (Section: section, NeedsRule: LeavesItToBackends(section, file))).ToArray();
+            file.FrontendsOf(backend).Select(section => (Section: section, NeedsRule: DefersToBackends(section, file))).ToArray();
         return !frontends.Any(frontend => frontend.NeedsRule || NeedsRule(frontend.Section) || NeedsRule(backend)) ? [] :
         [
             .. from frontend in frontends
                let option = OptionOf(frontend.Section)
-               let rule = frontend.NeedsRule || option is null ? Rule([.. new[] { option, OptionOf(backend) }.OfType<Statement>()]) : null
+               let rule = frontend.NeedsRule
+                   || option is null ? CreateHeaderRule([.. new[] { option, OptionOf(backend) }.OfType<Statement>()]) : null
                group (rule, frontend.Section.Name) by (rule?.Text, rule?.When.Key) into same
-               select (same.First().rule, same.Select(each => file.Names.For(each.Name))),
+               select (same.First().rule, same.Select(each => file.Names.GetUniqueName(each.Name))),
         ];
     }
 
-    private static ImportedRule? Rule(Statement[] options)
+    private static ImportedRule? CreateHeaderRule(Statement[] options)
     {
         if (options is not [.., var at])
             return null;
-        var header = options.Select(line => line.TakeOption("header")).ToArray().LastOrDefault(name => name is not null) ?? DefaultHeader;
+        var header = options.Select(line => line.ConsumeOption("header")).ToArray().LastOrDefault(name => name is not null)
+            ?? DefaultHeader;
         var when = Formula.True;
         foreach (var line in options)
         {
             if (line.Words.IndexOf("except") is > 0 and var i && ImportNetworks.TryNormalize(line[i + 1]) is { } network)
-                when = Formula.And(when, Formula.Not(Formula.Test.Of("", [new AclLine("src", false, [network])], line.Consume(i, 2))));
+            {
+                when =
+                    Formula.And(when, Formula.Not(Formula.AclTest.Create("", [new AclLine("src", false, [network])], line.Consume(i, 2))));
+            }
         }
 
-        if (options.Count(line => line.TakeFlag("if-none")) == options.Length)
-            when = Formula.And(when, Formula.Not(Formula.Test.Of("", [new AclLine($"hdr({header.ToLowerInvariant()})", false, [])], at)));
+        if (options.Count(line => line.ConsumeFlag("if-none")) == options.Length)
+        {
+            when = Formula.And(
+                when, Formula.Not(Formula.AclTest.Create("", [new AclLine($"hdr({header.ToLowerInvariant()})", false, [])], at)));
+        }
         return new ImportedRule($"add-header {header} %[src]", when, at);
     }
 
-    private static bool LeavesItToBackends(HaproxySection frontend, HaproxyFile file) =>
+    private static bool DefersToBackends(HaproxySection frontend, HaproxyFile file) =>
         file.NeedsForwardingRules.GetOrAdd(frontend.Name, _ =>
             OptionOf(frontend) is not null && BackendsOf(frontend, file).Append(frontend).Any(NeedsRule));
 
@@ -81,7 +90,7 @@ internal static class ForwardedImport
         file.Backends.Values.Where(backend => frontend.MayUse(backend.Name));
 
     private static Statement? OptionOf(HaproxySection section) =>
-        section.Effective(line => line.Words is ["option", "forwardfor", ..])?.Consume(2);
+        section.FindEffective(line => line.Words is ["option", "forwardfor", ..])?.Consume(2);
 
     private static void WriteKeys(HoconBlock block)
     {

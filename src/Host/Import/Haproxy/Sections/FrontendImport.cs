@@ -19,7 +19,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var binds = section.Binds.Select(ReadBind).OfType<BindImport>().ToList();
         if (binds.Count == 0)
         {
-            _warnings.Changed(section.Head, "not imported: the section has no usable bind.");
+            _warnings.AddChanged(section.Head, "not imported: the section has no usable bind.");
             section.ConsumeOwnLines();
             return;
         }
@@ -36,13 +36,14 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         {
             WriteFrontend(
                 ha,
-                file.Names.For(section.Name + (i == 0 ? "" : Suffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i))),
+                file.Names.GetUniqueName(
+                    section.Name + (i == 0 ? "" : ChooseNameSuffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i))),
                 [.. kinds[i]],
                 kinds[i].Key.Kind);
         }
 
-        if (section.Last("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))
-            _warnings.Changed(backend, "this backend is not defined. Import all files together.");
+        if (section.FindLast("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))
+            _warnings.AddChanged(backend, "this backend is not defined. Import all files together.");
     }
 
     private BindImport? ReadBind(Statement line) => BindImport.Read(line, file.Global, file.Sockets, _warnings);
@@ -57,18 +58,18 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             .Any(word => word.Contains("dst_port", StringComparison.Ordinal) || word.Contains("%fp", StringComparison.Ordinal));
 
     /// <summary>Returns a name suffix that distinguishes a group of binds from the earlier groups.</summary>
-    private static string Suffix(BindKind kind, IEnumerable<BindKind> before, int index)
+    private static string ChooseNameSuffix(BindGroupKey kind, IEnumerable<BindGroupKey> before, int index)
     {
         var suffix = (kind.IsTls && before.Any(other => !other.IsTls) ? "-tls" : "")
             + (kind.ClientCa is not null && before.Any(other => other.ClientCa is null && other.IsTls) ? "-client-ca" : "")
             + (kind.AcceptProxy && before.Any(other => !other.AcceptProxy) ? "-proxy" : "");
         return suffix.Length > 0 && !before.Any(other => Same(other)) ? suffix : $"{suffix}-{index + 1}";
 
-        bool Same(BindKind other) =>
+        bool Same(BindGroupKey other) =>
             other.IsTls == kind.IsTls && other.AcceptProxy == kind.AcceptProxy && (other.ClientCa is null) == (kind.ClientCa is null);
     }
 
-    private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindKind kind)
+    private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindGroupKey kind)
     {
         ImmutableArray<string> endpoints = [.. binds.SelectMany(bind => bind.Endpoints).Distinct()];
         // With accept-proxy, the destination comes from the upstream proxy and is not known at import time.
@@ -81,25 +82,25 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         {
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
-        var block = ha.Block("frontends").Block(name, section.Head);
+        var block = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, section.Head);
         // Keys are written in the order in which they are first set.
         block.SetList("bind", endpoints);
         block.Set("mode", section.IsHttp ? "http" : "tcp");
         block.SetQuoted("backend", "");
         if (section.IsDisabled)
             block.Set("disabled", "true");
-        if ((section.Take("maxconn")?[1] ?? file.Global.MaxConnections) is { } maxconn && maxconn != "0")
+        if ((section.Consume("maxconn")?[1] ?? file.Global.MaxConnections) is { } maxconn && maxconn != "0")
             block.Set("maxconn", maxconn);
         if (kind.IsTls)
-            WriteTls(block.Block("tls"), binds);
+            WriteTls(block.GetOrAddBlock("tls"), binds);
         if (kind.AcceptProxy)
             block.Set("accept-proxy", "true");
         if (binds.Any(bind => bind.DeferAccept))
             block.Set("defer-accept", "true");
-        if (section.Last("log") is null && ha.Has("log"))
+        if (section.FindLast("log") is null && ha.Has("log"))
             block.Set("log", "false");
         LogFormatImport.Write(block, section, _warnings);
-        if ((section.TakeOption("clitcpka") ?? section.TakeOption("tcpka")) is { } keepAlive)
+        if ((section.ConsumeOption("clitcpka") ?? section.ConsumeOption("tcpka")) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
         if (backend is null && section.IsHttp)
@@ -107,7 +108,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         else
             block.Set("backend", backend ?? file.AddPlaceholderBackend());
         if ((closedBy ?? binds.FirstOrDefault(bind => bind.ClosedBy is not null)?.ClosedBy) is not null)
-            ClosedFrontend.Close(ha.Block("frontends"), name);
+            ClosedFrontend.Close(ha.GetOrAddBlock("frontends"), name);
     }
 
     private (Statement? Closed, string? Backend) WriteTcp(HoconBlock block, FrontendFacts facts)
@@ -118,7 +119,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         new RuleWriter(block).Write("connection-rules", rules.Rules);
         if (rules.ServerNames.Count > 0)
             block.SetList("server-names", rules.ServerNames);
-        if (section.Last("tcp-request", "inspect-delay") is { } delay && ImportDurations.TryParse(delay[2], 1) is { } limit)
+        if (section.FindLast("tcp-request", "inspect-delay") is { } delay && ImportDurations.TryParse(delay[2], 1) is { } limit)
             block.Set("inspect-timeout", ImportDurations.Format(limit), delay.Consume(3));
         return (rules.ClosedBy, rules.Backend);
     }

@@ -28,7 +28,7 @@ internal sealed class HaproxyFile
             .DistinctBy(section => section.Name)
             .ToDictionary(section => section.Name);
         foreach (var pages in ErrorFiles.Values)
-            pages.Take("errorfile", values: 2);
+            pages.Consume("errorfile", values: 2);
         Resolvers = sections.Where(section => section.Head.Keyword == "resolvers").ToLookup(section => section.Name);
         (Variables, Rates) = (new ImportedVariables(sections), new RateImport(sections));
         _frontends = [.. sections.Where(section => section.IsFrontend && section.IsHttp)];
@@ -78,7 +78,7 @@ internal sealed class HaproxyFile
         if (!Backends.TryGetValue(name, out var backend) || (!backend.IsHttp && Servers(backend).Count == 0))
             return null;
         _referencedBackends.Add(name);
-        return Names.For(name);
+        return Names.GetUniqueName(name);
     }
 
     /// <summary>True if the backend must be written: an imported frontend refers to it, or the file defines it with servers.</summary>
@@ -97,7 +97,7 @@ internal sealed class HaproxyFile
         _staleSamples.TryGetValue(frontend.Name, out var known) ? known : _staleSamples[frontend.Name] = [];
 
     /// <summary>True if all frontends use this error page, so that backends need not repeat it.</summary>
-    public bool IsCommonPage(Statement page)
+    public bool IsCommonErrorPage(Statement page)
     {
         _commonPages ??=
         [
@@ -122,30 +122,30 @@ internal sealed class HaproxyFile
         if (_servers.TryGetValue(backend.Name, out var known))
             return known;
         foreach (var line in backend.Lines.Where(line => line.Keyword == "server" && !IsReachable(line[2])))
-            Warnings.Changed(line, "not imported: this kind of socket is not supported. Let the server listen on 127.0.0.1:PORT.");
+            Warnings.AddChanged(line, "not imported: this kind of socket is not supported. Let the server listen on 127.0.0.1:PORT.");
         var names = new ImportNames();
         var seen = new HashSet<string>();
         return _servers[backend.Name] =
         [
             .. from line in backend.Lines
                where line.Keyword is "server" or "server-template" && line.Words.Length > 2 && IsReachable(line[2])
-               select (line, names.For(seen.Add(line[1]) ? line[1] : $"{line[1]}-{line.Line}")),
+               select (line, names.GetUniqueName(seen.Add(line[1]) ? line[1] : $"{line[1]}-{line.Line}")),
         ];
     }
 
     public string WriteUserlist(string name, IEnumerable<string> users)
     {
-        _ha.Block("userlists").Block(Names.For(name)).SetList("users", users);
-        return Names.For(name);
+        _ha.GetOrAddBlock("userlists").GetOrAddBlock(Names.GetUniqueName(name)).SetList("users", users);
+        return Names.GetUniqueName(name);
     }
 
-    private bool IsReachable(string address) => !LocalSockets.IsSocket(address) || Sockets.ServerAddress(address) is not null;
+    private bool IsReachable(string address) => !LocalSockets.IsSocket(address) || Sockets.GetServerAddress(address) is not null;
 
     /// <summary>Adds a backend whose only server is disabled, for traffic that must reach no server.</summary>
     public string AddPlaceholderBackend()
     {
-        var name = Names.For(Backends.ContainsKey("nobody") ? "no backend" : "nobody");
-        var server = _ha.Block("backends").Block(name).Block("servers").Block("none");
+        var name = Names.GetUniqueName(Backends.ContainsKey("nobody") ? "no backend" : "nobody");
+        var server = _ha.GetOrAddBlock("backends").GetOrAddBlock(name).GetOrAddBlock("servers").GetOrAddBlock("none");
         server.SetQuoted("address", "127.0.0.1:1");
         server.Set("disabled", "true");
         return name;

@@ -52,14 +52,14 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
                 case "log":
                     ReadLog(line);
                     continue;
-                case "stats" when line[1] == "socket" && !line.HasParseError && !ha.Block("admin").Has("haproxy-socket"):
+                case "stats" when line[1] == "socket" && !line.HasParseError && !ha.GetOrAddBlock("admin").Has("haproxy-socket"):
                     ReadStatsSocket(line);
                     continue;
                 case "ssl-default-server-options":
                     MinServerTls = TlsVersions.ReadMinVersion(line.Consume(1), warnings) ?? MinServerTls;
                     continue;
                 case "spread-checks" when line[1].Length > 0:
-                    ha.Block("check-defaults").Set("spread-checks", line[1]);
+                    ha.GetOrAddBlock("check-defaults").Set("spread-checks", line[1]);
                     break;
                 case "ca-base":
                     _caBase = line[1];
@@ -72,17 +72,17 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
                     break;
                 case "ssl-default-bind-options":
                     MinTls = TlsVersions.ReadMinVersion(line.Consume(1), warnings) ?? MinTls;
-                    foreach (var flag in line.Words.Where(word => TlsOptionImport.IsFlag(word) && line.TakeFlag(word)))
-                        BindTls = BindTls.With(flag, "", line, warnings);
+                    foreach (var flag in line.Words.Where(word => TlsOptionImport.IsFlag(word) && line.ConsumeFlag(word)))
+                        BindTls = BindTls.WithOption(flag, "", line, warnings);
                     continue;
                 case "ssl-default-bind-ciphers" or "ssl-default-bind-ciphersuites" or "ssl-default-bind-curves":
-                    BindTls = BindTls.With(line.Keyword.Split('-')[^1], line[1], line, warnings);
+                    BindTls = BindTls.WithOption(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
                 case "ssl-default-server-ciphers" or "ssl-default-server-ciphersuites" or "ssl-default-server-curves":
-                    ServerTls = ServerTls.With(line.Keyword.Split('-')[^1], line[1], line, warnings);
+                    ServerTls = ServerTls.WithOption(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
                 case "tune.bufsize" when int.TryParse(line[1], out var size) && size > NodeSettings.MinBufferSize:
-                    ha.Block("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MaxBufferSize)}", line);
+                    ha.GetOrAddBlock("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MaxBufferSize)}", line);
                     break;
                 default:
                     continue;
@@ -97,21 +97,21 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         var address = line[2].Split('@') is ["unix" or "ipv4" or "ipv6", var plain] ? plain : line[2];
         if (line.Words.Any(word => word is "ssl" or "interface" or "namespace"))
         {
-            warnings.NeedsAction(line, "not imported: the statistics socket does not support this restriction, so it stays closed.");
+            warnings.AddNeedsAction(line, "not imported: the statistics socket does not support this restriction, so it stays closed.");
             return;
         }
 
-        var socket = ha.Block("admin").Block("haproxy-socket", line.Consume(3));
+        var socket = ha.GetOrAddBlock("admin").GetOrAddBlock("haproxy-socket", line.Consume(3));
         socket.SetQuoted("bind", address.StartsWith(':') ? $"*{address}" : address);
 
         if (address.StartsWith('/') && Path.GetDirectoryName(address) is not "/run/haactors" and var folder)
-            warnings.NeedsAction(line, "stats socket", $"the node must be able to write to {folder}. Check the owner of that folder.");
+            warnings.AddNeedsAction(line, "stats socket", $"the node must be able to write to {folder}. Check the owner of that folder.");
 
         // Without a mode, the usual umask lets only the owner connect.
-        socket.Set("mode", line.TakeOption("mode")?.TrimStart('0').PadLeft(3, '0') ?? "600");
-        if (line.TakeOption("group") is { } group)
+        socket.Set("mode", line.ConsumeOption("mode")?.TrimStart('0').PadLeft(3, '0') ?? "600");
+        if (line.ConsumeOption("group") is { } group)
             socket.SetQuoted("group", group);
-        socket.Set("level", line.TakeOption("level") ?? "operator");
+        socket.Set("level", line.ConsumeOption("level") ?? "operator");
     }
 
     /// <summary>Imports the session log target. The first line that names one wins, even if it is in a proxy section.</summary>
@@ -120,9 +120,9 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         var target = line[1];
         if (target == "global")
             line.Consume(2);
-        if (target == "global" || ha.Block("log").Block("sessions").Has("to"))
+        if (target == "global" || ha.GetOrAddBlock("log").GetOrAddBlock("sessions").Has("to"))
             return;
-        var sessions = ha.Block("log").Block("sessions");
+        var sessions = ha.GetOrAddBlock("log").GetOrAddBlock("sessions");
         var address = target.Split('@')[^1];
         if (target is "stdout" or "stderr" || target.StartsWith("fd@", StringComparison.Ordinal))
             sessions.SetQuoted("to", "stdout", line);
@@ -133,11 +133,11 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         else if (address.Split(':')[0] == "localhost")
             sessions.SetQuoted("to", $"syslog:127.0.0.1:{(address.Split(':') is [_, var port] ? port : "514")}", line);
         else
-            warnings.NeedsAction(line, "not imported: set log.sessions.to = \"syslog:ADDRESS:PORT\" with the address of this target.");
+            warnings.AddNeedsAction(line, "not imported: set log.sessions.to = \"syslog:ADDRESS:PORT\" with the address of this target.");
         if (sessions.Has("to") && line.Words.Skip(2).FirstOrDefault(word => Facilities.Contains(word)) is { } facility)
         {
             sessions.Set("facility", facility);
-            line.TakeFlag(facility);
+            line.ConsumeFlag(facility);
         }
 
         line.Consume(2);
@@ -152,10 +152,10 @@ internal static class TlsVersions
     {
         var minVersion = line.Words.IndexOf("ssl-min-ver") is > 0 and var at ? line[at + 1] : "";
         if (minVersion is "TLSv1.0" or "TLSv1.1" or "SSLv3")
-            warnings.Changed(line, $"{line.Keyword} … ssl-min-ver {line.TakeOption("ssl-min-ver")}", "peers need at least TLS 1.2.");
+            warnings.AddChanged(line, $"{line.Keyword} … ssl-min-ver {line.ConsumeOption("ssl-min-ver")}", "peers need at least TLS 1.2.");
         if (minVersion is "TLSv1.2" or "TLSv1.3")
-            line.TakeOption("ssl-min-ver");
-        return minVersion == "TLSv1.3" || line.TakeFlag("no-tlsv12") || line.TakeFlag("force-tlsv13") ? "1.3"
+            line.ConsumeOption("ssl-min-ver");
+        return minVersion == "TLSv1.3" || line.ConsumeFlag("no-tlsv12") || line.ConsumeFlag("force-tlsv13") ? "1.3"
             : minVersion.Length > 0 ? "1.2" : null;
     }
 }

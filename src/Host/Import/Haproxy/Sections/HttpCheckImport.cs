@@ -20,7 +20,7 @@ internal static class HttpCheckImport
         }
 
         check.Set("type", "http");
-        var words = option.Consume().From(2);
+        var words = option.Consume().WordsFrom(2);
         check.Set("method", words.Length > 1 ? words[0] : "OPTIONS", option);
         if (words.Length > 0)
             check.SetQuoted("uri", words[words.Length > 1 ? 1 : 0], option);
@@ -62,7 +62,7 @@ internal static class HttpCheckImport
         if (name.Equals("host", StringComparison.OrdinalIgnoreCase))
             check.SetQuoted("host", value, line);
         else if (name.ToLowerInvariant() is not ("connection" or "content-length"))
-            check.SetList("headers", [.. check.Items("headers"), new HoconItem($"{name}: {value}", line)]);
+            check.SetList("headers", [.. check.GetItems("headers"), new HoconItem($"{name}: {value}", line)]);
     }
 
     /// <summary>All expect rules must hold. Any of them replaces the default status test, even if it tests the body.</summary>
@@ -85,14 +85,15 @@ internal static class HttpCheckImport
                 statusTests.Add(status => regex.IsMatch($"{status}") != isNegated);
             else
                 continue;
-            line.Consume(2).Consume(at, 2).TakeFlag("!");
-            line.TakeOption("comment");
+            line.Consume(2).Consume(at, 2).ConsumeFlag("!");
+            line.ConsumeOption("comment");
         }
 
         if (statusTests.Count + bodyTests.Count > 0)
         {
             check.SetQuoted(
-                "expect-status", string.Join(',', ConstantMatcher.Ranges(100, 599, code => statusTests.All(test => test(code)))));
+                "expect-status",
+                string.Join(',', ConstantMatcher.FindMatchingRanges(100, 599, code => statusTests.All(test => test(code)))));
         }
 
         if (bodyTests is [var only] && only.Value.Split(' ', 2) is [not "!" and var match, var text])

@@ -19,7 +19,7 @@ internal static partial class HttpFrontendImport
         var writer = HttpSectionImport.Write(block, section, requests, rules.ResponseRules, file);
 
         // Rules always wait for the complete request head.
-        section.Take("tcp-request", "inspect-delay");
+        section.Consume("tcp-request", "inspect-delay");
         writer.Write("connection-rules", rules.ConnectionRules);
         new LimitImport(section, facts.Rates).Write(block, file.Warnings);
         if (block.Has("rules") || block.Has("response-rules"))
@@ -28,26 +28,28 @@ internal static partial class HttpFrontendImport
         // normalized, because that only prevents ACL bypasses and replaces normalize-uri.
         if (file.Backends.Values.Prepend(section).Any(ReadsHost))
             block.Set("host-matching", "raw");
-        if (section.Take("monitor-uri") is { } monitor)
+        if (section.Consume("monitor-uri") is { } monitor)
             block.SetQuoted("monitor-uri", monitor[1], monitor);
-        if (rules.MonitorFail is { } fail && section.Last("monitor-uri") is not null)
+        if (rules.MonitorFail is { } fail && section.FindLast("monitor-uri") is not null)
         {
-            var when = fail.When == Formula.True ? Formula.Test.Of("always", [new AclLine("path-beg", false, ["/"])], fail.At) : fail.When;
+            var when = fail.When == Formula.True
+                ? Formula.AclTest.Create("always", [new AclLine("path-beg", false, ["/"])], fail.At)
+                : fail.When;
             block.SetQuoted("monitor-fail", writer.WriteCondition(when), fail.At);
         }
 
         // Without a format, HAProxy sends no header.
-        if (section.Take("unique-id-header") is { } id && section.Last("unique-id-format") is not null)
+        if (section.Consume("unique-id-header") is { } id && section.FindLast("unique-id-format") is not null)
             block.SetQuoted("request-id-header", id[1], id);
         WriteCaptures(block, section, "request");
         WriteCaptures(block, section, "response");
         return (rules.ClosedBy, rules.Backend);
     }
 
-    private static bool ReadsHost(HaproxySection section) => section.Lines.SelectMany(line => line.Words).Any(HostSample().IsMatch);
+    private static bool ReadsHost(HaproxySection section) => section.Lines.SelectMany(line => line.Words).Any(HostSamplePattern().IsMatch);
 
     [GeneratedRegex(@"\(host[,)]|(?:^|\[)base(?:_|,|\]|$)", RegexOptions.IgnoreCase)]
-    private static partial Regex HostSample();
+    private static partial Regex HostSamplePattern();
 
     /// <summary>Imports <c>capture request header NAME len LENGTH</c>. HaActors supports at most 8 captures.</summary>
     private static void WriteCaptures(HoconBlock block, HaproxySection section, string side)

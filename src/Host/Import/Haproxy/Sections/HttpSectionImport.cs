@@ -18,14 +18,14 @@ internal static class HttpSectionImport
     {
         var writer = new RuleWriter(block);
         writer.Write("rules", [.. requests, .. WriteCompression(block, section, file.Warnings)]);
-        if (section.TakeOption("forwarded") is not null)
+        if (section.ConsumeOption("forwarded") is not null)
             block.Set("forwarded", "true");
         writer.Write("response-rules", responses);
         foreach (var (status, page) in ErrorPagesByStatus(section, file)
-            .Where(page => section.IsFrontend || !file.IsCommonPage(page.Value))
+            .Where(page => section.IsFrontend || !file.IsCommonErrorPage(page.Value))
             .OrderBy(page => page.Key, StringComparer.Ordinal))
         {
-            block.Block("error-files").SetQuoted(status, page[2], page);
+            block.GetOrAddBlock("error-files").SetQuoted(status, page[2], page);
         }
 
         return writer;
@@ -40,14 +40,14 @@ internal static class HttpSectionImport
             line.Consume();
         string[] algorithms = [.. lines.Where(line => line[1] is "algo" or "algo-res").SelectMany(line => line.Words.Skip(2))];
         if (algorithms.Contains("gzip"))
-            block.Block("compression").SetList("algo", ["gzip"]);
+            block.GetOrAddBlock("compression").SetList("algo", ["gzip"]);
         else if (algorithms.Any(name => name != "identity"))
-            warnings.Cosmetic(lines[0], "not imported: the algorithm is not supported. Set compression.algo = [gzip].");
+            warnings.AddCosmetic(lines[0], "not imported: the algorithm is not supported. Set compression.algo = [gzip].");
         if (algorithms.Contains("gzip")
             && lines.Where(line => line[1] is "type" or "type-res").SelectMany(line => line.Words.Skip(2)).ToArray()
                 is { Length: > 0 } types)
         {
-            block.Block("compression").SetList("type", types);
+            block.GetOrAddBlock("compression").SetList("type", types);
         }
 
         // HAProxy manual, compression offload: the line is ignored in defaults.
@@ -59,18 +59,18 @@ internal static class HttpSectionImport
     /// <summary>Converts <c>http-error</c> to the equivalent <c>errorfile</c> line; null unless it serves a static HTML page.</summary>
     public static Statement? TryConvertHttpError(Statement line)
     {
-        var (status, type) = (After(line, "status"), After(line, "content-type"));
-        var isStatic = After(line, "lf-file") is not { } formatted
+        var (status, type) = (ReadOptionValue(line, "status"), ReadOptionValue(line, "content-type"));
+        var isStatic = ReadOptionValue(line, "lf-file") is not { } formatted
             || PatternFile.TryReadLines(formatted) is { } lines && !lines.Any(text => text.Contains('%'));
         return status is not null
-            && (After(line, "file") ?? After(line, "lf-file")) is { } file
+            && (ReadOptionValue(line, "file") ?? ReadOptionValue(line, "lf-file")) is { } file
             && isStatic
             && type?.StartsWith("text/html", StringComparison.OrdinalIgnoreCase) == true
             ? line.Consume(line.Words.Length == 7 ? 7 : 0).Rewrite("errorfile", status, file)
             : null;
     }
 
-    private static string? After(Statement line, string word) =>
+    private static string? ReadOptionValue(Statement line, string word) =>
         line.Words.IndexOf(word) is > 0 and var at && at + 1 < line.Words.Length ? line[at + 1] : null;
 
     /// <summary>

@@ -19,11 +19,11 @@ internal sealed class LocalSockets
     {
         var lines = sections.SelectMany(section => section.OwnLines).ToArray();
         _chroot = lines.LastOrDefault(line => line.Keyword == "chroot")?[1].TrimEnd('/') ?? "";
-        var bound = lines.Where(line => line.Keyword == "bind").Select(line => Name(line[1])).OfType<string>().ToHashSet();
+        var bound = lines.Where(line => line.Keyword == "bind").Select(line => ParseSocketName(line[1])).OfType<string>().ToHashSet();
         _pairedSockets =
         [
             .. lines.Where(line => line.Keyword == "server")
-                .Select(line => ServerSocket(line[2]))
+                .Select(line => ResolveServerSocket(line[2]))
                 .OfType<string>()
                 .Where(bound.Contains)
                 .Distinct(),
@@ -31,20 +31,22 @@ internal sealed class LocalSockets
     }
 
     /// <summary>True if the address is a Unix socket.</summary>
-    public static bool IsSocket(string address) => Name(address) is not null;
+    public static bool IsSocket(string address) => ParseSocketName(address) is not null;
 
     /// <summary>Returns the loopback address that replaces the socket at both ends; null if the file has only one end.</summary>
-    public string? Address(string address) =>
-        Name(address) is { } name && _pairedSockets.IndexOf(name) is >= 0 and var index ? $"127.0.0.1:{FirstPort + index}" : null;
+    public string? GetLoopbackAddress(string address) =>
+        ParseSocketName(address) is { } name
+        && _pairedSockets.IndexOf(name) is >= 0 and var index ? $"127.0.0.1:{FirstPort + index}" : null;
 
     /// <summary>Returns the imported address of a server's socket; null if it is not a socket or cannot be reached.</summary>
-    public string? ServerAddress(string address) =>
-        ServerSocket(address) is { } name ? Address(name) ?? (name.StartsWith('/') ? $"unix:{name}" : null) : null;
+    public string? GetServerAddress(string address) =>
+        ResolveServerSocket(address) is { } name ? GetLoopbackAddress(name) ?? (name.StartsWith('/') ? $"unix:{name}" : null) : null;
 
     /// <summary>HAProxy binds its sockets before it enters its chroot, but connects to servers from within.</summary>
-    private string? ServerSocket(string address) => Name(address) is ['/', ..] path ? _chroot + path : Name(address);
+    private string? ResolveServerSocket(string address) =>
+        ParseSocketName(address) is ['/', ..] path ? _chroot + path : ParseSocketName(address);
 
-    private static string? Name(string address) =>
+    private static string? ParseSocketName(string address) =>
         address.StartsWith('/') ? address
         : address.Split('@', 2) is [("unix" or "abns" or "uxst" or "abnsz") and var kind, var path] ? kind.StartsWith('u') ? path : address
         : null;

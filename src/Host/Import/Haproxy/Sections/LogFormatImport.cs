@@ -9,9 +9,9 @@ internal static partial class LogFormatImport
 {
     public static void Write(HoconBlock frontend, HaproxySection section, ImportWarnings warnings)
     {
-        section.TakeOption("httplog");
-        section.TakeOption("tcplog");
-        section.Take("log-format");
+        section.ConsumeOption("httplog");
+        section.ConsumeOption("tcplog");
+        section.Consume("log-format");
 
         // The last of these lines wins.
         if (section.Lines.LastOrDefault(line =>
@@ -22,16 +22,16 @@ internal static partial class LogFormatImport
         }
 
         var unknown = new List<string>();
-        var text = Variable().Replace(line[1], variable =>
+        var text = VariablePattern().Replace(line[1], variable =>
         {
             var name = variable.Groups[1].Value;
             var isKnown = name is "%" or "o" || LogFormat.Names.Contains(name);
-            if (isKnown && !UnknownFlag().IsMatch(variable.Value))
+            if (isKnown && !UnknownFlagPattern().IsMatch(variable.Value))
                 return variable.Value;
             if (isKnown)
             {
-                warnings.Cosmetic(line, $"log-format {variable.Value}", "only the flags Q, E, M and X are imported.");
-                return UnknownFlag().Replace(variable.Value, "");
+                warnings.AddCosmetic(line, $"log-format {variable.Value}", "only the flags Q, E, M and X are imported.");
+                return UnknownFlagPattern().Replace(variable.Value, "");
             }
 
             unknown.Add(variable.Value);
@@ -39,12 +39,12 @@ internal static partial class LogFormatImport
         });
         frontend.SetQuoted("log-format", text, line);
         if (unknown.Count > 0)
-            warnings.Cosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
+            warnings.AddCosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
     }
 
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]
-    private static partial Regex Variable();
+    private static partial Regex VariablePattern();
 
     [GeneratedRegex(@"(?<=[{,])(?![+-][QEMX][,}])[^,{}]+(?=[,}])")]
-    private static partial Regex UnknownFlag();
+    private static partial Regex UnknownFlagPattern();
 }

@@ -8,37 +8,42 @@ internal static class ResolverImport
     /// <summary>Writes the source of the servers, and returns the block for their settings.</summary>
     public static HoconBlock WriteDiscovery(HoconBlock backend, ServerImport template, HaproxyFile file)
     {
-        var discovery = backend.Block("discovery", template.Line);
+        var discovery = backend.GetOrAddBlock("discovery", template.Line);
         discovery.SetQuoted("srv", template.SrvName!);
-        if (SectionOf(template, file) is { } section)
+        if (FindResolversSection(template, file) is { } section)
         {
             Consume(section, template);
             discovery.SetList("name-servers", section.Lines.Where(line => line.Keyword == "nameserver")
                 .Select(line => new HoconItem(line[2].Split('@')[^1], line.Consume(3))));
         }
 
-        file.Warnings.NeedsAction(template.Line, template.SrvName!,
+        file.Warnings.AddNeedsAction(template.Line, template.SrvName!,
             "imported as discovery. Servers are named after their records. Check that the name servers accept TCP.");
-        return backend.Block("server-defaults", template.Line);
+        return backend.GetOrAddBlock("server-defaults", template.Line);
     }
 
     /// <summary>HaActors uses the system's resolver. That is equivalent only if the section lists no name servers.</summary>
     public static void ReadHostResolvers(ServerImport server, HaproxyFile file)
     {
-        if (SectionOf(server, file) is { } section && section.Last("nameserver") is null)
+        if (FindResolversSection(server, file) is { } section && section.FindLast("nameserver") is null)
+        {
             Consume(section, server);
+        }
         else if (server.GetOption("resolvers") is { } name)
-            file.Warnings.Changed(server.Line, $"resolvers {name}", "the system's name servers resolve this host. Check /etc/resolv.conf.");
+        {
+            file.Warnings.AddChanged(
+                server.Line, $"resolvers {name}", "the system's name servers resolve this host. Check /etc/resolv.conf.");
+        }
     }
 
-    private static HaproxySection? SectionOf(ServerImport server, HaproxyFile file) =>
+    private static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>
         file.Resolvers[server.PeekOption("resolvers") ?? "default"].FirstOrDefault();
 
     private static void Consume(HaproxySection section, ServerImport server)
     {
         server.GetOption("resolvers");
         section.Head.Consume(2);
-        if (section.Last("nameserver") is null)
-            section.Take("parse-resolv-conf", values: 0);
+        if (section.FindLast("nameserver") is null)
+            section.Consume("parse-resolv-conf", values: 0);
     }
 }

@@ -119,7 +119,7 @@ internal sealed class ServerImport
     /// <param name="clientPort">The default port for a server without one; null if it is not known.</param>
     public void Write(HoconBlock block, Func<string, string?> tracked, string? clientPort)
     {
-        block.SetQuoted("address", Address(clientPort));
+        block.SetQuoted("address", TranslateAddress(clientPort));
         // server-template PREFIX NUMBER|FIRST-LAST FQDN[:PORT].
         if (Line.Keyword == "server-template"
             && Line[2].Split('-') is [.. var first, var last]
@@ -175,9 +175,9 @@ internal sealed class ServerImport
     /// <summary>
     /// If the server's port is missing or 0, HAProxy uses the port that the client connected to. A signed port is an offset from that port.
     /// </summary>
-    private string Address(string? clientPort)
+    private string TranslateAddress(string? clientPort)
     {
-        if (_file.Sockets.ServerAddress(_address) is { } local)
+        if (_file.Sockets.GetServerAddress(_address) is { } local)
             return local;
         var text = _address.Split('@') is ["ipv4" or "ipv6" or "tcp" or "tcp4" or "tcp6", var plain] ? plain : _address;
         var colon = text.LastIndexOf(':');
@@ -186,17 +186,18 @@ internal sealed class ServerImport
             host = $"[{address}]";
         if (host is "" or "*" or "0.0.0.0")
         {
-            _file.Warnings.Changed(
+            _file.Warnings.AddChanged(
                 Line, $"server {Name} {_address}", "the address that the client connected to is not used. Set an address.");
         }
 
         if (address is null && host is not ("" or "*" or "localhost") && PeekOption("resolvers") is null)
-            _file.Warnings.BuiltIn(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
+            _file.Warnings.AddDifference(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
 
         // HAProxy 2.6 reads the port with atoi, which stops at a slash.
         if (port.Split('/') is [{ Length: > 0 } number, _, ..])
         {
-            _file.Warnings.NeedsAction(Line, $"server {Name} {_address}", "the path after the port is ignored, as in HAProxy. Remove it.");
+            _file.Warnings.AddNeedsAction(
+                Line, $"server {Name} {_address}", "the path after the port is ignored, as in HAProxy. Remove it.");
             port = number;
         }
 
@@ -204,7 +205,8 @@ internal sealed class ServerImport
             return $"{host}:{port}";
         if (clientPort is not null && int.TryParse(port is "" ? "0" : port, out var offset))
             return $"{host}:{int.Parse(clientPort) + offset}";
-        _file.Warnings.Changed(Line, $"server {Name} {_address}", "the port depends on the client's port. Write a backend for each port.");
+        _file.Warnings.AddChanged(
+            Line, $"server {Name} {_address}", "the port depends on the client's port. Write a backend for each port.");
         return host;
     }
 }

@@ -19,15 +19,15 @@ internal static partial class ServerTlsImport
         if (servers.Where(server => server.Has("ssl")).MinBy(server => server.GetOption("verify") == "none") is not { } first)
             return;
         foreach (var server in servers.Where(server => !server.Has("ssl")))
-            warnings.Changed(server.Line, $"server {server.Name}", $"it now uses TLS, like {first.Name}. Give it its own backend.");
+            warnings.AddChanged(server.Line, $"server {server.Name}", $"it now uses TLS, like {first.Name}. Give it its own backend.");
         foreach (var server in servers.Where(server =>
             server.Has("ssl") && TlsOptions.Count(word => server.GetOption(word) != first.GetOption(word)) > 0))
         {
-            warnings.Changed(server.Line, $"server {server.Name}",
+            warnings.AddChanged(server.Line, $"server {server.Name}",
                 $"it now uses the TLS settings of {first.Name}. Give it its own backend.");
         }
 
-        var tls = backend.Block("tls");
+        var tls = backend.GetOrAddBlock("tls");
         tls.Set("enabled", "true");
         WriteVerification(tls, first, first.GetOption("sni"), warnings);
         if (first.GetOption("alpn") is { } alpn)
@@ -38,19 +38,22 @@ internal static partial class ServerTlsImport
             else
                 tls.SetList("alpn", names.Where(name => name != "h2"));
             if (names is ["h2", _, ..])
-                warnings.BuiltIn(first.Line, "the protocol to servers is not negotiated, so HTTP/1.1 applies. Set proto = h2 for HTTP/2.");
+            {
+                warnings.AddDifference(
+                    first.Line, "the protocol to servers is not negotiated, so HTTP/1.1 applies. Set proto = h2 for HTTP/2.");
+            }
         }
 
         if (first.GetOption("crt") is { } certificate)
             tls.SetQuoted("certificate", certificate);
         if (first.GetOption("ssl-min-ver") is "SSLv3" or "TLSv1.0" or "TLSv1.1")
-            warnings.Changed(first.Line, $"server {first.Name} … ssl-min-ver", "servers need at least TLS 1.2.");
+            warnings.AddChanged(first.Line, $"server {first.Name} … ssl-min-ver", "servers need at least TLS 1.2.");
         if (first.GetOption("ssl-min-ver") == "TLSv1.3" || first.Has("force-tlsv13"))
             tls.SetQuoted("min-version", "1.3");
         if (first.GetOption("crl-file") is { } crlFile && first.GetOption("verify") != "none")
             tls.SetQuoted("crl-file", crlFile);
         AlgorithmOptions.Where(word => first.GetOption(word) is not null)
-            .Aggregate(first.DefaultTlsOptions, (options, word) => options.With(word, first.GetOption(word)!, first.Line, warnings))
+            .Aggregate(first.DefaultTlsOptions, (options, word) => options.WithOption(word, first.GetOption(word)!, first.Line, warnings))
             .Write(tls);
     }
 
@@ -76,14 +79,14 @@ internal static partial class ServerTlsImport
             case "tls":
                 return;
             default:
-                warnings.Changed(server.Line, $"server {server.Name} … ssl",
+                warnings.AddChanged(server.Line, $"server {server.Name} … ssl",
                     $"a check of type {type} does not support implicit TLS. Use type = tls.");
                 return;
         }
 
         if (server.GetOption("crt") is not null)
         {
-            warnings.Changed(
+            warnings.AddChanged(
                 server.Line, $"server {server.Name} … crt", "the check sends no client certificate. Use type = program if it must.");
         }
 
@@ -102,13 +105,13 @@ internal static partial class ServerTlsImport
             block.Set("verify", "none");
         if (server.GetOption("ca-file") is { } caFile && caFile != "@system-ca")
             block.SetQuoted("ca-file", caFile);
-        var sniName = sni is not null && FixedName().Match(sni) is { Success: true } match ? match.Groups[1].Value : null;
+        var sniName = sni is not null && ConstantSniPattern().Match(sni) is { Success: true } match ? match.Groups[1].Value : null;
         if (sni is not null && sniName is null)
-            warnings.Changed(server.Line, $"server {server.Name} … sni {sni}", "not imported: set a fixed name in tls.sni.");
+            warnings.AddChanged(server.Line, $"server {server.Name} … sni {sni}", "not imported: set a fixed name in tls.sni.");
         var verifyHost = server.GetOption("verifyhost");
         if (sniName is not null && verifyHost is not null && verifyHost != sniName)
         {
-            warnings.Changed(server.Line, $"server {server.Name} … sni {sniName}",
+            warnings.AddChanged(server.Line, $"server {server.Name} … sni {sniName}",
                 $"the certificate must match this name, not {verifyHost}.");
         }
 
@@ -118,15 +121,15 @@ internal static partial class ServerTlsImport
         }
         else if (isVerified)
         {
-            warnings.Changed(server.Line, $"server {server.Name} … ssl",
+            warnings.AddChanged(server.Line, $"server {server.Name} … ssl",
                 "the certificate must now match the server's address or tls.sni.");
         }
         else if (sni is null && server.HasHostName)
         {
-            warnings.BuiltIn(server.Line, "a server's host name is sent as SNI. Set tls.sni if that selects another site.");
+            warnings.AddDifference(server.Line, "a server's host name is sent as SNI. Set tls.sni if that selects another site.");
         }
     }
 
     [GeneratedRegex(@"^str\(([A-Za-z0-9.-]+)\)$")]
-    private static partial Regex FixedName();
+    private static partial Regex ConstantSniPattern();
 }

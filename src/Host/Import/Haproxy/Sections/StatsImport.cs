@@ -24,17 +24,18 @@ internal static class StatsImport
         if (serving is [var only] && IsDedicated(only) && BindImport.Read(only.Binds.Single(), global, new(sections), warnings) is
             { ClosedBy: null, AcceptProxy: false, Endpoints: [var endpoint], Certificates: [] })
         {
-            WriteDedicated(only, endpoint, only.IsDisabled ? new HoconBlock() : ha.Block("admin").Block("http", only.Head), warnings);
+            WriteDedicated(
+                only, endpoint, only.IsDisabled ? new HoconBlock() : ha.GetOrAddBlock("admin").GetOrAddBlock("http", only.Head), warnings);
             return sections.Remove(only);
         }
 
-        ha.Block("admin").Block("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
+        ha.GetOrAddBlock("admin").GetOrAddBlock("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
         var metrics =
-            Backend(serving[0].Head, ActionImport.MetricsBackend, [serving[0].Head.Rewrite("http-request", "set-path", "/metrics")]);
-        return [.. sections.SelectMany(section => HasStats(section) ? Forward(section, sections, warnings) : [section]), metrics];
+            CreateBackend(serving[0].Head, ActionImport.MetricsBackend, [serving[0].Head.Rewrite("http-request", "set-path", "/metrics")]);
+        return [.. sections.SelectMany(section => HasStats(section) ? AddStatsBackend(section, sections, warnings) : [section]), metrics];
     }
 
-    private static bool HasStats(HaproxySection section) => section.IsHttp && section.Last("stats") is not null;
+    private static bool HasStats(HaproxySection section) => section.IsHttp && section.FindLast("stats") is not null;
 
     private static bool IsExporter(Statement line) => line.Words is ["http-request", "use-service", "prometheus-exporter", ..];
 
@@ -63,9 +64,9 @@ internal static class StatsImport
     private static void WriteDedicated(HaproxySection section, string endpoint, HoconBlock pages, ImportWarnings warnings)
     {
         pages.SetQuoted("bind", endpoint);
-        warnings.BuiltIn(
+        warnings.AddDifference(
             section.Head, "this port serves all status pages and the metrics, not only the original path. Check who can reach it.");
-        var (logins, admin) = (LoginsOf(section), section.Last("stats", "admin"));
+        var (logins, admin) = (LoginsOf(section), section.FindLast("stats", "admin"));
         var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
         if (logins.Length > 0)
             pages.SetList(mayAct ? "auth" : "viewers", logins);
@@ -74,7 +75,7 @@ internal static class StatsImport
         if (!mayAct)
             WarnIfAdmin(section, warnings);
         admin?.Consume();
-        section.Take("stats", "enable", 0);
+        section.Consume("stats", "enable", 0);
 
         // The status pages have their own limits, error pages and log.
         foreach (var line in section.Lines)
@@ -85,7 +86,7 @@ internal static class StatsImport
     }
 
     /// <summary>Returns the section and the backend that serves its statistics.</summary>
-    private static HaproxySection[] Forward(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
+    private static HaproxySection[] AddStatsBackend(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
     {
         var at = StatsLines(section).First();
         var (uri, name) = (UriOf(section), $"stats {(section.IsFrontend ? "" : "backend ")}{section.Name}");
@@ -99,14 +100,14 @@ internal static class StatsImport
         rules.AddRange(StatsLines(section).Where(line => line[1] == "http-request").Select(line => line.Consume().Rewrite(line.Arguments)));
         if (LoginsOf(section) is { Length: > 0 } logins)
         {
-            var realm = section.Last("stats", "realm")?[2] ?? "HAProxy Statistics";
+            var realm = section.FindLast("stats", "realm")?[2] ?? "HAProxy Statistics";
             var credentials = logins.Select(login => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}");
             rules.Add(at.Rewrite(["http-request", "auth", "realm", realm, "unless", "{", "req.fhdr(authorization)", .. credentials, "}"]));
         }
 
         if (FindRestrictingScope(section, all) is { } scope)
         {
-            warnings.Changed(
+            warnings.AddChanged(
                 scope, $"the status pages cannot be limited to some proxies, so {uri} is closed. Remove stats scope to show all proxies.");
             rules = [at.Rewrite("http-request", "deny")];
         }
@@ -115,7 +116,7 @@ internal static class StatsImport
             .Concat(section.IsFrontend ? [] : section.Lines.Where(line => line.Words is ["http-request", "allow", ..]).Select(_ => at));
         foreach (var line in unsupported)
         {
-            warnings.Changed(line, $"a restriction of the statistics cannot be imported, so {uri} is closed.");
+            warnings.AddChanged(line, $"a restriction of the statistics cannot be imported, so {uri} is closed.");
             rules = [at.Rewrite("http-request", "deny")];
         }
 
@@ -126,10 +127,10 @@ internal static class StatsImport
             at.Rewrite("http-request", "set-path", "/tables", "unless", "{", "url_sub", ";csv", "}"),
             at.Rewrite("http-request", "set-header", "Host", LocalEndpoint),
         ]);
-        section.Take("stats", "enable", 0);
-        warnings.Cosmetic(at, "stats", $"{uri} shows the status tables. The live page is at admin.http.bind, {LocalEndpoint}.");
+        section.Consume("stats", "enable", 0);
+        warnings.AddCosmetic(at, "stats", $"{uri} shows the status tables. The live page is at admin.http.bind, {LocalEndpoint}.");
         WarnIfAdmin(section, warnings);
-        return [section with { Stats = (uri, name, at) }, Backend(at, name, rules)];
+        return [section with { Stats = (uri, name, at) }, CreateBackend(at, name, rules)];
     }
 
     /// <summary>Consumes the <c>stats scope</c> lines. Returns the first one if together they hide a proxy; otherwise null.</summary>
@@ -141,7 +142,7 @@ internal static class StatsImport
         return hidden.Any() ? scopes.FirstOrDefault() : null;
     }
 
-    private static HaproxySection Backend(Statement at, string name, IEnumerable<Statement> rules) => new(at.Rewrite("backend", name),
+    private static HaproxySection CreateBackend(Statement at, string name, IEnumerable<Statement> rules) => new(at.Rewrite("backend", name),
     [
         at.Rewrite("mode", "http"), at.Rewrite("timeout", "connect", "5s"), at.Rewrite("timeout", "server", "30s"),
         at.Rewrite("server", "pages", LocalEndpoint), .. rules,
@@ -151,6 +152,6 @@ internal static class StatsImport
     private static void WarnIfAdmin(HaproxySection section, ImportWarnings warnings)
     {
         foreach (var admin in section.Lines.Where(line => line.Words is ["stats", "admin", ..]))
-            warnings.NeedsAction(admin, "not imported: the status pages are read-only. Use pbm, or add a login to admin.http.auth.");
+            warnings.AddNeedsAction(admin, "not imported: the status pages are read-only. Use pbm, or add a login to admin.http.auth.");
     }
 }

@@ -19,9 +19,9 @@ internal static class StickImport
         }
 
         if (stick.Words is not ["stick", "on" or "match" or "store-request", var expression, ..]
-            || Key(expression, section.IsHttp) is not { } key)
+            || TranslateKey(expression, section.IsHttp) is not { } key)
         {
-            file.Warnings.Changed(stick, "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".");
+            file.Warnings.AddChanged(stick, "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".");
             backend.SetQuoted("stick", "on src");
             return;
         }
@@ -29,28 +29,28 @@ internal static class StickImport
         var rules =
             section.Lines.Where(line => line.Words is ["stick", "on" or "match" or "store-request", var same, ..] && same == expression);
         if (rules.Select(line => line.Consume(3)[1]).ToArray() is [not "on"])
-            file.Warnings.Changed(stick, $"{stick}", "imported as stick on, which both stores and matches entries.");
+            file.Warnings.AddChanged(stick, $"{stick}", "imported as stick on, which both stores and matches entries.");
         backend.SetQuoted("stick", key);
-        var owner = stick.TakeOption("table") ?? section.Name;
+        var owner = stick.ConsumeOption("table") ?? section.Name;
         if (owner != section.Name)
         {
-            file.Warnings.Changed(
+            file.Warnings.AddChanged(
                 stick, $"stick … table {owner}", "backends do not share a table, so a client may get a different server in each.");
         }
 
-        if (file.Backends.GetValueOrDefault(owner)?.Last("stick-table") is { } table)
-            WriteTable(table.Consume(1), backend.Block("stick-table"));
+        if (file.Backends.GetValueOrDefault(owner)?.FindLast("stick-table") is { } table)
+            WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"));
     }
 
     /// <summary><c>stick on dst</c> keeps all clients on one server, typically a database.</summary>
     private static void WriteSingleActiveServer(Statement stick, HoconBlock backend, ImportWarnings warnings)
     {
         backend.Set("balance", "first");
-        warnings.Changed(
+        warnings.AddChanged(
             stick, "imported as balance = first. All clients use one server, but return to the first server when it recovers.");
     }
 
-    private static string? Key(string expression, bool isHttp) =>
+    private static string? TranslateKey(string expression, bool isHttp) =>
         Sample.Parse(expression) is not { Converters.IsEmpty: true, Fetch: var fetch } ? null : (fetch.Name, fetch.Arguments.Length) switch
         {
             ("src", 0) => "on src",
@@ -61,14 +61,16 @@ internal static class StickImport
 
     private static void WriteTable(Statement line, HoconBlock table)
     {
-        table.Set("type", line.TakeOption("type") is "string" ? "string" : "ip");
+        table.Set("type", line.ConsumeOption("type") is "string" ? "string" : "ip");
         if (line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
             table.Set("len", $"{Math.Clamp(length, 1, 64)}", line.Consume(at, length <= 64 ? 2 : 0));
-        if (ParseSize(line.TakeOption("size") ?? "") is { } size)
+        if (ParseSize(line.ConsumeOption("size") ?? "") is { } size)
             table.Set("size", Math.Clamp(size, 8, 10_000_000).ToString(CultureInfo.InvariantCulture));
 
         // Without expire, HAProxy keeps an entry until the table is full.
-        var expiry = ImportDurations.TryParse(line.TakeOption("expire") ?? "", 1) is { Ticks: > 0 } given ? given : TimeSpan.FromDays(365);
+        var expiry = ImportDurations.TryParse(line.ConsumeOption("expire") ?? "", 1) is { Ticks: > 0 } given
+            ? given
+            : TimeSpan.FromDays(365);
         table.Set("expire", ImportDurations.Format(expiry < TimeSpan.FromSeconds(1) ? TimeSpan.FromSeconds(1) : expiry));
     }
 

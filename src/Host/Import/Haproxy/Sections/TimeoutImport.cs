@@ -18,15 +18,15 @@ internal static class TimeoutImport
     {
         Consume(section, warnings, "client", "http-request", "http-keep-alive");
         var client = GetTimeout(section, "client");
-        Set(frontend, "timeout-client", client);
+        SetTimeout(frontend, "timeout-client", client);
         if (client.Line is null)
-            warnings.NeedsAction(section.Head, section.Title, "no timeout client is set, so 24h applies. Choose a value.");
+            warnings.AddNeedsAction(section.Head, section.Title, "no timeout client is set, so 24h applies. Choose a value.");
         if (!section.IsHttp)
             return;
         // HAProxy manual: timeout http-keep-alive defaults to timeout http-request, which defaults to timeout client.
         var request = GetExplicitTimeout(section, "http-request") ?? client;
-        Set(frontend, "timeout-http-request", request);
-        Set(frontend, "timeout-http-keep-alive", GetExplicitTimeout(section, "http-keep-alive") ?? request);
+        SetTimeout(frontend, "timeout-http-request", request);
+        SetTimeout(frontend, "timeout-http-keep-alive", GetExplicitTimeout(section, "http-keep-alive") ?? request);
     }
 
     /// <summary>
@@ -35,24 +35,24 @@ internal static class TimeoutImport
     public static void WriteServer(HoconBlock backend, HaproxySection section, ImportWarnings warnings)
     {
         Consume(section, warnings, "connect", "server", "tunnel", "queue");
-        Set(backend, "timeout-connect", GetTimeout(section, "connect"));
-        Set(backend, "timeout-server", GetTimeout(section, "server"));
+        SetTimeout(backend, "timeout-connect", GetTimeout(section, "connect"));
+        SetTimeout(backend, "timeout-server", GetTimeout(section, "server"));
         if (GetExplicitTimeout(section, "tunnel") is { } tunnel)
-            Set(backend, "timeout-tunnel", tunnel);
-        Set(backend, "timeout-queue", GetExplicitTimeout(section, "queue") ?? GetTimeout(section, "connect"));
+            SetTimeout(backend, "timeout-tunnel", tunnel);
+        SetTimeout(backend, "timeout-queue", GetExplicitTimeout(section, "queue") ?? GetTimeout(section, "connect"));
         if (GetTimeout(section, "server").Line is null)
-            warnings.NeedsAction(section.Head, section.Title, "no timeout server is set, so 24h applies. Choose a value.");
+            warnings.AddNeedsAction(section.Head, section.Title, "no timeout server is set, so 24h applies. Choose a value.");
     }
 
     private static void Consume(HaproxySection section, ImportWarnings warnings, params string[] keywords)
     {
         foreach (var keyword in keywords)
         {
-            if (section.Last("timeout", keyword) is not { } line || ImportDurations.TryParse(line[2], 1) is not { } timeout)
+            if (section.FindLast("timeout", keyword) is not { } line || ImportDurations.TryParse(line[2], 1) is not { } timeout)
                 continue;
-            section.Take("timeout", keyword);
+            section.Consume("timeout", keyword);
             if (GetTimeout(section, keyword).Length is var imported && timeout != imported && timeout != TimeSpan.Zero)
-                warnings.Changed(line, $"out of range, imported as {ImportDurations.Format(imported)}.");
+                warnings.AddChanged(line, $"out of range, imported as {ImportDurations.Format(imported)}.");
         }
     }
 
@@ -60,12 +60,12 @@ internal static class TimeoutImport
         GetTimeout(section, keyword) is { Line: not null } timeout ? timeout : null;
 
     private static (TimeSpan Length, Statement? Line) GetTimeout(HaproxySection section, string keyword) =>
-        section.Last("timeout", keyword) is { } line && ImportDurations.TryParse(line[2], 1) is { } timeout && timeout > TimeSpan.Zero
+        section.FindLast("timeout", keyword) is { } line && ImportDurations.TryParse(line[2], 1) is { } timeout && timeout > TimeSpan.Zero
             ? (timeout > MaxTimeout ? MaxTimeout : timeout < MinTimeout ? MinTimeout : timeout, line)
             : (MaxTimeout, null);
 
     /// <summary>Keeps the original spelling of a duration where possible.</summary>
-    private static void Set(HoconBlock block, string key, (TimeSpan Length, Statement? Line) timeout) => block.Set(
+    private static void SetTimeout(HoconBlock block, string key, (TimeSpan Length, Statement? Line) timeout) => block.Set(
         key,
         timeout.Line is { } line && Durations.TryParse(line[2], out _) && ImportDurations.TryParse(line[2], 1) == timeout.Length
             ? line[2]

@@ -16,7 +16,7 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
 
     /// <summary>Applies one keyword. Keywords unrelated to TLS are ignored.</summary>
     /// <param name="value">The word after the keyword.</param>
-    public TlsOptionImport With(string keyword, string value, Statement line, ImportWarnings warnings) => keyword switch
+    public TlsOptionImport WithOption(string keyword, string value, Statement line, ImportWarnings warnings) => keyword switch
     {
         "ciphers" => this with { Ciphers = FilterSupported("ciphers", value, line, warnings) },
         "ciphersuites" => this with { CipherSuites = FilterSupported("ciphersuites", value, line, warnings) },
@@ -50,7 +50,7 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
         var names = TlsAlgorithmReader.Split(list).ToLookup(name => TlsAlgorithmReader.IsKnown(key, name));
         if (names[false].Any() && !names[true].Any(name => char.IsAsciiLetterOrDigit(name[0])))
         {
-            warnings.Changed(line, string.Join(':', names[false]),
+            warnings.AddChanged(line, string.Join(':', names[false]),
                 "not imported: this machine's OpenSSL does not support it, so the defaults apply.");
             return "";
         }

@@ -16,7 +16,7 @@ internal sealed partial class ConditionalBlocks(Func<string, string?> variable)
     public bool IsActive => _open.Count == 0 || _open.Peek().Counts;
 
     /// <summary>True if the result depends on HAProxy's version or build, or on a variable that is not set here.</summary>
-    public bool IsAssumed(string condition) => Call().Matches(condition).Any(call => call.Groups[1].Value switch
+    public bool IsAssumed(string condition) => PredicateCallPattern().Matches(condition).Any(call => call.Groups[1].Value switch
     {
         "defined" => variable(call.Groups[2].Value) is null,
         var name => name is not ("streq" or "strneq" or "strstr"),
@@ -52,7 +52,7 @@ internal sealed partial class ConditionalBlocks(Func<string, string?> variable)
     {
         var text = condition.Trim();
         // From the innermost outwards, replace each parenthesized group that is not an argument list by its value.
-        while (Group().Match(text) is { Success: true } group)
+        while (ParenthesesPattern().Match(text) is { Success: true } group)
             text = text[..group.Index] + (EvaluateUngrouped(group.Groups[1].Value) ? "1" : "0") + text[(group.Index + group.Length)..];
         return EvaluateUngrouped(text);
     }
@@ -64,7 +64,7 @@ internal sealed partial class ConditionalBlocks(Func<string, string?> variable)
     {
         if (text.StartsWith('!'))
             return !EvaluateTerm(text[1..].Trim());
-        if (Predicate().Match(text) is not { Success: true } call)
+        if (PredicatePattern().Match(text) is not { Success: true } call)
             return int.TryParse(text, out var number) && number != 0;
         var arguments = call.Groups[2].Value.Split(',').Select(argument => argument.Trim().Trim('"', '\'')).ToArray();
         return call.Groups[1].Value switch
@@ -79,11 +79,11 @@ internal sealed partial class ConditionalBlocks(Func<string, string?> variable)
     }
 
     [GeneratedRegex(@"(?<!\w)\(([^()]*(?:\w\([^()]*\)[^()]*)*)\)")]
-    private static partial Regex Group();
+    private static partial Regex ParenthesesPattern();
 
     [GeneratedRegex(@"(\w+)\(([^()]*)")]
-    private static partial Regex Call();
+    private static partial Regex PredicateCallPattern();
 
     [GeneratedRegex(@"^(\w+)\((.*)\)$")]
-    private static partial Regex Predicate();
+    private static partial Regex PredicatePattern();
 }

@@ -34,7 +34,7 @@ internal static class HaproxyParser
                 Typography.WarnAboutSpace(statement, warnings);
             if (statement.Keyword is ".if" or ".elif" && blocks.IsAssumed(string.Join(' ', statement.Arguments)))
             {
-                warnings.NeedsAction(
+                warnings.AddNeedsAction(
                     statement, "evaluated for the latest HAProxy with all features, in this environment. Check the result.");
             }
 
@@ -43,7 +43,7 @@ internal static class HaproxyParser
                 ? $"{string.Join(", ", words.UnsetVariables.Distinct())} is not set. Run the import with HAProxy's environment."
                 : null);
             if (error is not null && blocks.IsActive)
-                warnings.Changed(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
+                warnings.AddChanged(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
             if (blocks.TryProcessDirective(statement.Keyword, string.Join(' ', statement.Arguments)) || !blocks.IsActive)
                 continue;
             if (error is not null && !isKept)

@@ -25,7 +25,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
 
     public bool IsBackend => Head.Keyword is "backend" or "listen";
 
-    public bool IsHttp => Last("mode")?[1] == "http";
+    public bool IsHttp => FindLast("mode")?[1] == "http";
 
     /// <summary>True if HAProxy parses the section but does not start it. A later <c>enabled</c> overrides <c>disabled</c>.</summary>
     public bool IsDisabled => Lines.LastOrDefault(line => line.Keyword is "disabled" or "enabled") is { Keyword: "disabled" };
@@ -46,25 +46,25 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     public (string Uri, string Backend, Statement Line)? Stats { get; init; }
 
     /// <summary>True if this frontend may send traffic to the backend.</summary>
-    public bool MayUse(string backend) => (Last("default_backend")?[1] ?? (IsBackend ? Name : null)) == backend
+    public bool MayUse(string backend) => (FindLast("default_backend")?[1] ?? (IsBackend ? Name : null)) == backend
         || Lines.Any(line => line.Keyword == "use_backend" && (line[1] == backend || line[1].Contains('%')));
 
     public static bool StartsSection(Statement line) => Kinds.Contains(line.Keyword);
 
     /// <summary>Returns the last line with the keyword and, if given, the first argument; null if there is none.</summary>
-    public Statement? Last(string keyword, string? argument = null) =>
+    public Statement? FindLast(string keyword, string? argument = null) =>
         Lines.LastOrDefault(line => line.Keyword == keyword && (argument is null || line[1] == argument));
 
-    /// <summary>Like <see cref="Last"/>, but consumes the setting in that line and in those that it overrides.</summary>
+    /// <summary>Like <see cref="FindLast"/>, but consumes the setting in that line and in those that it overrides.</summary>
     /// <param name="values">The number of words to consume after the keyword and the argument.</param>
-    public Statement? Take(string keyword, string? argument = null, int values = 1)
+    public Statement? Consume(string keyword, string? argument = null, int values = 1)
     {
         foreach (var line in Lines.Where(line => line.Keyword == keyword && (argument is null || line[1] == argument)))
             line.Consume((argument is null ? 1 : 2) + values);
-        return Last(keyword, argument);
+        return FindLast(keyword, argument);
     }
 
-    public Statement? TakeOption(string name) => Take("option", name, 0);
+    public Statement? ConsumeOption(string name) => Consume("option", name, 0);
 
     /// <summary>Consumes the lines of a section that has been reported as a whole.</summary>
     public void ConsumeOwnLines()
@@ -74,7 +74,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     }
 
     /// <summary>Returns the last of several alternative lines, and consumes those that it overrides.</summary>
-    public Statement? Effective(Func<Statement, bool> isAlternative)
+    public Statement? FindEffective(Func<Statement, bool> isAlternative)
     {
         foreach (var overridden in Lines.Where(isAlternative).SkipLast(1))
             overridden.Consume();
@@ -93,7 +93,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             var head = statements[i++];
             if (!StartsSection(head))
             {
-                warnings.Changed(head, "not imported: the line is outside of any section.");
+                warnings.AddChanged(head, "not imported: the line is outside of any section.");
                 continue;
             }
 
@@ -101,10 +101,10 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             while (i < statements.Length && !StartsSection(statements[i]))
                 i++;
             var lines = statements[first..i];
-            var parent = head.TakeOption("from");
+            var parent = head.ConsumeOption("from");
             var from = parent is null ? defaults : named.GetValueOrDefault(parent, []);
             if (parent is not null && !named.ContainsKey(parent))
-                warnings.Changed(head, $"from {parent}", "these defaults are not defined. Import all files together.");
+                warnings.AddChanged(head, $"from {parent}", "these defaults are not defined. Import all files together.");
             switch (head.Keyword)
             {
                 case "defaults":
@@ -113,7 +113,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
                     named[head[1]] = defaults;
                     break;
                 case "frontend" or "backend" or "listen" when head[1].Length == 0:
-                    warnings.Changed(head, "not imported: the section has no name.");
+                    warnings.AddChanged(head, "not imported: the section has no name.");
                     break;
                 case "frontend" or "backend" or "listen":
                     sections.Add(new HaproxySection(EnsureUniqueName(head.Consume(2), taken, warnings), Merge(from, lines)));
@@ -145,7 +145,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
         // A section's own check rules replace the inherited ones.
         foreach (var keyword in lines.Where(IsCheckRule).Select(line => line.Keyword).Distinct())
             merged.RemoveAll(other => other.Keyword == keyword && IsCheckRule(other) && from.Contains(other));
-        return [.. merged.OrderBy(LegacySyntax.Stage)];
+        return [.. merged.OrderBy(LegacySyntax.EvaluationOrderOf)];
 
         static bool IsCheckRule(Statement line) => line.Words is ["tcp-check", ..] or ["http-check", "connect" or "send" or "expect", ..];
     }
@@ -162,7 +162,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             taken.Add((false, name));
         if (name == head[1])
             return head;
-        warnings.NeedsAction(head, $"{head}", $"duplicate name, imported as {name}. References to {head[1]} mean the first section.");
+        warnings.AddNeedsAction(head, $"{head}", $"duplicate name, imported as {name}. References to {head[1]} mean the first section.");
         return head.Rewrite(head.Words.SetItem(1, name)).Consume(2);
 
         bool IsFree(string text) =>

@@ -49,7 +49,7 @@ internal sealed partial class HaproxyTokenizer
         var words = new HaproxyTokenizer(variable);
         words.Read(line);
         if (words._words.Count > 0 && AddressIndexByKeyword.TryGetValue(words._words[0], out var at) && at < words._words.Count)
-            words._words[at] = AnyVariable().Replace(words._words[at], words.Value);
+            words._words[at] = AnyVariableRegex().Replace(words._words[at], words.ResolveVariable);
         return words;
     }
 
@@ -68,9 +68,9 @@ internal sealed partial class HaproxyTokenizer
                 quote = quote == '\0' ? c : '\0';
                 _inWord = true;
             }
-            else if (quote == '"' && Variable().Match(line, i) is { Success: true } variable)
+            else if (quote == '"' && VariableRegex().Match(line, i) is { Success: true } variable)
             {
-                Replace(variable);
+                ExpandVariable(variable);
                 i += variable.Length - 1;
             }
             else if (quote == '\0' && c == '#')
@@ -84,18 +84,18 @@ internal sealed partial class HaproxyTokenizer
             }
             else
             {
-                Add(c);
+                AppendChar(c);
             }
         }
 
         EndWord();
         if (quote != '\0')
             Error ??= "a quote is not closed.";
-        else if (_words.Any(Typography.HasQuotes))
+        else if (_words.Any(Typography.HasCurlyQuotes))
             Error ??= Typography.QuoteProblem;
     }
 
-    private void Add(char c)
+    private void AppendChar(char c)
     {
         _word.Append(c);
         _inWord = true;
@@ -118,7 +118,7 @@ internal sealed partial class HaproxyTokenizer
         var next = line[at + 1];
         if (next == 'x' && at + 3 < line.Length && char.IsAsciiHexDigit(line[at + 2]) && char.IsAsciiHexDigit(line[at + 3]))
         {
-            Add((char)Convert.ToByte(line.Substring(at + 2, 2), 16));
+            AppendChar((char)Convert.ToByte(line.Substring(at + 2, 2), 16));
             return at + 3;
         }
 
@@ -131,11 +131,11 @@ internal sealed partial class HaproxyTokenizer
             '$' when isQuoted => (next, true),
             _ => ('\\', false),
         };
-        Add(character);
+        AppendChar(character);
         return isUsed ? at + 1 : at;
     }
 
-    private string Value(Match variable)
+    private string ResolveVariable(Match variable)
     {
         var name = variable.Groups["name"].Value;
         var value = _variable(name) ?? (variable.Groups["default"] is { Success: true } defaultValue ? defaultValue.Value : null);
@@ -144,22 +144,22 @@ internal sealed partial class HaproxyTokenizer
         return value ?? "";
     }
 
-    private void Replace(Match variable)
+    private void ExpandVariable(Match variable)
     {
         _inWord = true;
-        foreach (var c in Value(variable))
+        foreach (var c in ResolveVariable(variable))
         {
             // ${NAME[*]} expands to one word for each word of its value.
             if (variable.Groups["list"].Success && char.IsWhiteSpace(c))
                 EndWord();
             else
-                Add(c);
+                AppendChar(c);
         }
     }
 
     [GeneratedRegex($@"\G{VariablePattern}")]
-    private static partial Regex Variable();
+    private static partial Regex VariableRegex();
 
     [GeneratedRegex(VariablePattern)]
-    private static partial Regex AnyVariable();
+    private static partial Regex AnyVariableRegex();
 }

@@ -15,7 +15,7 @@ internal static partial class LegacySyntax
     }
 
     /// <summary>HAProxy 1.x applied the kinds of rules in this order, wherever they were in the section.</summary>
-    public static int Stage(Statement line) => line.SourceWords[0] switch
+    public static int EvaluationOrderOf(Statement line) => line.SourceWords[0] switch
     {
         "block" => -1,
         "reqadd" or "rspadd" => 2,
@@ -41,7 +41,7 @@ internal static partial class LegacySyntax
         ["rspadd", var header, .. var when] when ParseHeader(header) is { } field =>
             ["http-response", "add-header", field.Name, field.Value, .. when],
         ["reqdel" or "reqidel" or "rspdel" or "rspidel", var regex, .. var when]
-            when WholeHeader().Match(regex) is { Success: true } name =>
+            when WholeHeaderPattern().Match(regex) is { Success: true } name =>
             [RuleKeyword(line), "del-header", name.Groups[1].Value, "-m", name.Groups[2].Success ? "str" : "beg", .. when],
         ["reqrep" or "reqirep", var regex, var text, .. var when] when TranslatePathRewrite(regex, text) is { } action =>
             ["http-request", .. action, .. when],
@@ -64,7 +64,7 @@ internal static partial class LegacySyntax
 
     /// <summary>Translates a rewrite that changes the value of a header and keeps its name.</summary>
     private static ImmutableArray<string>? TranslateHeaderRewrite(string regex, string text) =>
-        HeaderStart().Match(regex) is { Success: true } start && ParseHeader(text) is { } field
+        HeaderStartPattern().Match(regex) is { Success: true } start && ParseHeader(text) is { } field
         && field.Name.Equals(start.Groups[1].Value, StringComparison.OrdinalIgnoreCase)
             ? ["replace-header", field.Name, "^" + regex[start.Length..], field.Value]
             : null;
@@ -72,26 +72,26 @@ internal static partial class LegacySyntax
     /// <summary>Translates a rewrite of the path in the request line (<c>METHOD URI VERSION</c>).</summary>
     private static ImmutableArray<string>? TranslatePathRewrite(string regex, string text)
     {
-        if (RequestLine().Match(regex) is not { Success: true } start || !text.StartsWith("\\1 ", StringComparison.Ordinal)
+        if (RequestLinePattern().Match(regex) is not { Success: true } start || !text.StartsWith("\\1 ", StringComparison.Ordinal)
             || regex[start.Length..].Contains(' '))
         {
             return null;
         }
 
         // The method's capture group is removed, so the other groups are renumbered.
-        var path = GroupNumber().Replace(text[3..], group => $"\\{int.Parse(group.Groups[1].Value) - 1}");
+        var path = GroupNumberPattern().Replace(text[3..], group => $"\\{int.Parse(group.Groups[1].Value) - 1}");
         return ["replace-pathq", "^" + regex[start.Length..], path.Replace("%", "%%")];
     }
 
     [GeneratedRegex(@"^\^?([A-Za-z0-9-]+)(: ?)?(?:\.\*|\(\.\*\))?\$?$")]
-    private static partial Regex WholeHeader();
+    private static partial Regex WholeHeaderPattern();
 
     [GeneratedRegex(@"^\^?([A-Za-z0-9-]+):(?:(?: |\\s)[*+?]?)?")]
-    private static partial Regex HeaderStart();
+    private static partial Regex HeaderStartPattern();
 
     [GeneratedRegex(@"^\^?\(\[\^[^\]]*\][*+]\)(?: |\\s)")]
-    private static partial Regex RequestLine();
+    private static partial Regex RequestLinePattern();
 
     [GeneratedRegex(@"\\([2-9])")]
-    private static partial Regex GroupNumber();
+    private static partial Regex GroupNumberPattern();
 }

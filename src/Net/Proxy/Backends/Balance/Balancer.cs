@@ -32,7 +32,7 @@ internal abstract class Balancer
         BalanceAlgorithm.StaticRoundRobin => new StaticRoundRobin(servers, next),
         BalanceAlgorithm.LeastConnections => new LeastConnections(servers, next),
         BalanceAlgorithm.First => new FirstAvailable(servers),
-        BalanceAlgorithm.Random => new RandomDraws(servers, pool.Balancing.RandomDraws),
+        BalanceAlgorithm.Random => new RandomBalancer(servers, pool.Balancing.RandomDraws),
         BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header =>
             new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor),
         _ => throw new ArgumentOutOfRangeException(nameof(pool), pool.Balance, "no such algorithm"),

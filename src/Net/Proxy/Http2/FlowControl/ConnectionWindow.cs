@@ -30,7 +30,7 @@ internal struct ConnectionWindow
     public void Resize(int change) => (Extra, _credit) = (Extra + change, _credit + change);
 
     /// <summary>Deducts sent bytes from the send window.</summary>
-    public void Send(int count) => Sendable -= count;
+    public void DeductSent(int count) => Sendable -= count;
 
     /// <summary>Applies the peer's WINDOW_UPDATE. Returns false if the window would overflow.</summary>
     public bool TryIncrease(int more)
@@ -53,7 +53,7 @@ internal struct ConnectionWindow
 
     /// <summary>Returns the increment for a batched WINDOW_UPDATE, or 0 if none is due.</summary>
     /// <param name="limitsUnread">Withholds the update while the streams hold many unread bytes. This stalls all of them.</param>
-    public int TakeCredit(bool limitsUnread)
+    public int TakeWindowIncrement(bool limitsUnread)
     {
         if (_credit < MinUpdate || (limitsUnread && _unread > MaxUnread + Extra))
             return 0;

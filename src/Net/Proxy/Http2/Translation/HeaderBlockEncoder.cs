@@ -95,7 +95,7 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
             if (colon is <= 0 or > MaxNameLength)
                 continue;
             var value = HeadSyntax.Trim(line[(colon + 1)..]);
-            var name = FieldNames.Of(line[..colon]);
+            var name = FieldNames.Identify(line[..colon]);
             if (!FilterField(name, value))
                 continue;
             var start = Length;
@@ -122,7 +122,7 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
     {
         while (lines.IndexOf((byte)'\r') is > 0 and var end)
         {
-            if (lines.Length > 5 && lines[4] == ':' && FieldNames.Of(lines[..4]) == FieldName.Host)
+            if (lines.Length > 5 && lines[4] == ':' && FieldNames.Identify(lines[..4]) == FieldName.Host)
                 return HeadSyntax.Trim(lines[5..end]);
             lines = lines[(end + 2)..];
         }

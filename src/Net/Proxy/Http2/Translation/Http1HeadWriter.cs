@@ -100,7 +100,7 @@ internal abstract unsafe class Http1HeadWriter(StreamMemory memory, int maxLengt
             return;
         }
 
-        var known = FieldNames.Of(name);
+        var known = FieldNames.Identify(name);
         switch (known)
         {
             // RFC 9113 section 8.2.2.

@@ -18,7 +18,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
 
     public bool HasMethod => _method is not null;
 
-    private ReadOnlySpan<byte> Authority => Text(_authority);
+    private ReadOnlySpan<byte> Authority => GetPseudoHeader(_authority);
 
     /// <summary>Begins a request.</summary>
     public new void Begin()
@@ -36,7 +36,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         if (IsMalformed)
             return;
         IsChunked = hasBody && ContentLength < 0 && _protocol is null;
-        var method = Text(_method);
+        var method = GetPseudoHeader(_method);
         IsHead = method.SequenceEqual("HEAD"u8);
         // Many servers require a length for methods that can have a body (RFC 9110 section 8.6).
         var needsZeroLength = !hasBody
@@ -48,28 +48,30 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
     protected override bool TryAddPseudoHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         if (name.SequenceEqual(":method"u8))
-            return TryStore(ref _method, value) && !value.IsEmpty && !value.ContainsAnyExcept(HeadSyntax.Token);
+            return TryStorePseudoHeader(ref _method, value) && !value.IsEmpty && !value.ContainsAnyExcept(HeadSyntax.Token);
         if (name.SequenceEqual(":path"u8))
         {
-            return TryStore(ref _path, value)
+            return TryStorePseudoHeader(ref _path, value)
                 && !value.IsEmpty
                 && !value.ContainsAnyExcept(HeadSyntax.Target)
                 && (value[0] == '/' || value.SequenceEqual("*"u8));
         }
 
         if (name.SequenceEqual(":scheme"u8))
-            return TryStore(ref _scheme, value);
+            return TryStorePseudoHeader(ref _scheme, value);
         if (name.SequenceEqual(":protocol"u8))
-            return TryStore(ref _protocol, value);
-        return name.SequenceEqual(":authority"u8) && TryStore(ref _authority, value) && !value.ContainsAnyExcept(HeadSyntax.Host);
+            return TryStorePseudoHeader(ref _protocol, value);
+        return name.SequenceEqual(":authority"u8) && TryStorePseudoHeader(ref _authority, value)
+            && !value.ContainsAnyExcept(HeadSyntax.Host);
     }
 
     // RFC 9113 section 8.3.1.
     protected override bool TryWriteStartLine()
     {
-        var method = Text(_method);
-        var path = Text(_path);
-        var isWebSocket = _protocol is not null && method.SequenceEqual("CONNECT"u8) && Text(_protocol).SequenceEqual("websocket"u8);
+        var method = GetPseudoHeader(_method);
+        var path = GetPseudoHeader(_path);
+        var isWebSocket = _protocol is not null && method.SequenceEqual("CONNECT"u8)
+            && GetPseudoHeader(_protocol).SequenceEqual("websocket"u8);
         if (isWebSocket)
             method = "GET"u8;
         else if (_protocol is not null)
@@ -85,7 +87,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         if (path[0] == '*' || Authority.IsEmpty)
             WriteLine(method, path, default, default);
         else
-            WriteLine(method, Text(_scheme).SequenceEqual("https"u8) ? "https://"u8 : "http://"u8, Authority, path);
+            WriteLine(method, GetPseudoHeader(_scheme).SequenceEqual("https"u8) ? "https://"u8 : "http://"u8, Authority, path);
         if (path[0] == '*' && !Authority.IsEmpty)
             WriteLine("host:"u8, Authority);
         if (isWebSocket)
@@ -132,9 +134,9 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         Add("\r\n"u8);
     }
 
-    private ReadOnlySpan<byte> Text(Range? part) => part is { } range ? _pseudo.AsSpan(range) : default;
+    private ReadOnlySpan<byte> GetPseudoHeader(Range? part) => part is { } range ? _pseudo.AsSpan(range) : default;
 
-    private bool TryStore(ref Range? part, ReadOnlySpan<byte> value)
+    private bool TryStorePseudoHeader(ref Range? part, ReadOnlySpan<byte> value)
     {
         if (part is not null)
             return false;

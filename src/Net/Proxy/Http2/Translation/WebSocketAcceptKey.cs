@@ -12,7 +12,7 @@ internal static class WebSocketAcceptKey
     private const int MaxKeyLength = 64;      // a valid key has 24
 
     /// <summary>The value of Sec-WebSocket-Accept.</summary>
-    public static byte[] Of(ReadOnlySpan<byte> key)
+    public static byte[] Compute(ReadOnlySpan<byte> key)
     {
         var guid = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"u8;
         key = key[..Math.Min(key.Length, MaxKeyLength)];

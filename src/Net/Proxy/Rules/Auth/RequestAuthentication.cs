@@ -14,7 +14,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
 {
     private const long CheckTimeoutMilliseconds = 30_000;
 
-    private readonly List<Verdict> _verdicts = [];
+    private readonly List<AuthResult> _verdicts = [];
     private byte* _lines;       // the header lines of login services; rented while there are any
     private int _linesLength;
     private PasswordCheck? _check;
@@ -43,9 +43,9 @@ internal sealed unsafe class RequestAuthentication(Session session)
     private Span<byte> Lines => new(_lines, _lines == null ? 0 : Loop.Memory.BufferSize);
 
     /// <summary>Applies an authentication rule. Returns false if it rejects the request or has no verdict yet.</summary>
-    public bool TryPass(CompiledRule rule, scoped in MessageView request, MessageChanges changes)
+    public bool TryAuthenticate(CompiledRule rule, scoped in MessageView request, MessageChanges changes)
     {
-        var verdict = Find(rule);
+        var verdict = FindResult(rule);
         if (rule.Action is HttpAction.BasicAuth basic)
         {
             Span<byte> credentials = stackalloc byte[UserList.MaxCredentialsLength];
@@ -54,7 +54,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
         }
 
         if (verdict is { } granted)
-            changes.SetIdentity(Lines[granted.Headers], request);
+            changes.SetAuthHeaders(Lines[granted.Headers], request);
         return verdict is not null;
     }
 
@@ -64,11 +64,13 @@ internal sealed unsafe class RequestAuthentication(Session session)
     {
         Span<byte> credentials = stackalloc byte[UserList.MaxCredentialsLength];
         var length = BasicCredentials.Read(request, credentials);
-        return length == 0 || Find(rule) is not null ? 401 : TryQueue((HttpAction.BasicAuth)rule.Action, credentials[..length]) ? 0 : 503;
+        return length == 0 || FindResult(rule) is not null
+            ? 401
+            : TryQueuePasswordCheck((HttpAction.BasicAuth)rule.Action, credentials[..length]) ? 0 : 503;
     }
 
     /// <summary>Stores the 2xx response of the login service. Returns false if its headers do not fit.</summary>
-    public bool TryGrantLogin(ResponseHead head, ReadOnlySpan<byte> bytes)
+    public bool TryStoreAuthResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         if (_lines == null)
             _lines = Loop.Memory.RentBuffer();
@@ -81,7 +83,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
         if (writer.Overflowed)
             return false;
         _linesLength += writer.Length;
-        _verdicts.Add(new Verdict(rule.Action, null, start..cookies, cookies.._linesLength));
+        _verdicts.Add(new AuthResult(rule.Action, null, start..cookies, cookies.._linesLength));
         (AwaitedLogin, CanResume) = (null, true);
         return true;
     }
@@ -114,30 +116,31 @@ internal sealed unsafe class RequestAuthentication(Session session)
         User = null;
     }
 
-    private bool TryQueue(HttpAction.BasicAuth action, ReadOnlySpan<byte> credentials)
+    private bool TryQueuePasswordCheck(HttpAction.BasicAuth action, ReadOnlySpan<byte> credentials)
     {
         // Identify an IPv6 client by its /64, because it can choose any address in that network.
         var address = session.Endpoints.Source.AddressBytes;
-        var client = (ushort)StableHash.Of(address[..Math.Min(address.Length, 8)]);
+        var client = (ushort)StableHash.Compute(address[..Math.Min(address.Length, 8)]);
         var check = new PasswordCheck(
-            action.Users, credentials.ToArray(), client, (done, user) => Loop.PostUnlessStopped(_ => OnChecked(done, action, user)));
+            action.Users, credentials.ToArray(), client, (done, user) =>
+                Loop.PostUnlessStopped(_ => OnPasswordChecked(done, action, user)));
         if (!PasswordVerifier.Shared.TryAdd(check))
             return false;
         (_check, Deadline) = (check, Loop.Now + CheckTimeoutMilliseconds);
         return true;
     }
 
-    private void OnChecked(PasswordCheck check, HttpAction action, byte[]? user)
+    private void OnPasswordChecked(PasswordCheck check, HttpAction action, byte[]? user)
     {
         // The request may have ended, and the session may belong to another client by now.
         if (check != _check)
             return;
-        _verdicts.Add(new Verdict(action, user, default, default));
+        _verdicts.Add(new AuthResult(action, user, default, default));
         (_check, CanResume) = (null, true);
         session.ScheduleResume();
     }
 
-    private Verdict? Find(CompiledRule rule)
+    private AuthResult? FindResult(CompiledRule rule)
     {
         foreach (var verdict in _verdicts)
         {
@@ -153,12 +156,12 @@ internal sealed unsafe class RequestAuthentication(Session session)
         foreach (ref readonly var field in head.Fields)
         {
             if (MessageHead.IsNamed(bytes, field, name))
-                writer.AddField(name, head.Value(bytes, field));
+                writer.AddField(name, head.GetValue(bytes, field));
         }
     }
 
     /// <param name="User">For basic-auth: the user's name, or null if the password is wrong.</param>
     /// <param name="Headers">For forward-auth: the range of <see cref="Lines"/> that is added to the request.</param>
     /// <param name="Cookies">For forward-auth: the range that is added to the response.</param>
-    private readonly record struct Verdict(HttpAction Action, byte[]? User, Range Headers, Range Cookies);
+    private readonly record struct AuthResult(HttpAction Action, byte[]? User, Range Headers, Range Cookies);
 }

@@ -9,7 +9,7 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
     private readonly byte[][] _names = [.. names.Select(Encoding.ASCII.GetBytes)];
 
     /// <summary>Returns null if there are no names, so that they cost nothing.</summary>
-    public static ReservedHeaders? Of(IEnumerable<string> names) => names.Any() ? new ReservedHeaders(names) : null;
+    public static ReservedHeaders? CreateIfAny(IEnumerable<string> names) => names.Any() ? new ReservedHeaders(names) : null;
 
     /// <summary>Removes the headers from a request. No rule sees them afterwards, even one that reads the request as received.</summary>
     public void RemoveFrom(MessageHead head, ReadOnlySpan<byte> bytes)
@@ -30,7 +30,7 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
             return false;
         for (var i = 0; i < one.Length; i++)
         {
-            if (Fold(one[i]) != Fold(other[i]))
+            if (NormalizeCharacter(one[i]) != NormalizeCharacter(other[i]))
                 return false;
         }
 
@@ -38,5 +38,5 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
     }
 
     // CGI, PHP and WSGI turn Remote-User, Remote_User and sometimes Remote.User into the same variable.
-    private static int Fold(byte character) => char.IsAsciiLetterOrDigit((char)character) ? character | 0x20 : '-';
+    private static int NormalizeCharacter(byte character) => char.IsAsciiLetterOrDigit((char)character) ? character | 0x20 : '-';
 }

@@ -27,7 +27,7 @@ internal sealed class AcceptFilter(CrashCleanupList vips, Notifier notifier, Nft
         if (AcceptScript.TryApply(nft, denied, out var failure))
         {
             _denied = denied;
-            Watch();
+            UpdateDriftMonitor();
             return true;
         }
 
@@ -52,7 +52,7 @@ internal sealed class AcceptFilter(CrashCleanupList vips, Notifier notifier, Nft
             AcceptScript.Clear(nft);
     }
 
-    private void Watch()
+    private void UpdateDriftMonitor()
     {
         if (_denied.Length == 0 || nft.OwnsTables)
         {

@@ -32,7 +32,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// Probes addresses with a recent conflict, so that status shows the other host for as long as it replies. Other addresses are not
     /// probed, because a proxy ARP router would reply for them too.
     /// </summary>
-    public void Probe(long now)
+    public void ProbeConflicts(long now)
     {
         if (now < _nextProbe)
             return;
@@ -59,19 +59,20 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
         {
             if (vips.BySlot[slot] is { State: { State: VipState.Backup, Master.IsNone: true } } listener
                 && listener.Link == link
-                && listener.Has(claim.Address))
+                && listener.HasAddress(claim.Address))
             {
-                stepper.Step(listener, RedundancyEvent.Of(RedundancyEventKind.AddressAnswered));
+                stepper.Step(listener, RedundancyEvent.From(RedundancyEventKind.AddressAnswered));
             }
 
-            if (vips.BySlot[slot] is not { State.State: VipState.Master } machine || machine.Link != link || !machine.Has(claim.Address)
+            if (vips.BySlot[slot] is not { State.State: VipState.Master } machine || machine.Link != link
+                || !machine.HasAddress(claim.Address)
                 || claim.Mac == machine.Mac || now - machine.Since < MoveGrace)
             {
                 continue;
             }
 
             // A reply to this node's own probe reaches no other host, so record the conflict without announcing the address again.
-            if (!claim.ReplyTo.IsNone && link.IsOwn(claim.ReplyTo) && now - machine.ProbedAt < ProbeInterval)
+            if (!claim.ReplyTo.IsNone && link.IsOwnAddress(claim.ReplyTo) && now - machine.ProbedAt < ProbeInterval)
             {
                 (machine.Conflict, machine.ClaimedAt) = (claim, now);
                 continue;
@@ -86,9 +87,9 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     }
 
     /// <summary>Reports a conflict that no advert has explained.</summary>
-    public void Report(VipMachine machine)
+    public void ReportConflict(VipMachine machine)
     {
-        if (machine.State.State != VipState.Master || IsBeingSettled(machine))
+        if (machine.State.State != VipState.Master || IsTransientConflict(machine))
             return;
         machine.ClaimedAt = Ticks.Now;
         notifier.Post(Notification.ForConflict(machine, machine.ClaimedAt));
@@ -98,7 +99,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// True if adverts show that another node took the address briefly, for example while this owner was stalled. One of the two nodes then
     /// yields within an interval. If the adverts continue, the other node does not receive ours, and the conflict must be reported.
     /// </summary>
-    private static bool IsBeingSettled(VipMachine machine) =>
+    private static bool IsTransientConflict(VipMachine machine) =>
         machine.LastAdvertAt > machine.Since
         && Ticks.Now - machine.LastAdvertAt < DefendInterval
         && Ticks.Now - machine.ContestedSince < DefendInterval;

@@ -42,7 +42,7 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
     {
         if (_deferrals == MaxDeferrals || Next == TimerTable.Never || late <= StallThreshold)
             return;
-        stalls.Measure(late, now);
+        stalls.RecordLateness(late, now);
         _deferrals++;
         Next = Math.Max(Next, now + CatchUpDelay);
     }
@@ -61,7 +61,7 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State.State: VipState.Master } machine && !addresses.TryAdd(machine))
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.EffectFailed));
         }
     }
 }

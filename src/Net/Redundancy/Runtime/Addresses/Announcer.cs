@@ -36,7 +36,7 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         var link = machine.Link;
         foreach (var (_, address, _) in machine.Addresses)
         {
-            if (link.SourceOf(address.IsV6) is { IsNone: false } source)
+            if (link.SelectSource(address.IsV6) is { IsNone: false } source)
             {
                 link.Port.Send(_frame.AsSpan(0, address.IsV6
                     ? NeighbourAdvert.WriteMulticastSolicitation(_frame, link.Mac, source, address)

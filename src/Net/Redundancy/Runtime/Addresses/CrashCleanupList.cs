@@ -42,7 +42,7 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
             notifier.Log(RedundancyLog.NoCrashGuard, missing);
     }
 
-    public bool Has(VipSettings vip)
+    public bool Contains(VipSettings vip)
     {
         lock (_gate)
             return _open.GetValueOrDefault(vip.Name) == vip;
@@ -80,13 +80,13 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
             _isUpdatePending = true;
         }
 
-        notifier.Post(() => _guard!.Watch(Items()));
+        notifier.Post(() => _guard!.SetCleanupItems(BuildGuardItems()));
     }
 
     /// <summary>Stops the guard on a normal shutdown.</summary>
     public void StopGuard() => _guard?.Dispose();
 
-    private string[] Items()
+    private string[] BuildGuardItems()
     {
         lock (_gate)
         {

@@ -9,7 +9,7 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
     /// <returns>False if the kernel rejected the addresses. The failure has been logged.</returns>
     public bool TryAdd(VipMachine machine)
     {
-        var errno = RaiseLink(machine);
+        var errno = BringLinkUp(machine);
         if (errno == 0)
             errno = machine.Vip.IsAddressOwner ? table.SkipDuplicateDetection(machine.Addresses) : table.Add(machine.Floating);
         machine.HasAddresses |= errno == 0;
@@ -43,7 +43,7 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
     {
         var obsolete = previous.Except(machine.Floating).ToArray();
         if (machine.HasAddresses)
-            machine.RelabelledAddresses.AddRange(obsolete.Select(address => address.Address).Where(machine.Has));
+            machine.RelabelledAddresses.AddRange(obsolete.Select(address => address.Address).Where(machine.HasAddress));
         _ = table.Remove(obsolete);
     }
 
@@ -63,7 +63,7 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
         return count == 0 || table.Renew(vips.RenewalBuffer.AsSpan(0, count)) == 0;
     }
 
-    private int RaiseLink(VipMachine machine)
+    private int BringLinkUp(VipMachine machine)
     {
         if (machine.Vip.VirtualMac is null)
             return 0;

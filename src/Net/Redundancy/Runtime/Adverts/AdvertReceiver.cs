@@ -39,7 +39,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             {
                 _mismatchGuard.OnAdvert(
                     machine,
-                    new OtherAdvert(
+                    new ForeignAdvert(
                         advert.Source,
                         RedundancyProtocol.Vrrp3,
                         advert.Priority,
@@ -51,7 +51,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
 
         if (!machine.SharesAnyAddress(advert.Addresses))
             return DropReason.OtherAddresses;
-        return Deliver(machine, RedundancyEvent.Advert(
+        return Deliver(machine, RedundancyEvent.ForAdvert(
             advert.Priority, advert.Source, advert.IntervalCentiseconds * VrrpTimers.MicrosecondsPerCentisecond));
     }
 
@@ -66,7 +66,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             {
                 _mismatchGuard.OnAdvert(
                     machine,
-                    new OtherAdvert(
+                    new ForeignAdvert(
                         advert.Source, RedundancyProtocol.Vrrp2, advert.Priority, advert.IntervalSeconds * MicrosecondsPerSecond));
             }
 
@@ -79,7 +79,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return DropReason.OtherAddresses;
         var interval = advert.IntervalSeconds * MicrosecondsPerSecond;
         return interval != machine.Parameters.Interval ? RecordMismatch(machine, DropReason.OtherInterval)
-            : Deliver(machine, RedundancyEvent.Advert(advert.Priority, advert.Source, interval));
+            : Deliver(machine, RedundancyEvent.ForAdvert(advert.Priority, advert.Source, interval));
     }
 
     private DropReason ReceiveCarp(EngineLink link, in AdvertPacket packet)
@@ -98,7 +98,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
                 var interval = advert.AdvBase * MicrosecondsPerSecond;
                 _mismatchGuard.OnAdvert(
                     machine!,
-                    new OtherAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.ToEvent(advert, interval).Priority, interval));
+                    new ForeignAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.ToEvent(advert, interval).Priority, interval));
             }
 
             return reason;
@@ -125,8 +125,8 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         [NotNullWhen(true)] out VipMachine? machine,
         out DropReason reason)
     {
-        machine = link.Find(id, packet.Source.IsV6);
-        reason = link.IsOwn(packet.Source) ? DropReason.OwnFrame
+        machine = link.FindMachine(id, packet.Source.IsV6);
+        reason = link.IsOwnAddress(packet.Source) ? DropReason.OwnFrame
             : machine is null ? DropReason.UnknownVrid
             : machine.Vip.Protocol != protocol ? DropReason.OtherProtocol
             : ValidatePath(machine, packet);

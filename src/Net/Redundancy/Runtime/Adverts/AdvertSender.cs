@@ -33,7 +33,7 @@ internal sealed class AdvertSender(Notifier notifier)
             // Advertise in both IP versions: BSD's CARP has a timer for each, and a Backup takes over when either expires.
             if (machine.Vip.Protocol == RedundancyProtocol.Carp
                 && machine.IsDualStack
-                && machine.Link.SourceOf(!machine.Vip.IsV6) is { IsNone: false } other)
+                && machine.Link.SelectSource(!machine.Vip.IsV6) is { IsNone: false } other)
             {
                 Send(machine, AdvertPath.ToGroup(machine.AdvertMac, other), priority);
             }

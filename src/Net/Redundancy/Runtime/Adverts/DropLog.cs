@@ -13,7 +13,7 @@ internal sealed class DropLog(long ticksPerReport)
 
     /// <summary>Counts a dropped frame and returns true if it should be logged.</summary>
     /// <param name="now">Ticks, greater than 0.</param>
-    public bool Count(DropReason reason, long now)
+    public bool RecordDrop(DropReason reason, long now)
     {
         Interlocked.Increment(ref _counts[(int)reason]);
         ref var reported = ref _reported[(int)reason];

@@ -18,11 +18,11 @@ internal sealed class ExternalMasterMonitor(VipTable vips, Notifier notifier)
             machine.UnconfirmedExternalMaster = master;
             var foreign = master.IsNone ? default
                 : machine.MismatchedAdvert.Source == master ? machine.MismatchedAdvert
-                : new OtherAdvert(master, machine.Vip.Protocol, machine.State.MasterPriority, 0);
+                : new ForeignAdvert(master, machine.Vip.Protocol, machine.State.MasterPriority, 0);
             if (!isSettled || foreign == machine.ExternalMaster)
                 continue;
             machine.ExternalMaster = foreign;
-            notifier.Post(Notification.Transition(machine, machine.State.State, machine.Since) with { Reason = null });
+            notifier.Post(Notification.ForTransition(machine, machine.State.State, machine.Since) with { Reason = null });
         }
     }
 }

@@ -7,7 +7,7 @@ namespace HaActors.Net.Redundancy.Runtime.Adverts;
 /// <summary>The last advert for a VIP's addresses that used a different protocol than the VIP.</summary>
 /// <param name="Priority">See <see cref="ForeignMaster"/>.</param>
 /// <param name="Interval">Microseconds.</param>
-internal readonly record struct OtherAdvert(WireAddress Source, RedundancyProtocol Protocol, byte Priority, long Interval);
+internal readonly record struct ForeignAdvert(WireAddress Source, RedundancyProtocol Protocol, byte Priority, long Interval);
 
 /// <summary>
 /// Prevents two owners of an address that use different protocols and would ignore each other, for example during a migration. The node
@@ -19,7 +19,7 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
     private static readonly long NoticeInterval = 60 * Ticks.PerSecond;
 
     /// <summary>Passes the advert to the state machine as if it outranked this node, and warns the operator.</summary>
-    public void OnAdvert(VipMachine machine, in OtherAdvert advert)
+    public void OnAdvert(VipMachine machine, in ForeignAdvert advert)
     {
         var now = Ticks.Now;
         machine.MismatchedAdvert = advert;
@@ -28,7 +28,7 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
         {
             machine.NextMismatchWarningAt = now + NoticeInterval;
             notifier.Post(
-                Notification.Transition(machine, machine.State.State, machine.Since) with
+                Notification.ForTransition(machine, machine.State.State, machine.Since) with
                 {
                     MismatchedAdvert = advert,
                     OwnProtocol = machine.Vip.Protocol,
@@ -36,13 +36,13 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
         }
 
         if (PriorityOf(machine, advert) is { } priority)
-            stepper.Step(machine, RedundancyEvent.Advert(priority, advert.Source, advert.Interval));
+            stepper.Step(machine, RedundancyEvent.ForAdvert(priority, advert.Source, advert.Interval));
     }
 
     /// <summary>
     /// The priority to pass to the state machine; null to ignore the advert. A VIP with a password ignores adverts that it cannot verify.
     /// </summary>
-    private static byte? PriorityOf(VipMachine machine, in OtherAdvert advert)
+    private static byte? PriorityOf(VipMachine machine, in ForeignAdvert advert)
     {
         var vip = machine.Vip;
         var isVrrp = vip.Protocol != RedundancyProtocol.Carp && advert.Protocol != RedundancyProtocol.Carp;

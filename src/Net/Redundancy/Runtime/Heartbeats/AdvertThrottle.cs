@@ -33,7 +33,7 @@ internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
                 continue;
             machine.SetThrottled(isThrottled);
             if (machine.State.State == VipState.Master)
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.ParametersChanged));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));
         }
     }
 

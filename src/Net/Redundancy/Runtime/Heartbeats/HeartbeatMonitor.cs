@@ -43,7 +43,7 @@ internal sealed class HeartbeatMonitor(
 
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
 
-    private readonly ulong _cluster = IdOf(cluster);
+    private readonly ulong _cluster = HashClusterName(cluster);
     private readonly ulong _incarnation = BinaryPrimitives.ReadUInt64BigEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
     private readonly byte[] _probeFrame = new byte[NeighbourAdvert.FrameSize];
     private readonly byte[] _received = new byte[Heartbeat.MaxFrameLength];
@@ -61,10 +61,11 @@ internal sealed class HeartbeatMonitor(
     public long Next { get; private set; } = TimerTable.Never;
 
     /// <summary>The ID that represents the cluster name in heartbeats.</summary>
-    public static ulong IdOf(string cluster) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)));
+    public static ulong HashClusterName(string cluster) =>
+        BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(cluster)));
 
     /// <summary>Starts the heartbeats when a VIP is opened.</summary>
-    public void Begin()
+    public void StartHeartbeats()
     {
         if (_nextHeartbeat == TimerTable.Never)
             Next = _nextHeartbeat = Ticks.Now;
@@ -85,7 +86,7 @@ internal sealed class HeartbeatMonitor(
         var isHeartbeatDue = now >= _nextHeartbeat;
         if (isHeartbeatDue)
         {
-            stalls.Measure(now - _nextHeartbeat, now);
+            stalls.RecordLateness(now - _nextHeartbeat, now);
             _nextHeartbeat = Math.Max(_nextHeartbeat + Interval, now + Interval / 2);
             _sequence++;
         }
@@ -103,7 +104,7 @@ internal sealed class HeartbeatMonitor(
                 SendHeartbeat(link);
             if (link.ReadBy <= _nextHeartbeat)
             {
-                Read(link, now);
+                ReceiveFrames(link, now);
                 link.ReadBy = now + MaxReadInterval;
             }
 
@@ -134,7 +135,7 @@ internal sealed class HeartbeatMonitor(
     public void OnConnectionsClosed(WireAddress address)
     {
         var now = Ticks.Now / Ticks.PerMicrosecond;
-        var node = IncarnationAt(address);
+        var node = FindPeerIncarnation(address);
         foreach (var link in vips.Links)
         {
             foreach (var peer in link.Peers)
@@ -151,13 +152,13 @@ internal sealed class HeartbeatMonitor(
     }
 
     /// <returns>Null if no peer has the address.</returns>
-    private ulong? IncarnationAt(WireAddress address)
+    private ulong? FindPeerIncarnation(WireAddress address)
     {
         foreach (var link in vips.Links)
         {
             foreach (var peer in link.Peers)
             {
-                if (peer.Has(address))
+                if (peer.HasAddress(address))
                     return peer.Incarnation;
             }
         }
@@ -190,7 +191,7 @@ internal sealed class HeartbeatMonitor(
     private MacAddress DestinationFor(EngineLink link) =>
         link.Peers is [{ State.Phase: PeerPhase.Alive } only] && _sequence % HeartbeatsPerMulticast != 0 ? only.Mac : Heartbeat.Group;
 
-    private void Read(EngineLink link, long now)
+    private void ReceiveFrames(EngineLink link, long now)
     {
         // Every queued frame arrived after the last read. That bounds its age even if its wall-clock timestamp is wrong.
         var start = Ticks.Now / Ticks.PerMicrosecond;
@@ -211,9 +212,9 @@ internal sealed class HeartbeatMonitor(
             return;
         while (link.Heartbeats.ReceiveProbeReply(_received, out _) > 0)
         {
-            if (ArpFrame.TryRead(_received, out var arp) && link.IsOwn(arp.TargetIp))
+            if (ArpFrame.TryRead(_received, out var arp) && link.IsOwnAddress(arp.TargetIp))
                 OnProbeReply(link, arp.SenderIp, start);
-            else if (NeighbourAdvert.TryRead(_received, out var advert) && advert.IsSolicited && link.IsOwn(advert.Destination))
+            else if (NeighbourAdvert.TryRead(_received, out var advert) && advert.IsSolicited && link.IsOwnAddress(advert.Destination))
                 OnProbeReply(link, advert.Target, start);
         }
     }
@@ -240,10 +241,10 @@ internal sealed class HeartbeatMonitor(
             return;
         }
 
-        Add(link, new Peer(heartbeat, mac, at));
+        AddPeer(link, new Peer(heartbeat, mac, at));
     }
 
-    private void Add(EngineLink link, Peer added)
+    private void AddPeer(EngineLink link, Peer added)
     {
         RemoveReplacedPeer(link, added);
         if (link.Peers.Count == MaxPeers)
@@ -291,16 +292,16 @@ internal sealed class HeartbeatMonitor(
                     SendProbe(link, peer);
                 break;
             case PeerEffect.DeclareDead:
-                NotifyBackups(link, peer, RedundancyEvent.Of(RedundancyEventKind.MasterDead));
+                NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterDead));
                 break;
             case PeerEffect.MarkStalled:
-                NotifyBackups(link, peer, RedundancyEvent.Stalled(e.At - before.LastHeartbeatAt));
+                NotifyBackups(link, peer, RedundancyEvent.MasterStalled(e.At - before.LastHeartbeatAt));
                 break;
             case PeerEffect.End:
-                NotifyBackups(link, peer, RedundancyEvent.Of(RedundancyEventKind.MasterEnded));
+                NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterEnded));
                 break;
             case PeerEffect.MarkAlive:
-                NotifyBackups(link, peer, RedundancyEvent.Of(RedundancyEventKind.MasterResumed));
+                NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterResumed));
                 if (e.At - before.LastHeartbeatAt > AdvertRequestThreshold)
                     RequestAdverts(link);
                 break;
@@ -333,7 +334,7 @@ internal sealed class HeartbeatMonitor(
         }
 
         link.LastProbeAt = now;
-        var (source, target) = (link.SourceOf(v6: link.SourceOf(v6: false).IsNone), peer.Addresses[0]);
+        var (source, target) = (link.SelectSource(v6: link.SelectSource(v6: false).IsNone), peer.Addresses[0]);
         if (source.IsNone || source.IsV6 != target.IsV6)
             return;
         var length = target.IsV6
@@ -366,7 +367,7 @@ internal sealed class HeartbeatMonitor(
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State.State: VipState.Master } machine && machine.Link == link)
-                stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.AdvertRequested));
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.AdvertRequested));
         }
     }
 
@@ -376,11 +377,11 @@ internal sealed class HeartbeatMonitor(
     /// </summary>
     private static bool IsSoleOwner(EngineLink link, Peer peer, WireAddress address)
     {
-        if (!peer.Has(address))
+        if (!peer.HasAddress(address))
             return false;
         foreach (var other in link.Peers)
         {
-            if (other != peer && other.State.Phase != PeerPhase.Dead && other.Has(address))
+            if (other != peer && other.State.Phase != PeerPhase.Dead && other.HasAddress(address))
                 return false;
         }
 

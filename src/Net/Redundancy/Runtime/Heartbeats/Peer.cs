@@ -30,7 +30,7 @@ internal sealed class Peer
     public Peer(in Heartbeat heartbeat, MacAddress mac, long at)
     {
         (Incarnation, Mac, AdvertRequestId, State) =
-            (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.Initial(at, heartbeat.Sequence));
+            (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.InitialState(at, heartbeat.Sequence));
         UpdateAddresses(heartbeat);
     }
 
@@ -52,7 +52,7 @@ internal sealed class Peer
     /// <param name="now">Microseconds.</param>
     public bool IsSilent(long now) => now - State.LastHeartbeatAt > SilentAfter;
 
-    public bool Has(WireAddress address) => Addresses.AsSpan().Contains(address);
+    public bool HasAddress(WireAddress address) => Addresses.AsSpan().Contains(address);
 
     /// <summary>Counts a gap if heartbeats are missing before this one. Call it before <see cref="State"/> is updated.</summary>
     /// <param name="at">Microseconds.</param>

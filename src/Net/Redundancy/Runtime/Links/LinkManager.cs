@@ -55,9 +55,9 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
                     Heartbeats = OpenHeartbeatSocket(info),
                 };
             _links.Add(settings.Interface, link);
-            loop.Post(() => loop.Add(link));
+            loop.Post(() => loop.AddLink(link));
             if (info is not null)
-                Listen(link, link.Port);
+                StartCapture(link, link.Port);
             else
                 notifier.Post(() => ReopenPort(link));
             if (link.UnavailableReason(!settings.NeedsV4) is { } reason)
@@ -80,7 +80,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
                 Interlocked.Add(ref _lostBefore, link.Port.Lost);
                 link.Port.Dispose();
                 var port = options.OpenPort(info);
-                var hasEnded = ListenOrClose(link, port);
+                var hasEnded = StartCaptureOrClose(link, port);
                 var heartbeats = OpenHeartbeatSocket(info);
                 loop.Post(() =>
                 {
@@ -258,11 +258,11 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     }
 
     /// <returns>A function that returns true once the port has stopped unexpectedly.</returns>
-    private Func<bool> Listen(EngineLink link, ILinkPort port)
+    private Func<bool> StartCapture(EngineLink link, ILinkPort port)
     {
         var ended = 0;
-        link.ExpectCapture();
-        port.Start(link.Accept, stopped: () =>
+        link.ResetCapturePriority();
+        port.Start(link.EnqueueFrame, stopped: () =>
         {
             Volatile.Write(ref ended, 1);
             loop.Post(() => loop.Links.OnCaptureStopped(link));
@@ -270,11 +270,11 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         return () => Volatile.Read(ref ended) == 1;
     }
 
-    private Func<bool> ListenOrClose(EngineLink link, ILinkPort port)
+    private Func<bool> StartCaptureOrClose(EngineLink link, ILinkPort port)
     {
         try
         {
-            return Listen(link, port);
+            return StartCapture(link, port);
         }
         catch (LinkException)
         {

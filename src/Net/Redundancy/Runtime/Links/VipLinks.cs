@@ -20,14 +20,14 @@ internal sealed class VipLinks(
         machine.VirtualLink = index;
         machine.UpdateFromInterface();
         if (machine is { CanRun: true, IsClosing: false })
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.Startup));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
     }
 
     /// <summary>Restores a link that was set down while still needed, which also removed its IPv6 addresses.</summary>
     public void RestoreLink(VipMachine machine)
     {
         if (!machine.IsRemoved && machine.State.State == VipState.Master && !addresses.TryAdd(machine))
-            stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.EffectFailed));
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.EffectFailed));
     }
 
     /// <summary>Handles a VIP's link being set down or deleted by another program.</summary>
@@ -53,7 +53,7 @@ internal sealed class VipLinks(
     private void OnLinkLost(VipMachine machine)
     {
         machine.VirtualLink = 0;
-        stepper.Step(machine, RedundancyEvent.Of(RedundancyEventKind.LinkDown));
+        stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
         if (!machine.IsRemoved)
             background.CreateLink(machine);
     }

@@ -54,10 +54,10 @@ internal sealed class VirtualMacManager(
     public void SetDown(VipMachine machine)
     {
         _lower.Enqueue(machine);
-        SetNextDown();
+        SetNextLinkDown();
     }
 
-    private void SetNextDown()
+    private void SetNextLinkDown()
     {
         while (!_isLowering && _lower.Count > 0)
         {
@@ -67,7 +67,7 @@ internal sealed class VirtualMacManager(
                 notifier.Delay(wait, () =>
                 {
                     _isLowering = false;
-                    SetNextDown();
+                    SetNextLinkDown();
                 });
                 return;
             }

@@ -34,7 +34,7 @@ internal sealed class StallMeter
     public void BeginPass() => _isCounted = false;
 
     /// <param name="late">Ticks.</param>
-    public void Measure(long late, long now)
+    public void RecordLateness(long late, long now)
     {
         Volatile.Write(ref _maxLateness, Math.Max(_maxLateness, late / Ticks.PerMicrosecond));
         if (late <= _vips.MinInterval / 2)

@@ -33,7 +33,7 @@ internal sealed class TimerTable
     public void Start(int slot, RedundancyTimer timer, long due)
     {
         _due[slot * Kinds + (int)timer] = due;
-        Update(slot);
+        UpdateEarliest(slot);
     }
 
     public void Stop(int slot, RedundancyTimer timer) => Start(slot, timer, Never);
@@ -69,7 +69,7 @@ internal sealed class TimerTable
         return true;
     }
 
-    private void Update(int slot)
+    private void UpdateEarliest(int slot)
     {
         var earliest = Never;
         foreach (var due in _due.AsSpan(slot * Kinds, Kinds))

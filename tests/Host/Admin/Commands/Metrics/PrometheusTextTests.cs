@@ -17,10 +17,10 @@ public sealed class PrometheusTextTests
     [InlineData(double.MinValue, "-1.7976931348623157E+308")]
     [InlineData(double.NaN, "NaN")]
     public void Sample_value_is_written_without_loss_of_precision(double value, string text) =>
-        Assert.Equal($"{Header}m {text}\n", new PrometheusText().Gauge("m", "Help.", [new Sample(value)]).ToString());
+        Assert.Equal($"{Header}m {text}\n", new PrometheusText().AddGauge("m", "Help.", [new Sample(value)]).ToString());
 
     [Fact]
-    public void Metric_without_samples_has_no_header() => Assert.Equal("", new PrometheusText().Gauge("m", "Help.", []).ToString());
+    public void Metric_without_samples_has_no_header() => Assert.Equal("", new PrometheusText().AddGauge("m", "Help.", []).ToString());
 
     [Fact]
     public void Label_longer_than_a_chunk_is_written_whole()
@@ -28,7 +28,7 @@ public sealed class PrometheusTextTests
         var value = new string('é', 100_000);
         var sample = new Sample(1, new LabelSet(("a", value)), new LabelSet(("b", "\""), ("c", "")));
 
-        var text = new PrometheusText().Gauge("m", "Help.", [sample]);
+        var text = new PrometheusText().AddGauge("m", "Help.", [sample]);
 
         Assert.Equal($"{Header}m{{a=\"{value}\",b=\"\\\"\",c=\"\"}} 1\n", text.ToString());
     }
@@ -38,9 +38,9 @@ public sealed class PrometheusTextTests
     {
         var numbers = Enumerable.Range(0, 50_000).ToArray();
         var enumerated = 0;
-        var text = new PrometheusText().Gauge("m", "Help.", numbers.Select(i => new Sample(enumerated++, ("server", $"s{i}"))));
+        var text = new PrometheusText().AddGauge("m", "Help.", numbers.Select(i => new Sample(enumerated++, ("server", $"s{i}"))));
 
-        var chunks = text.Chunks().Select(chunk => (Text: Encoding.UTF8.GetString(chunk.Span), Enumerated: enumerated)).ToArray();
+        var chunks = text.RenderChunks().Select(chunk => (Text: Encoding.UTF8.GetString(chunk.Span), Enumerated: enumerated)).ToArray();
 
         Assert.Equal(
             Header + string.Concat(numbers.Select(i => $"m{{server=\"s{i}\"}} {i}\n")), string.Concat(chunks.Select(chunk => chunk.Text)));

@@ -15,7 +15,7 @@ public sealed class TrafficMetricsTests
         AdminMessages.TrafficRow row =
             new("backend", "app", "app", "h1", "", 0, 0, 4, 0, 0, 0, 0) { Latencies = "5 0 2", LatencyTotal = 1234, Retries = 3 };
 
-        var lines = TrafficMetrics.Add(new PrometheusText(), [row]).ToString().Split('\n');
+        var lines = TrafficMetrics.AddMetrics(new PrometheusText(), [row]).ToString().Split('\n');
 
         Assert.Contains("""haactors_backend_queue{backend="app",node="h1"} 4""", lines);
         Assert.Contains("""haactors_backend_retries_total{backend="app",node="h1"} 3""", lines);
@@ -59,9 +59,9 @@ public sealed class TrafficMetricsTests
             new("s2", "", 100, HealthState.Down, new ProbeResult(ProbeCode.L4CON, "", TimeSpan.FromMilliseconds(250)), default),
         ]);
 
-        var lines = HaproxyLines.Of(
+        var lines = HaproxyLines.Build(
             settings, counters, new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = table }, TimeProvider.System);
 
-        Assert.Contains(line, HaproxyMetrics.Add(new PrometheusText(), lines).ToString().Split('\n'));
+        Assert.Contains(line, HaproxyMetrics.AddMetrics(new PrometheusText(), lines).ToString().Split('\n'));
     }
 }

@@ -18,7 +18,7 @@ public sealed class LiveTrafficTests
             new("backend", "app", "", 9, 18, 3, 3, 300, 0, 0, "", "", 7.5),
         ];
 
-        var rows = LiveTraffic.Of(
+        var rows = LiveTraffic.FromRows(
             [
                 Frontend,
                 Frontend with { Node = "h2", State = "closed", Requests = 300 },
@@ -38,7 +38,8 @@ public sealed class LiveTrafficTests
     [InlineData(8, 8)]
     public void Connect_error_is_counted_once_with_or_without_a_5xx_response(int responses, int failed)
     {
-        var rows = LiveTraffic.Of([Backend with { Answers5xx = responses, ConnectErrors = 6 }], new Dictionary<string, TrafficSeries>());
+        var rows =
+            LiveTraffic.FromRows([Backend with { Answers5xx = responses, ConnectErrors = 6 }], new Dictionary<string, TrafficSeries>());
 
         Assert.Equal(failed, Assert.Single(rows).Failed);
     }
@@ -48,7 +49,7 @@ public sealed class LiveTrafficTests
     {
         var history = new TrafficHistory(() => null, TimeProvider.System);
         foreach (var (total, errors, latency) in new[] { (100, 5, 2), (130, 6, 3), (130, 6, 4), (10, 0, 5) })
-            history.Add(LiveTraffic.Of([Backend with { Total = total, Answers5xx = errors, LatencyMs = latency }], history.Lines));
+            history.Add(LiveTraffic.FromRows([Backend with { Total = total, Answers5xx = errors, LatencyMs = latency }], history.Lines));
 
         var line = history.Lines["backend app"];
         Assert.Equal(("30 0 0", "3 4 5"), (line.CountText, line.LatencyText));
@@ -61,7 +62,8 @@ public sealed class LiveTrafficTests
         var history = new TrafficHistory(() => null, TimeProvider.System);
         for (var sample = 0; sample <= 1000; sample++)
         {
-            history.Add(LiveTraffic.Of([Backend with { Total = 3 * sample, Answers5xx = sample, LatencyMs = sample }], history.Lines));
+            history.Add(
+                LiveTraffic.FromRows([Backend with { Total = 3 * sample, Answers5xx = sample, LatencyMs = sample }], history.Lines));
             var (counts, step) = (history.Lines["backend app"].Counts, history.Lines["backend app"].Step);
             Assert.True(counts.Length <= 120 && counts.All(count => count == 3 * step), $"after {sample} looks");
         }
@@ -69,7 +71,7 @@ public sealed class LiveTrafficTests
         var line = history.Lines["backend app"];
         Assert.Equal(TimeSpan.FromHours(1), line.Counts.Length * line.Step * TrafficHistory.Interval);
         Assert.Equal(line.Counts.Length * line.Step, line.FailuresInWindow(line.Latencies[^1]));
-        history.Add(LiveTraffic.Of([Frontend], history.Lines));
+        history.Add(LiveTraffic.FromRows([Frontend], history.Lines));
         Assert.Equal(["frontend www"], history.Lines.Keys);
     }
 }

@@ -97,7 +97,7 @@ public sealed class CarpLoopTests : IDisposable
         var sent = _test.Loop.Sender.Sent;
         for (var i = 0; i < count; i++)
         {
-            _test.Link.Accept(_slower);
+            _test.Link.EnqueueFrame(_slower);
             _test.Loop.ProcessPending();
         }
 

@@ -38,7 +38,7 @@ public sealed class DropTests : IDisposable
         [DropReason.QueueFull] = test =>
         {
             for (var i = 0; i < 1100; i++)
-                test.Link.Accept(VrrpFrame(51));
+                test.Link.EnqueueFrame(VrrpFrame(51));
         },
     };
 
@@ -85,7 +85,7 @@ public sealed class DropTests : IDisposable
 
     private static void Deliver(LoopUnderTest test, byte[] frame)
     {
-        test.Link.Accept(frame);
+        test.Link.EnqueueFrame(frame);
         test.Loop.ProcessPending();
     }
 }

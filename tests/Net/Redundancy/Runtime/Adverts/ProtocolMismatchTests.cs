@@ -74,7 +74,7 @@ public sealed class ProtocolMismatchTests : IDisposable
         var reply = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_0063), 0x0a4d0065);
         var opened = System.Diagnostics.Stopwatch.StartNew();
-        _test.Link.Accept(reply);
+        _test.Link.EnqueueFrame(reply);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         Assert.InRange(opened.Elapsed, TimeSpan.FromSeconds(2.9), TimeSpan.FromSeconds(60));
     }
@@ -90,7 +90,7 @@ public sealed class ProtocolMismatchTests : IDisposable
     {
         var frame = new byte[Vrrp2Advert.FrameSize(1)];
         Vrrp2Advert.Write(frame, AdvertPath.ToGroup(default, Other), 51, priority, 1, [10, 77, 0, address], []);
-        _test.Link.Accept(frame);
+        _test.Link.EnqueueFrame(frame);
         _test.Loop.ProcessPending();
     }
 }

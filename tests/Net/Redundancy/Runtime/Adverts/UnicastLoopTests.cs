@@ -130,14 +130,14 @@ public sealed class UnicastLoopTests : IDisposable
     private void BecomeMaster(VipSettings vip)
     {
         _test.Vips.Open(vip, 100, _test.Link);
-        _test.RunUntil(() => _test.Link.Find(51, vip.IsV6)!.State.State == VipState.Master);
+        _test.RunUntil(() => _test.Link.FindMachine(51, vip.IsV6)!.State.State == VipState.Master);
     }
 
     private void ReceiveAdvert(WireAddress source, WireAddress destination, byte timeToLive)
     {
         var frame = new byte[VrrpAdvert.FrameSize(source, 1)];
         VrrpAdvert.Write(frame, new AdvertPath(default, source, destination), 51, 200, 1, [10, 77, 0, 101], VrrpChecksum.PseudoHeader);
-        _test.Link.Accept(VrrpFrames.WithIpByte(frame, 8, timeToLive));
+        _test.Link.EnqueueFrame(VrrpFrames.WithIpByte(frame, 8, timeToLive));
         _test.Loop.ProcessPending();
     }
 }

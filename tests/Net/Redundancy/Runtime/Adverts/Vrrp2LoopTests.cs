@@ -68,7 +68,7 @@ public sealed class Vrrp2LoopTests : IDisposable
             seconds,
             [10, 77, 0, address],
             System.Text.Encoding.ASCII.GetBytes(password));
-        _test.Link.Accept(frame);
+        _test.Link.EnqueueFrame(frame);
         _test.Loop.ProcessPending();
     }
 }

@@ -29,7 +29,7 @@ public sealed class AdvertThrottleTests
     public void Backup_uses_the_normal_master_down_time_when_heartbeats_stop()
     {
         var backup = Backup();
-        Assert.Equal("MasterDown=140468", backup.Apply(RedundancyEvent.Stalled(40_000)));
+        Assert.Equal("MasterDown=140468", backup.Apply(RedundancyEvent.MasterStalled(40_000)));
         Assert.Equal("MasterDown=1804687", backup.Apply(RedundancyEventKind.MasterResumed));
     }
 

@@ -41,7 +41,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     public void Advert_that_probes_a_suspected_master_is_sent_only_to_its_mac()
     {
         BecomeBackup(RedundancyProtocol.Carp);
-        _test.Vips.Suspect("web");
+        _test.Vips.SuspectOwner("web");
         Assert.True(EthernetHeader.TryRead(_test.LastAdvert, out var ethernet));
         Assert.Equal(new MacAddress(0x0200_0000_0002), ethernet.Destination);
         Assert.Equal(DropReason.None, AdvertPacket.TryRead(_test.LastAdvert, out var packet));
@@ -78,7 +78,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     public void Backup_takes_over_from_an_exited_process_without_waiting_for_missed_adverts(bool isClosedFirst)
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
-        _test.Loop.Add(new PeerEvents.Observer(_ => { }));
+        _test.Loop.AddObserver(new PeerEvents.Observer(_ => { }));
         if (isClosedFirst)
             _test.Loop.SuspectNode((WireAddress)Peer);
         _test.RunUntil(() => _test.Link.Peers[0].State.Phase == PeerPhase.Stalled);
@@ -161,7 +161,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
         var isReached = false;
         _test.RepliesToProbe = _ => isReached;
         _test.Vips.Open(Vip(), 100, _test.Link);
-        _test.Loop.Add(new PeerEvents.Observer(life => phases.Enqueue(life.Phase)));
+        _test.Loop.AddObserver(new PeerEvents.Observer(life => phases.Enqueue(life.Phase)));
         ReceiveHeartbeats("test", Peer, () => _test.Link.Peers.Count == 1);
         isReached = true;
         ReceiveHeartbeats("test", Peer, () => _test.Link.Peers[0].State.Phase == PeerPhase.Alive);
@@ -250,7 +250,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         var (machine, peer) = (_test.Link.ByVrid[51]!, _test.Link.Peers[0]);
-        var timeout = machine.Parameters.MasterDown(machine.State.Priority, machine.State.MasterAdverInterval);
+        var timeout = machine.Parameters.MasterDownInterval(machine.State.Priority, machine.State.MasterAdverInterval);
         var now = machine.LastAdvertAt + ((timeout + (overdueMs * 1000)) * Ticks.PerMicrosecond);
         peer.State = peer.State with { LastHeartbeatAt = (now / Ticks.PerMicrosecond) - (silentMs * 1000) };
         for (var gap = 0; gap < gaps; gap++)
@@ -258,7 +258,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
         var timers = new TimerTable();
         timers.Add(machine.Slot);
 
-        Assert.Equal((isDeferred, isDeferred), (LossGrace.TryDeferTakeover(machine, timers, now), timers.Next != TimerTable.Never));
+        Assert.Equal((isDeferred, isDeferred), (LossyLinkGrace.TryDeferTakeover(machine, timers, now), timers.Next != TimerTable.Never));
     }
 
     [Fact]
@@ -291,14 +291,14 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         var frame = new byte[Vrrp2Advert.FrameSize(1)];
         Vrrp2Advert.Write(frame, AdvertPath.ToGroup(default, Peer), 51, 200, 1, [10, 77, 0, 101], []);
-        _test.Link.Accept(frame);
+        _test.Link.EnqueueFrame(frame);
         _test.Loop.ProcessPending();
     }
 
     private void ReceiveHeartbeats(string cluster, uint address, Func<bool> condition) => _test.RunUntil(() =>
     {
         var frame = new byte[Heartbeat.MaxFrameLength];
-        var length = Heartbeat.Write(frame, _mac, HeartbeatMonitor.IdOf(cluster), 7, [address]);
+        var length = Heartbeat.Write(frame, _mac, HeartbeatMonitor.HashClusterName(cluster), 7, [address]);
         Heartbeat.Update(frame, _sequence += _sequenceStep, 0, Heartbeat.Group);
         _test.IncomingHeartbeats.Enqueue(frame[..length]);
         _test.Loop.ProcessPending();

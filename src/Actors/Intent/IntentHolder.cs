@@ -1,0 +1,27 @@
+namespace HaActors.Actors.Intent;
+
+/// <summary>The operator intent of this process. It outlives actor systems. One actor writes it; any thread may read it.</summary>
+public sealed class IntentHolder
+{
+    private volatile OperatorIntent _current = OperatorIntent.Empty;
+
+    public OperatorIntent Current
+    {
+        get => _current;
+        set => (_current, Overrides.Last) = (value, value.Overrides);
+    }
+
+    /// <summary>The server and frontend overrides, which the traffic actors read.</summary>
+    public OverrideHolder Overrides { get; } = new();
+
+    /// <summary>Null if the node has no state folder.</summary>
+    public IIntentStore? Store { get; init; }
+}
+
+/// <summary>Keeps the operator intent across restarts of the process.</summary>
+public interface IIntentStore
+{
+    /// <summary>Replaces the stored intent. Calls take effect in order.</summary>
+    /// <returns>Null once the intent is durable; otherwise the reason for the failure.</returns>
+    Task<string?> SaveAsync(OperatorIntent intent);
+}

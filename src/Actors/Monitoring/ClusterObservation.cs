@@ -1,0 +1,38 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>Combines what a node knows from the cluster protocol with the heartbeats and adverts that it sees on the network.</summary>
+internal sealed record ClusterObservation(ServiceSettings Settings, ClusterSnapshot Snapshot, SegmentSnapshot Wire, TimeProvider Time)
+{
+    public string Self => Settings.Node.Name;
+
+    /// <summary>This node's report and the current reports of the reachable members.</summary>
+    public IEnumerable<ClusterMessages.NodeReport> CurrentReports =>
+        Snapshot.Reports.Values.Where(report => report.Node == Self || Snapshot.HasCurrentReport(report.Node));
+
+    /// <summary>Returns the current or former member that has an address, or null.</summary>
+    public string? FindNodeByAddress(string address) =>
+        Snapshot.Reports.Values.Concat(Snapshot.LastReports.Values)
+            .FirstOrDefault(report => report.Observed?.Addresses.Contains(address) == true)?.Node
+        ?? Snapshot.View.SingleNodeAt(address)?.Name
+        ?? Snapshot.Absent.Entries.Values.FirstOrDefault(absent => HostText.IsOnHost(absent.Address, address))?.Node;
+
+    /// <summary>
+    /// Returns the name of a peer, or its address if it is only known as a seed. Null if the peer is unknown; it may then belong to another
+    /// cluster of the same name.
+    /// </summary>
+    public string? NameOf(HeartbeatPeer peer) => peer.Addresses.Select(FindNodeByAddress).FirstOrDefault(name => name is not null)
+        ?? peer.Addresses.FirstOrDefault(address => Settings.Seeds.Any(seed => HostText.IsOnHost(seed, address)));
+
+    /// <summary>The node of this site that sends from an address; null: the address belongs to another router.</summary>
+    public string? FindSendingNode(string address) => Wire.Peers.FirstOrDefault(peer => peer.Addresses.Contains(address)) is { } peer
+        ? NameOf(peer)
+        : FindNodeByAddress(address) is { } node && Snapshot.View.Nodes.ContainsKey(node) ? node : null;
+
+    /// <summary>The node's entries in <see cref="SegmentSnapshot.Peers"/>, one per interface.</summary>
+    public IEnumerable<HeartbeatPeer> PeersOf(string node) => Wire.Peers.Where(peer => NameOf(peer) == node);
+}

@@ -1,0 +1,83 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Placement.Solver;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Placement;
+
+/// <summary>Predicts which VIPs would move after a change to a node, by running the planner on modified input. Pure.</summary>
+internal static class WhatIfSimulator
+{
+    // The default of ha.node.weight. An absent node has not reported its own.
+    private const int DefaultWeight = 100;
+
+    /// <param name="change">lose, drain, join, or empty for no change.</param>
+    public static AdminMessages.WhatIfTable Simulate(string change, string node, PlannerInput input)
+    {
+        // Simulates only the nodes that are present. The input of a sole member also contains the former members.
+        if (input.IsAlone && change.Length > 0)
+            input = input with { Nodes = [.. input.Nodes.Where(candidate => candidate.Reachable)], IsAlone = false };
+
+        var known = input.Nodes.FirstOrDefault(candidate => candidate.Name == node);
+        var failure = (change, known) switch
+        {
+            ("lose" or "drain", null) => $"{node} is not currently a cluster member",
+            ("join", { Drained: false }) => $"{node} is in the cluster already",
+            _ => null,
+        };
+        if (failure is not null)
+            return new AdminMessages.WhatIfTable([], failure);
+
+        var before = OwnersOf(input);
+        var afterFailover = change == "lose" ? OwnersAfterFailover(input, node, before) : before;
+        var changed = change switch
+        {
+            "lose" => input with { Nodes = input.Nodes.Remove(known!) },
+            "drain" => input with { Nodes = input.Nodes.Replace(known!, known! with { Drained = true }) },
+            "join" when known is not null =>
+                input with { Nodes = input.Nodes.Replace(known, known with { Drained = false, Stopping = false }) },
+            "join" => input with { Nodes = input.Nodes.Add(new PlannerNode(node, DefaultWeight, false, true, [])) },
+            _ => input,
+        };
+        var plan = PlacementPlanner.CreatePlan(changed with { Owners = afterFailover });
+        var rows = from vip in input.Vips
+                   orderby vip.Name
+                   let now = before.GetValueOrDefault(vip.Name, "")
+                   let wire = afterFailover.GetValueOrDefault(vip.Name, "")
+                   let then = plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes.FirstOrDefault() ?? ""
+                   where now != then
+                   select now != wire && wire == then
+                       ? new AdminMessages.WhatIfRow(vip.Name, now, then, "wire", $"runner-up of {now}")
+                       : new AdminMessages.WhatIfRow(vip.Name, now, then, "plan", plan.Rankings[vip.Name].Reason);
+        return new AdminMessages.WhatIfTable([.. rows], null);
+    }
+
+    /// <summary>The input once all nodes run the given settings. Null leaves it unchanged.</summary>
+    public static PlannerInput WithSettings(PlannerInput input, ServiceSettings? next) => next is null ? input : input with
+    {
+        Vips = next.Vips,
+        ReturnHome = next.Placement.ReturnHome,
+        Nodes = [.. input.Nodes.Select(node => node with { MissingVips = [], Gaps = [] })],
+    };
+
+    private static ImmutableDictionary<string, string> OwnersOf(PlannerInput input) => input.Vips
+        .Select(vip =>
+            (vip.Name,
+                Owner: input.Owners.GetValueOrDefault(vip.Name) ?? input.Last.Rankings.GetValueOrDefault(vip.Name)?.Nodes.FirstOrDefault()))
+        .Where(pair => pair.Owner is not null)
+        .ToImmutableDictionary(pair => pair.Name, pair => pair.Owner!);
+
+    private static ImmutableDictionary<string, string> OwnersAfterFailover(
+        PlannerInput input, string lost, ImmutableDictionary<string, string> owners)
+    {
+        var present = input.Nodes.Where(node => node.Name != lost && node.Reachable).Select(node => node.Name).ToHashSet();
+        return owners
+            .Select(pair => (
+                Vip: pair.Key,
+                Owner: pair.Value != lost
+                    ? pair.Value
+                    : input.Last.Rankings.GetValueOrDefault(pair.Key)?.Nodes.FirstOrDefault(present.Contains)))
+            .Where(pair => pair.Owner is not null)
+            .ToImmutableDictionary(pair => pair.Vip, pair => pair.Owner!);
+    }
+}

@@ -1,0 +1,77 @@
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Actors.Traffic;
+
+/// <summary>
+/// The states that operators and agents request for the servers of one backend, independent of checks. As in HAProxy, a tracking server
+/// inherits maintenance, drain and an agent's "down", but not weight or maxconn.
+/// </summary>
+internal sealed class ServerAdminStates
+{
+    private readonly string _backend;
+    private readonly Dictionary<(string Backend, string Server), AgentState> _agents = [];
+
+    public ServerAdminStates(BackendSettings backend, TrafficServices services)
+    {
+        (_backend, Overrides) = (backend.Name, services.Overrides.Last);
+        var own = backend.Servers.Select(server => new ServerName(backend.Name, server.Name));
+        foreach (var server in own.Concat(backend.Servers.SelectMany(server => server.Health.Track)))
+        {
+            if (services.HealthStates.Agents.Get(server.Backend, server.Server) is { } known)
+                _agents[(server.Backend, server.Server)] = known;
+        }
+    }
+
+    /// <summary>The operator overrides.</summary>
+    public OverrideTable Overrides { get; set; }
+
+    /// <summary>Stores the agent state of a server that belongs to this backend or is tracked by it.</summary>
+    public void SetAgentState(HealthMessages.AgentStateChanged changed) => _agents[(changed.Backend, changed.Server)] = changed.State;
+
+    public AdminState StateOf(ServerSettings server)
+    {
+        var strictest = StateOf(_backend, server.Name, server.Disabled);
+        foreach (var tracked in server.Health.Track)
+        {
+            var state = StateOf(tracked.Backend, tracked.Server, server.Health.TrackedDisabled.Contains(tracked));
+            if (state > strictest)
+                strictest = state;
+        }
+
+        return strictest;
+    }
+
+    /// <summary>Returns the reason why an agent has marked the server down, or null if none has.</summary>
+    public string? AgentDownReason(ServerSettings server)
+    {
+        if (AgentStateOf(_backend, server.Name) is { IsDown: true } own)
+            return own.Reason;
+
+        foreach (var tracked in server.Health.Track)
+        {
+            if (AgentStateOf(tracked.Backend, tracked.Server) is { IsDown: true } agent)
+                return agent.Reason;
+        }
+
+        return null;
+    }
+
+    public int WeightOf(ServerSettings server) =>
+        AgentStateOf(_backend, server.Name).ScaleWeight(Overrides.WeightOf(_backend, server.Name, server.Weight));
+
+    public int MaxConnectionsOf(ServerSettings server) => AgentStateOf(_backend, server.Name).MaxConnections ?? server.MaxConnections;
+
+    // Both operators and the agent can take a server out of service. The stricter state wins.
+    private AdminState StateOf(string backend, string server, bool isDisabled)
+    {
+        var fromAgent = AgentStateOf(backend, server).Admin;
+        var fromOperator = Overrides.StateOf(backend, server, isDisabled);
+        return fromAgent > fromOperator ? fromAgent : fromOperator;
+    }
+
+    private AgentState AgentStateOf(string backend, string server) => _agents.GetValueOrDefault((backend, server), AgentState.Initial);
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
+
+namespace HaActors.Actors.Vip;
+
+/// <summary>
+/// Finds the successor when a VIP's owner disconnects: the first node in the ranking that is still connected. Remembers a disconnected node
+/// until it reports again, so that two simultaneous failures yield the right successor. Owned by one actor.
+/// </summary>
+internal sealed class SuccessorSelector
+{
+    // By node, the version of the last report before its connection closed. A live node reconnects.
+    private readonly Dictionary<string, long> _disconnected = [];
+
+    /// <summary>Clears the nodes that have reported since they disconnected, or have left.</summary>
+    public void Update(ClusterSnapshot snapshot)
+    {
+        foreach (var (node, version) in _disconnected)
+        {
+            if (!snapshot.View.Nodes.ContainsKey(node) || snapshot.Reports.GetValueOrDefault(node)?.Version != version)
+                _disconnected.Remove(node);
+        }
+    }
+
+    /// <summary>Records that the connection to a node has closed.</summary>
+    /// <returns>The VIPs that this node is next to own, in name order.</returns>
+    public ImmutableArray<string> OnDisconnected(string node, ClusterSnapshot snapshot, string self)
+    {
+        _disconnected[node] = snapshot.Reports.GetValueOrDefault(node)?.Version ?? 0;
+        return
+        [
+            .. snapshot.Owners()
+                .Where(owned => _disconnected.ContainsKey(owned.Value) && SuccessorOf(snapshot, owned.Key) == self)
+                .Select(owned => owned.Key)
+                .Order(StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>Returns the nodes that can take a VIP that this node releases, in plan order.</summary>
+    public static ImmutableArray<string> CandidatesFor(string vip, ClusterSnapshot snapshot, string self) =>
+    [
+        .. (snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes ?? []).Where(node =>
+            node != self && snapshot.HasCurrentReport(node)
+            && snapshot.Reports.TryGetValue(node, out var report) && !report.Drained && report.Load?.Idle.Contains(vip) != true),
+    ];
+
+    private string? SuccessorOf(ClusterSnapshot snapshot, string vip) =>
+        snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault(node =>
+            !_disconnected.ContainsKey(node) && snapshot.HasCurrentReport(node));
+}

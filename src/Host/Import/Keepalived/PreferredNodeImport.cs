@@ -1,0 +1,49 @@
+using HaActors.Host.Config.Values;
+
+namespace HaActors.Host.Import.Keepalived;
+
+/// <summary>
+/// Imports an instance's preferred node. In keepalived this is the node with the highest priority, usually with <c>state MASTER</c>, which
+/// takes the addresses back when it returns. It becomes <c>home</c> with <c>placement.return-home</c>.
+/// </summary>
+internal static class PreferredNodeImport
+{
+    public static void Write(
+        HoconBlock ha, HoconBlock vip, KeepalivedBlock instance, KeepalivedGlobals global, KeepalivedClusterConfig site,
+        ImportWarnings warnings)
+    {
+        var priority = instance.Consume("priority");
+
+        // keepalived adds the addresses at priority 255 too, so this is not an address owner in the sense of RFC 9568.
+        var isMaster = instance.ReadValue("state").Equals("MASTER", StringComparison.OrdinalIgnoreCase) || priority?[1] == "255";
+        var at = instance.FindLast("state")?.Head ?? priority;
+
+        // keepalived.conf(5): nopreempt has no effect with state MASTER. Otherwise the current owner keeps the address and no node is
+        // preferred.
+        instance.Consume("nopreempt", 1);
+        if (!isMaster && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
+            vip.Set("preempt", "false");
+        if (at is null || vip.Has("preempt"))
+            return;
+        if (site.Home(instance.Head[1]) is { } shared && Names.IsNodeName(shared))
+        {
+            vip.SetQuoted("home", shared);
+        }
+        else if (isMaster)
+        {
+            vip.SetQuoted("home", GetLocalNodeName(global));
+            warnings.AddNeedsAction(at, $"{at}",
+                $"imported as home = {GetLocalNodeName(global)}. Check that this is the ha.node.name of this machine.");
+        }
+        else
+        {
+            warnings.AddNeedsAction(at, $"{at}", "set home to the name of the node that had the highest priority.");
+        }
+
+        ha.GetOrAddBlock("placement").Set("return-home", "true");
+    }
+
+    /// <summary>A node's name defaults to its host name. A router_id with an underscore is not a host name.</summary>
+    private static string GetLocalNodeName(KeepalivedGlobals global) =>
+        Names.IsNodeName(global.RouterId) && !global.RouterId.Contains('_') ? global.RouterId : Environment.MachineName;
+}

@@ -1,0 +1,217 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Cluster;
+using Akka.Configuration;
+using HaActors.Actors;
+using HaActors.Actors.Common;
+using HaActors.Actors.Logging;
+using HaActors.Actors.Messages;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
+using HaActors.Host.Admin.Petabridge;
+using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Config;
+using HaActors.Host.Credentials;
+using HaActors.Host.Peers;
+using HaActors.Net.Model;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.Lifecycle;
+
+/// <summary>
+/// One actor system of this node and everything that depends on it. A member that was removed from the cluster cannot rejoin, so the node
+/// starts a new incarnation. The redundancy engine and the data plane keep running meanwhile.
+/// </summary>
+internal sealed class ActorSystemHost
+{
+    /// <summary>The same on every node, because guardians address each other by their own path.</summary>
+    public const string GuardianName = "ha";
+
+    /// <summary>Timeout for management commands.</summary>
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// The timeout for a reload. It is longer than the time for which an open frontend waits for the first checks of a new backend.
+    /// </summary>
+    private static readonly TimeSpan ReconfigureTimeout = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan QueryResendInterval = TimeSpan.FromMilliseconds(100);
+
+    private readonly ActorSystem _system;
+    private readonly IActorRef _guardian;
+    private readonly ActiveSettings _active;
+
+    private ActorSystemHost(ActorSystem system, IActorRef guardian, NodeConsole console, ActiveSettings active)
+    {
+        _active = active;
+        _system = system;
+        _guardian = guardian;
+        Console = console;
+    }
+
+    /// <summary>Executes operator commands. It remains usable with later incarnations.</summary>
+    public NodeConsole Console { get; }
+
+    /// <summary>The target of management commands.</summary>
+    public required ManagedNode Managed { get; init; }
+
+    /// <summary>Completes when the actor system has terminated, for any reason.</summary>
+    public Task Terminated => _system.WhenTerminated;
+
+    /// <summary>True if this incarnation can no longer join a cluster. Without a network, termination follows seconds later.</summary>
+    public bool IsTerminating => Terminated.IsCompleted || Cluster.Get(_system).IsTerminated;
+
+    /// <summary>Starts an incarnation that has not joined a cluster yet.</summary>
+    public static ActorSystemHost Start(
+        Reloader reloader, NodeServices services, GuardianLink link, RejectedPeerLog rejectedPeers, RolloutService rollouts)
+    {
+        var settings = reloader.Current;
+        var identity = settings.Cluster.CreateIdentity();
+        services = services with { IsClusterAuthenticated = identity is not null };
+        if (identity is not null && settings.Cluster.Tls is { } tls)
+            services = services with { ClusterCertificate = tls.ExpiryOf(identity.Certificate, settings.Services.Node.Name) };
+
+        var system = CreateSystem(
+            settings, identity, services.Logs, "{}", new PeerLossNotifier(services.Redundancy.SuspectNode), rejectedPeers);
+        rollouts.Attach(system);
+        var guardian = system.ActorOf(NodeGuardian.Props(reloader.Active, services, new NodeTimings()), GuardianName);
+        link.Attach(guardian, Task.WhenAny(guardian.WatchAsync(), system.WhenTerminated));
+        var console = new NodeConsole(link, CommandTimeout, reloader);
+        var incarnation = new ActorSystemHost(system, guardian, console, reloader.Active)
+        {
+            Managed = new ManagedNode(console, system) { Rollouts = rollouts.Coordinator },
+        };
+        if (settings.Admin.Petabridge is { } petabridge)
+            PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level);
+        rejectedPeers.Logged += incarnation.Warn;
+        _ = incarnation.Terminated.ContinueWith(_ => rejectedPeers.Logged -= incarnation.Warn, TaskScheduler.Default);
+        return incarnation;
+    }
+
+    /// <summary>Waits until every listener has opened or failed.</summary>
+    /// <returns>Null on success, otherwise an error message.</returns>
+    public async Task<string?> WaitForStartAsync(TimeSpan timeout)
+    {
+        try
+        {
+            return (await _guardian.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, timeout)).Failure;
+        }
+        catch (AskTimeoutException)
+        {
+            return $"the listeners were not open after {timeout.TotalSeconds:0} s";
+        }
+    }
+
+    /// <summary>Applies new settings.</summary>
+    /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
+    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
+    {
+        var reply = _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureTimeout);
+        await Task.WhenAny(reply, Terminated);
+        if (reply.IsCompletedSuccessfully)
+            return await reply;
+
+        _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
+        var isAccepted = ReferenceEquals(_active.Pending ?? _active.Current, next);
+        return (isAccepted, Terminated.IsCompleted) switch
+        {
+            // The next guardian starts with the accepted settings.
+            (true, true) => new(null),
+            (true, false) => new($"the listeners were not open after {ReconfigureTimeout.TotalSeconds:0} s"),
+            (false, true) => throw new RejoiningException(RejoiningException.Unavailable),
+            _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again"),
+        };
+    }
+
+    /// <summary>Adds a warning to the cluster-wide event log.</summary>
+    /// <param name="subject">The subject by which operators can filter for the event.</param>
+    public void Warn(string subject, string text) => _guardian.Tell(new EventMessages.WarningRaised(subject, text));
+
+    /// <summary>"HOST:PORT" of each member of this node's cluster. Empty if the node has not joined one.</summary>
+    public ImmutableArray<string> Members => NodeGuardian.MembersOf(_system);
+
+    /// <summary>Queries another node for the members of its cluster. Returns empty if it has not joined one, and null on timeout.</summary>
+    public Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, TimeSpan timeout) => AskMembersAsync(_system, node, timeout);
+
+    /// <summary>Like <see cref="QueryMembersAsync"/>, but uses a temporary actor system for this one query.</summary>
+    public async Task<ImmutableArray<string>?> QueryMembersWithTemporarySystemAsync(HostSettings settings, HostPort node, TimeSpan timeout)
+    {
+        await using var client = new ClusterQueryClient(settings, LoggingSetup.GetLoggerFactory(_system));
+        return await client.QueryMembersAsync(node, timeout);
+    }
+
+    /// <param name="overrides">HOCON that overrides all other settings.</param>
+    /// <param name="observers">Receive the events of the transport.</param>
+    public static ActorSystem CreateSystem(
+        HostSettings settings, PeerIdentity? identity, ILoggerFactory logs, string overrides, params Akka.Actor.Setup.Setup[] observers)
+    {
+        var all = ConfigurationFactory.ParseString(AkkaConfigBuilder.Build(settings));
+        if (settings.Akka.Length > 0)
+            all = ConfigurationFactory.ParseString(settings.Akka).WithFallback(all);
+
+        var setup = ActorSystemSetup.Create([new LoggingSetup(logs), .. observers]);
+        setup = setup.And(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(overrides).WithFallback(all)));
+        return ActorSystem.Create(settings.Cluster.Name, identity is null ? setup : setup.And(identity));
+    }
+
+    /// <summary>Like <see cref="QueryMembersAsync"/>, but uses the given actor system.</summary>
+    public static async Task<ImmutableArray<string>?> AskMembersAsync(ActorSystem system, HostPort node, TimeSpan timeout)
+    {
+        var self = Cluster.Get(system).SelfAddress;
+        var guardian = system.ActorSelection(
+            new RootActorPath(new Address(self.Protocol, self.System, node.UriHost, node.Port)) / "user" / GuardianName);
+        var query = new ClusterMessages.AskCluster($"{self.Host}:{self.Port}");
+        IActorRef replyTo = ActorRefs.Nobody;
+        object Ask(IActorRef future)
+        {
+            replyTo = future;
+            return query;
+        }
+
+        var reply = guardian.Ask<ClusterMessages.ClusterHere>(Ask, timeout, CancellationToken.None);
+        try
+        {
+            // Resend, because a starting node listens before its guardian can reply.
+            while (await Task.WhenAny(reply, Task.Delay(QueryResendInterval)) != reply)
+                guardian.Tell(query, replyTo);
+
+            return (await reply).Members;
+        }
+        catch (Exception e) when (e is AskTimeoutException or TaskCanceledException or InvalidCastException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Joins another node's cluster, or forms a new one by joining itself. Completes when this node is a member.</summary>
+    public Task JoinAsync(HostPort node)
+    {
+        var cluster = Cluster.Get(_system);
+        return cluster.JoinAsync(cluster.SelfAddress.WithHost(node.UriHost).WithPort(node.Port));
+    }
+
+    /// <summary>
+    /// Releases the VIPs, stops accepting and drains. Returns false if that takes longer than <paramref name="drainTimeout"/> plus the
+    /// guardian's margin.
+    /// </summary>
+    public async Task<bool> StopServingAsync(TimeSpan drainTimeout, TimeSpan timeout)
+    {
+        try
+        {
+            await _guardian.Ask<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(drainTimeout), timeout);
+            return true;
+        }
+        catch (AskTimeoutException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Leaves the cluster, so that peers need not wait for failure detection, and terminates the actor system.</summary>
+    public Task LeaveAsync() => ShutdownAsync(_system);
+
+    /// <summary>Like <see cref="LeaveAsync"/>, for any actor system.</summary>
+    public static Task ShutdownAsync(ActorSystem system) =>
+        CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+}

@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Host.Config;
+using HaActors.Host.Config.Values;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Preflight;
+
+/// <summary>Finds frontends that bind an address no client can reach, or that would connect to themselves.</summary>
+internal static class UnreachableFrontends
+{
+    /// <summary>Returns one message per finding.</summary>
+    public static IEnumerable<string> FindWarnings(HostSettings settings, Interfaces interfaces)
+    {
+        var clusterAddresses = ClusterAddresses(settings, interfaces);
+        var isThisMachine = interfaces.Has(settings.Services.Node.Interface);
+        foreach (var frontend in settings.Services.Frontends)
+        {
+            foreach (var bind in frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
+                .Where(bind => isThisMachine && !IsClusterAddress(bind.Address, clusterAddresses)))
+            {
+                yield return $"ha.frontends.{frontend.Name}.bind = {bind}: is neither a VIP nor an address of this machine or of a seed, "
+                    + "so clients cannot reach it";
+            }
+
+            foreach (var (backend, server) in ServersOf(frontend, settings.Services)
+                .Where(pair => PointsToFrontend(frontend, pair.Server, clusterAddresses)))
+            {
+                yield return $"ha.backends.{backend}.servers.{server.Name}.address = {server.Address}: frontend {frontend.Name} uses this "
+                    + "server and listens on the same address, which creates a loop";
+            }
+        }
+    }
+
+    /// <summary>All addresses that the nodes have or may acquire, as far as known from this configuration and this machine.</summary>
+    private static ImmutableHashSet<IPAddress> ClusterAddresses(HostSettings settings, Interfaces interfaces) =>
+    [
+        .. interfaces.ByName.Values.SelectMany(addresses => addresses).Select(own => own.Address),
+        .. settings.Services.Vips.SelectMany(vip => vip.Addresses).Select(address => address.Address),
+        .. settings.Cluster.Seeds.Select(seed => IPAddress.Parse(seed.Host)),
+        settings.Services.Node.Address,
+    ];
+
+    private static bool IsClusterAddress(IPAddress address, ImmutableHashSet<IPAddress> clusterAddresses) =>
+        address.Equals(IPAddress.Any)
+        || address.Equals(IPAddress.IPv6Any)
+        || IPAddress.IsLoopback(address)
+        || clusterAddresses.Contains(address);
+
+    private static IEnumerable<(string Backend, ServerSettings Server)> ServersOf(FrontendSettings frontend, ServiceSettings settings) =>
+        from backend in settings.Backends
+        join served in frontend.ServedBackends().Distinct() on backend.Name equals served
+        from server in backend.Servers
+        select (backend.Name, server);
+
+    // In kernel mode the frontend has no listener, so the server may be a local program on the same port.
+    private static bool PointsToFrontend(FrontendSettings frontend, ServerSettings server, ImmutableHashSet<IPAddress> clusterAddresses) =>
+        frontend.Kernel is null && IPAddress.TryParse(server.Host, out var address) && IsClusterAddress(address, clusterAddresses)
+        && frontend.Binds.Any(bind => bind.Overlaps(new IPEndPoint(address, server.Port)));
+}

@@ -1,0 +1,28 @@
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Discovery;
+
+/// <summary>The configuration's rules for servers, applied to those that appear at run time.</summary>
+public static class RuntimeServerValidator
+{
+    /// <summary>Returns why a backend cannot have a server, or null if it can.</summary>
+    public static string? Validate(ServiceSettings settings, BackendSettings backend, ServerSettings server)
+    {
+        if (!server.Health.Track.IsEmpty || server.AddressPosition > 0)
+            return $"{server.Name}: a server with track or template can be defined only in the configuration";
+        if (settings.Frontends.FirstOrDefault(each => each.Kernel is not null && each.Backend == backend.Name) is not { } kernel)
+            return null;
+        if (server.MaxConnections > 0 || server.SendProxy != ProxyHeader.None)
+            return $"{server.Name}: frontend {kernel.Name} has mode kernel, which supports neither maxconn nor send-proxy";
+        var direct = settings.Frontends.Where(each => each.Kernel is { IsDirect: true } && each.Backend == backend.Name).ToArray();
+        if (direct.Length > 0 && server.Port > 0 && !direct.Any(each => each.HasPort(server.Port)))
+            return $"{server.Name}: frontend {direct[0].Name} has direct-routing, which cannot forward to another port";
+
+        var binds = kernel.Binds.Concat(kernel.Kernel!.UdpBinds);
+        return IPAddress.TryParse(server.Host, out var address)
+            && (IPAddress.IsLoopback(address) || binds.All(bind => bind.AddressFamily != address.AddressFamily))
+                ? $"{server.Name}: frontend {kernel.Name} has mode kernel, which cannot forward to loopback or to another address family"
+                : null;
+    }
+}

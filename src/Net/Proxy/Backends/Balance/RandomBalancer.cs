@@ -1,0 +1,63 @@
+namespace HaActors.Net.Proxy.Backends.Balance;
+
+/// <summary>
+/// Draws several servers at random, in proportion to their weights, and picks the one with the fewest sessions relative to its weight.
+/// Unlike with leastconn, nodes that do not know each other's sessions do not all choose the same idle server. HAProxy
+/// <c>random(draws)</c>.
+/// </summary>
+internal sealed class RandomBalancer : Balancer
+{
+    private readonly LoopServer[] _servers;
+    private readonly int[] _cumulativeWeights;
+    private readonly int _draws;
+    private ulong _state;
+
+    /// <param name="draws">1-64.</param>
+    public RandomBalancer(LoopServer[] servers, int draws)
+    {
+        (_servers, _draws) = (servers, draws);
+        _state = (ulong)Random.Shared.NextInt64() | 1;
+        _cumulativeWeights = new int[servers.Length];
+        for (int i = 0, sum = 0; i < servers.Length; i++)
+            _cumulativeWeights[i] = sum += servers[i].Weight;
+    }
+
+    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    {
+        LoopServer? best = null;
+        for (var draw = 0; draw < _draws && _servers.Length > 0; draw++)
+        {
+            var server = DrawServer();
+            if (IsEligible(server, failed, _servers.Length) && (best is null || IsLessLoaded(server, best)))
+                best = server;
+        }
+
+        return best ?? FindLeastLoaded(failed);
+    }
+
+    // The fallback when every randomly drawn server was full or had just failed. Other servers may still have a free slot.
+    private LoopServer? FindLeastLoaded(LoopServer? failed)
+    {
+        LoopServer? best = null;
+        foreach (var server in _servers)
+        {
+            if (IsEligible(server, failed, _servers.Length) && (best is null || IsLessLoaded(server, best)))
+                best = server;
+        }
+
+        return best;
+    }
+
+    private LoopServer DrawServer()
+    {
+        // xorshift64* (Marsaglia; Vigna): good enough to spread load, and a few instructions.
+        _state ^= _state >> 12;
+        _state ^= _state << 25;
+        _state ^= _state >> 27;
+        var point = (int)(((_state * 0x2545F4914F6CDD1DUL) >> 32) * (ulong)_cumulativeWeights[^1] >> 32);
+        var index = Array.BinarySearch(_cumulativeWeights, point + 1);
+        return _servers[index < 0 ? ~index : index];
+    }
+
+    private static bool IsLessLoaded(LoopServer a, LoopServer b) => (a.Load.Open + 1) * b.Weight < (b.Load.Open + 1) * a.Weight;
+}

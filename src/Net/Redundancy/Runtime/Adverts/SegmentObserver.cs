@@ -1,0 +1,194 @@
+using System.Collections.Immutable;
+using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Timing;
+using HaActors.Net.Status;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Redundancy.Runtime.Adverts;
+
+/// <summary>
+/// Samples owners, address conflicts and heartbeats ten times a second, and passes changes to a <see cref="SegmentMonitor"/>. Runs on the
+/// redundancy thread and does not allocate there: it fills one buffer while the notifier thread converts the other.
+/// </summary>
+internal sealed class SegmentObserver
+{
+    // A conflict is reported once this many samples have seen a new competing advert. A planned move or a probe causes only one advert,
+    // whereas a second Master keeps sending them.
+    private const int MinConflictSamples = 4;
+
+    private static readonly long SampleInterval = Ticks.PerSecond / 10;
+
+    // Longer than two advertisement intervals of VRRP version 2 and CARP.
+    private static readonly long ConflictTimeout = Ticks.PerSecond * 5 / 2;
+
+    private readonly VipTable _vips;
+    private readonly Notifier _notifier;
+    private readonly Action _publish;
+    private readonly Action _publishEmpty;
+    private List<SampleEntry> _sample = [];
+    private List<SampleEntry> _published = [];
+    private volatile bool _isPublishing;
+    private bool _isIdle = true;
+    private long _nextSample;
+
+    public SegmentObserver(VipTable vips, Notifier notifier, SegmentMonitor monitor)
+    {
+        (_vips, _notifier) = (vips, notifier);
+        _publishEmpty = () => monitor.Publish(SegmentSnapshot.Empty);
+        _publish = () =>
+        {
+            var view = BuildSnapshot(_published);
+            _isPublishing = false;
+            monitor.Publish(view);
+        };
+    }
+
+    private enum SampleEntryKind
+    {
+        OwnAddress,
+        Peer,
+        Owner,
+        ConflictingHost,
+        ConflictingAdvert,
+    }
+
+    /// <summary>Takes a sample if one is due. Heartbeats wake the thread often enough as long as a VIP is open.</summary>
+    public void Poll(long now)
+    {
+        if (_vips.Count == 0)
+        {
+            if (!_isIdle)
+                _notifier.Post(_publishEmpty);
+            _isIdle = true;
+            return;
+        }
+
+        if (now < _nextSample || _isPublishing)
+            return;
+
+        _nextSample = now + SampleInterval;
+        _sample.Clear();
+        SampleLinks(now / Ticks.PerMicrosecond);
+        SampleVips(now);
+        if (!_isIdle && !HasChanged())
+            return;
+
+        (_sample, _published) = (_published, _sample);
+        (_isIdle, _isPublishing) = (false, true);
+        _notifier.Post(_publish);
+    }
+
+    private static SegmentSnapshot BuildSnapshot(List<SampleEntry> facts) => new(
+        [.. facts.Where(fact => fact.Kind == SampleEntryKind.OwnAddress).Select(fact => $"{fact.Address}")],
+        [
+            .. facts.Where(fact => fact.Kind == SampleEntryKind.Peer)
+                .Select(fact => new HeartbeatPeer([.. fact.Addresses!.Select(each => $"{each}")], fact.Reception)),
+        ],
+        facts.Where(fact => fact.Kind == SampleEntryKind.Owner)
+            .ToImmutableDictionary(fact => fact.Vip, fact => new ObservedOwner($"{fact.Address}")),
+        facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingHost)
+            .ToImmutableDictionary(fact => fact.Vip, fact => fact.Address.IsNone ? $"{fact.Mac}" : $"{fact.Address}"))
+    {
+        RivalAdverts =
+            facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingAdvert).ToImmutableDictionary(fact => fact.Vip, fact => fact.At),
+    };
+
+    private void SampleLinks(long nowMicroseconds)
+    {
+        foreach (var link in _vips.Links)
+        {
+            var own = link.SelectSource(v6: link.SelectSource(v6: false).IsNone);
+            if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
+                _sample.Add(new SampleEntry(SampleEntryKind.OwnAddress, "", own));
+
+            foreach (var peer in link.Peers)
+            {
+                var reception = peer.IsSilent(nowMicroseconds) ? HeartbeatReception.Silent
+                    : peer.MissesThisNode ? HeartbeatReception.OneWay
+                    : peer.IsLossy(nowMicroseconds) ? HeartbeatReception.Lossy
+                    : HeartbeatReception.Good;
+                _sample.Add(new SampleEntry(SampleEntryKind.Peer, "", default, Addresses: peer.Addresses, Reception: reception));
+            }
+        }
+    }
+
+    private void SampleVips(long now)
+    {
+        for (var slot = 0; slot < _vips.BySlot.Count; slot++)
+        {
+            if (_vips.BySlot[slot] is not { } machine)
+                continue;
+
+            if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
+                _sample.Add(new SampleEntry(SampleEntryKind.Owner, machine.Vip.Name, machine.State.Master));
+            else if (machine.State.State == VipState.Master)
+                SampleConflict(machine, now);
+        }
+    }
+
+    private void SampleConflict(VipMachine machine, long now)
+    {
+        if (machine.Vip.Provider is not null && machine.LastAdvertAt > machine.Since)
+            _sample.Add(new SampleEntry(SampleEntryKind.ConflictingAdvert, machine.Vip.Name, default) { At = machine.LastAdvertAt });
+
+        var contest = machine.Contest;
+        if (contest.LastAdvertAt < machine.Since || now - contest.LastAdvertAt > ConflictTimeout)
+            contest = default;
+        if (machine.LastAdvertAt > machine.Since && machine.LastAdvertAt > machine.Contest.LastAdvertAt && !machine.LastAdvertSource.IsNone)
+        {
+            machine.Contest =
+                contest =
+                    new CompetingMaster(machine.LastAdvertSource, machine.LastAdvertAt, Math.Min(contest.Samples + 1, MinConflictSamples));
+        }
+
+        if (contest.Samples == MinConflictSamples)
+        {
+            _sample.Add(new SampleEntry(SampleEntryKind.ConflictingHost, machine.Vip.Name, contest.Source));
+        }
+        else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < AddressConflictDetector.ClaimTimeout)
+        {
+            _sample.Add(
+                new SampleEntry(SampleEntryKind.ConflictingHost, machine.Vip.Name, FindPeerAddress(machine.Link, machine.Conflict.Mac),
+                    machine.Conflict.Mac));
+        }
+    }
+
+    private static WireAddress FindPeerAddress(EngineLink link, MacAddress mac)
+    {
+        foreach (var peer in link.Peers)
+        {
+            if (peer.Mac == mac)
+                return peer.Addresses[0];
+        }
+
+        return default;
+    }
+
+    private bool HasChanged()
+    {
+        for (var i = 0; i < _sample.Count && i < _published.Count; i++)
+        {
+            if (_sample[i] != _published[i])
+                return true;
+        }
+
+        return _sample.Count != _published.Count;
+    }
+
+    /// <summary>A series of competing adverts that this node has received as Master.</summary>
+    /// <param name="LastAdvertAt">The time of the last advert, in ticks.</param>
+    /// <param name="Samples">The number of samples that saw a new advert.</param>
+    public readonly record struct CompetingMaster(WireAddress Source, long LastAdvertAt, int Samples);
+
+    // One observation in a sample. A peer's array of addresses is replaced, never modified, so the notifier thread may read it.
+    private readonly record struct SampleEntry(
+        SampleEntryKind Kind,
+        string Vip,
+        WireAddress Address,
+        MacAddress Mac = default,
+        WireAddress[]? Addresses = null,
+        HeartbeatReception Reception = default)
+    {
+        public long At { get; init; }
+    }
+}

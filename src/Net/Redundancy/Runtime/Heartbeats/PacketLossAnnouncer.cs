@@ -1,0 +1,41 @@
+using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Timing;
+
+namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
+
+/// <summary>
+/// Repeats gratuitous ARP while heartbeats are being lost, and after they were interrupted. A peer may then take an address for a moment
+/// and announce it. If its adverts are lost too, the owner never notices, and clients keep sending to that peer. Redundancy thread only.
+/// </summary>
+internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
+{
+    private static readonly long Interval = Ticks.PerSecond / 2;
+
+    private long _nextRepeat;
+
+    public void Poll(long now)
+    {
+        var isRepeatDue = now >= _nextRepeat;
+        if (isRepeatDue)
+            _nextRepeat = now + Interval;
+
+        var microseconds = now / Ticks.PerMicrosecond;
+        foreach (var link in vips.Links)
+        {
+            var mustAnnounce = false;
+            foreach (var peer in link.Peers)
+                mustAnnounce |= peer.TryCompleteOutage(microseconds) || (isRepeatDue && peer.IsLossy(microseconds));
+            if (mustAnnounce)
+                Announce(link);
+        }
+    }
+
+    private void Announce(EngineLink link)
+    {
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)
+                announcer.Announce(machine);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Net.Status;
+
+/// <summary>What this node observes on the segments of its VIPs, independently of the cluster port. Addresses are in text form.</summary>
+/// <param name="OwnAddresses">This node's address on each interface where it sends heartbeats.</param>
+/// <param name="Peers">The senders of heartbeats with this cluster's name, one entry per interface.</param>
+/// <param name="Owners">For each VIP, the owner whose adverts this node follows as a Backup.</param>
+/// <param name="Rivals">For each VIP, the IP or MAC address of a conflicting host that claims it while this node is its Master.</param>
+public sealed record SegmentSnapshot(
+    ImmutableArray<string> OwnAddresses,
+    ImmutableArray<HeartbeatPeer> Peers,
+    ImmutableDictionary<string, ObservedOwner> Owners,
+    ImmutableDictionary<string, string> Rivals)
+{
+    /// <summary>The view of a node that takes part in no election.</summary>
+    public static readonly SegmentSnapshot Empty = new([], [], [], []);
+
+    /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>
+    public ImmutableDictionary<string, long> RivalAdverts { get; init; } = [];
+}
+
+/// <summary>How a peer's heartbeats arrive.</summary>
+public enum HeartbeatReception
+{
+    /// <summary>All or nearly all heartbeats arrive.</summary>
+    Good,
+
+    /// <summary>Heartbeats arrive with repeated gaps.</summary>
+    Lossy,
+
+    /// <summary>No heartbeats arrive: the peer is dead, stalled or cut off.</summary>
+    Silent,
+
+    /// <summary>Heartbeats arrive, but they report that the peer does not receive this node's heartbeats.</summary>
+    OneWay,
+}
+
+/// <summary>A sender of heartbeats.</summary>
+/// <param name="Addresses">Its own addresses on one interface; the first identifies it.</param>
+public sealed record HeartbeatPeer(ImmutableArray<string> Addresses, HeartbeatReception Reception)
+{
+    /// <summary>
+    /// The <see cref="TimeProvider.GetTimestamp"/> at which the peer fell silent or, if it is not silent, at which its heartbeats started
+    /// or resumed.
+    /// </summary>
+    public long Since { get; init; }
+
+    public bool IsSilent => Reception == HeartbeatReception.Silent;
+}
+
+/// <summary>The source of a VIP's advertisements.</summary>
+public sealed record ObservedOwner(string Address)
+{
+    /// <summary><see cref="TimeProvider.GetTimestamp"/> when it was first observed as the owner.</summary>
+    public long Since { get; init; }
+}

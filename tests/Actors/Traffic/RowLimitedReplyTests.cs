@@ -1,0 +1,42 @@
+using System.Net;
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Traffic.Limits;
+using HaActors.Actors.Traffic.Stick;
+using HaActors.Net.Proxy.Stick;
+
+namespace HaActors.Actors.Tests.Traffic;
+
+public sealed class RowLimitedReplyTests : ActorTest
+{
+    [Theory]
+    [InlineData(RowLimitedReply.MaxRows, false)]
+    [InlineData(RowLimitedReply.MaxRows + 1, true)]
+    public void Ban_listing_reports_omitted_rows(int count, bool isTruncated)
+    {
+        var now = Services.Time.GetUtcNow();
+        for (var i = 1; i <= count; i++)
+        {
+            var ban = Services.Bans.CreateEntry(new IPNetwork(new IPAddress(i), 32), now, TimeSpan.FromHours(1), "h1", "");
+            Services.Bans.TryMerge(ban, DataPlane.Guard.Bans, now);
+        }
+
+        Start(BanActor.Props(Replication, Services.Bans, DataPlane.Guard.Bans, null)).Tell(ClientMessages.GetBans.Instance);
+
+        var table = Expect<ClientMessages.BanTable>();
+        Assert.Equal((RowLimitedReply.MaxRows, isTruncated), (table.Rows.Length, table.IsTruncated));
+    }
+
+    [Theory]
+    [InlineData(RowLimitedReply.MaxRows, false)]
+    [InlineData(RowLimitedReply.MaxRows + 1, true)]
+    public void Stick_listing_reports_omitted_rows(int count, bool isTruncated)
+    {
+        DataPlane.MergeStickEntries([.. Enumerable.Range(0, count).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
+
+        Start(StickTableActor.Props(Replication, DataPlane, TestTimeout)).Tell(new AdminMessages.GetStickEntries("app", null, null));
+
+        var table = Expect<AdminMessages.StickEntries>();
+        Assert.Equal((RowLimitedReply.MaxRows, isTruncated), (table.Rows.Length, table.IsTruncated));
+    }
+}

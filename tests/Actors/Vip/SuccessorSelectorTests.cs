@@ -1,0 +1,62 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Model;
+using HaActors.Actors.Vip;
+
+namespace HaActors.Actors.Tests.Vip;
+
+public sealed class SuccessorSelectorTests : ActorTest
+{
+    private readonly SuccessorSelector _succession = new();
+
+    [Theory]
+    [InlineData("h2", "v1")]
+    [InlineData("h3", "")]
+    [InlineData("h1", "")]
+    public void Only_the_next_ranked_node_succeeds_a_lost_owner(string self, string vips) =>
+        Assert.Equal(vips, string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), self)));
+
+    [Fact]
+    public void Lost_successor_is_skipped()
+    {
+        _succession.OnDisconnected("h2", ThreeNodes(), "h3");
+        Assert.Equal("v1 v2", string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), "h3")));
+    }
+
+    [Fact]
+    public void Successor_that_reports_again_is_not_skipped()
+    {
+        _succession.OnDisconnected("h2", ThreeNodes(), "h3");
+        _succession.Update(ThreeNodes().With(ThreeNodes().Reports["h2"] with { Version = 2 }));
+        Assert.Empty(_succession.OnDisconnected("h1", ThreeNodes(), "h3"));
+    }
+
+    [Fact]
+    public void Unreachable_successor_is_skipped()
+    {
+        var snapshot = ThreeNodes();
+        var silent = snapshot.WithStaleNodes(["h2"]);
+        Assert.Equal("v1", Assert.Single(_succession.OnDisconnected("h1", silent, "h3")));
+    }
+
+    [Fact]
+    public void Released_vip_is_offered_only_to_nodes_that_can_own_it()
+    {
+        var snapshot = ThreeNodes();
+        Assert.Equal("h2 h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot, "h1")));
+        Assert.Equal("h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.WithStaleNodes(["h2"]), "h1")));
+        Assert.Equal(
+            "h3",
+            string.Join(
+                ' ', SuccessorSelector.CandidatesFor("v1", snapshot.Reporting("h2", report => report with { Drained = true }), "h1")));
+        Assert.Equal("h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.Idle("h2", "v1"), "h1")));
+        Assert.Equal("h2 h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.Idle("h2", "v2"), "h1")));
+    }
+
+    private static ClusterSnapshot ThreeNodes() => CreateSnapshot(3, Plan.None with
+    {
+        Epoch = 1,
+        Leader = "leader",
+        Rankings =
+            Plan.None.Rankings.Add("v1", new VipRanking(["h1", "h2", "h3"], "test")).Add("v2", new VipRanking(["h2", "h1", "h3"], "test")),
+    });
+}
