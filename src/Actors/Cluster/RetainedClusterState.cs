@@ -64,4 +64,11 @@ public sealed class RetainedClusterState
         get => _backends;
         set => _backends = value;
     }
+
+    /// <summary>The number of traffic readings that showed new client data since the last peer fell silent.</summary>
+    internal int ActiveReadingsInSilence
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 }

@@ -12,6 +12,9 @@ namespace HaActors.Actors.Vip;
 /// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
 internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClusterState memory, OutsideNodes outside)
 {
+    // The first reading after the peers fell silent may count data that arrived before.
+    private const int ReadingsToConfirm = 2;
+
     private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.Compute(settings);
     private readonly string _self = settings.Node.Name;
     private ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign =
@@ -38,15 +41,20 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
 
     // True if this node may be unable to receive. The peers of such a node still receive its adverts, so it could hold VIPs that it cannot
     // serve. A pair is exempt, because silence is the normal state of its survivor.
-    private bool MayBeDeaf => Peers.IsSilent && (memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2));
+    private bool MayBeDeaf =>
+        Peers.IsSilent && !ReceivesDespiteSilence && (memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2));
+
+    private bool ReceivesDespiteSilence => memory.Clients.HasClients && memory.ActiveReadingsInSilence >= ReadingsToConfirm;
 
     /// <param name="bytesIn">Received from clients since the process started.</param>
     /// <returns>True if preferences may have changed.</returns>
     public bool OnTrafficRead(long bytesIn)
     {
-        var before = memory.Clients.HasClients;
+        var before = (memory.Clients.HasClients, ReceivesDespiteSilence);
+        memory.ActiveReadingsInSilence = Peers.IsAnyAlive ? 0
+            : Math.Min(memory.ActiveReadingsInSilence + (Peers.IsSilent && bytesIn > memory.Clients.BytesIn ? 1 : 0), ReadingsToConfirm);
         memory.Clients = memory.Clients.WithReading(bytesIn);
-        return memory.Clients.HasClients != before;
+        return (memory.Clients.HasClients, ReceivesDespiteSilence) != before;
     }
 
     public void Update(ClusterSnapshot snapshot)

@@ -185,6 +185,18 @@ public sealed class PreferenceSelectorTests
         Assert.Equal(priority, selector.Select(Vip, isMaster: true, followsPlan: false).WhileMaster);
     }
 
+    [Fact]
+    public void Sole_survivor_outranks_a_stalled_owner_once_clients_keep_reaching_it()
+    {
+        var selector = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h1", "h3")));
+        selector.Peers = DeadPeers("127.77.0.12", "127.77.0.13");
+        _memory.IsCutOff = true;
+        selector.OnTrafficRead(100);
+
+        Assert.True(selector.OnTrafficRead(200));
+        Assert.Equal(OwnerPriority.Uncertain, PriorityOf(selector));
+    }
+
     private static PeerLiveness DeadPeers(params string[] addresses) =>
         PeerLiveness.Unknown.With(new NodeLiveness([.. addresses.Select(IPAddress.Parse)], PeerPhase.Dead));
 
