@@ -182,7 +182,8 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             Console.Error.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
                 $"bench: {Stopwatch.GetElapsedTime(_start).TotalSeconds,5:0} s: {trial.Contender}, {trial.Loss}, {trial.Number} of "
-                + $"{trials}: ping {trial.OutageMilliseconds(trial.Ping):0} ms, {trial.Ping.Lost} lost, connect {trial.OutageMilliseconds(trial.Connect):0} ms, "
+                + $"{trials}: ping {trial.OutageMilliseconds(trial.Ping):0} ms, {trial.Ping.Lost} lost, "
+                + $"connect {trial.OutageMilliseconds(trial.Connect):0} ms, "
                 + $"{trial.Connect.Lost} lost ({trial.Accept.Lost} not accepted), stream {trial.OutageMilliseconds(trial.Stream):0} ms, "
                 + $"{trial.Stream.Lost} broken; {trial.Length.TotalSeconds:0.0} s; load {LoadNow} {takeoverEvent}"));
         }

@@ -144,8 +144,8 @@ internal static class FailoverReport
                 CultureInfo.InvariantCulture, $"{trial.Loss},\"{trial.Contender}\",{trial.Number},{trial.Length.TotalMilliseconds:0},")
                 .Append(
                     CultureInfo.InvariantCulture,
-                    $"{trial.OutageMilliseconds(trial.Ping):0.0},{trial.Ping.Sent},{trial.Ping.Lost},{trial.OutageMilliseconds(trial.Connect):0.0},"
-                    + $"{trial.Connect.Sent},{trial.Connect.Lost},{trial.Accept.Lost},")
+                    $"{trial.OutageMilliseconds(trial.Ping):0.0},{trial.Ping.Sent},{trial.Ping.Lost},"
+                    + $"{trial.OutageMilliseconds(trial.Connect):0.0},{trial.Connect.Sent},{trial.Connect.Lost},{trial.Accept.Lost},")
                 .Append(
                     CultureInfo.InvariantCulture,
                     $"{trial.OutageMilliseconds(trial.Stream):0.0},{trial.Stream.Sent},{trial.Stream.Lost},"

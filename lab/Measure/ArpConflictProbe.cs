@@ -82,7 +82,7 @@ public sealed class ArpConflictProbe
         }
 
         // A different host replied than last time. The two are in conflict while their replies are at most two intervals apart.
-        var disputed = Stopwatch.GetElapsedTime(claim.LongestConflict, now) < 2 * Interval && claim.OtherMac == mac
+        var disputed = Stopwatch.GetElapsedTime(claim.LastReplyAt, now) < 2 * Interval && claim.OtherMac == mac
             && Stopwatch.GetElapsedTime(claim.OtherReplyAt, now) < 3 * Interval;
         var since = disputed ? claim.ConflictSince : now;
         if (disputed)
@@ -91,7 +91,7 @@ public sealed class ArpConflictProbe
             _longest[address] = span > _longest.GetValueOrDefault(address) ? span : _longest.GetValueOrDefault(address);
         }
 
-        _claims[address] = new Claim(mac, now, claim.Mac, since, claim.LongestConflict);
+        _claims[address] = new Claim(mac, now, claim.Mac, since, claim.LastReplyAt);
     }
 
     /// <summary>A broadcast ARP request.</summary>
@@ -109,9 +109,9 @@ public sealed class ArpConflictProbe
     }
 
     /// <param name="Mac">The host that replied last.</param>
-    /// <param name="LongestConflict">The time of that reply.</param>
+    /// <param name="LastReplyAt">The time of that reply.</param>
     /// <param name="OtherMac">The other host that replied before it, if any.</param>
     /// <param name="ConflictSince">The time at which the two began to reply alternately.</param>
     /// <param name="OtherReplyAt">The time of the other host's last reply.</param>
-    private readonly record struct Claim(string Mac, long LongestConflict, string? OtherMac, long ConflictSince, long OtherReplyAt);
+    private readonly record struct Claim(string Mac, long LastReplyAt, string? OtherMac, long ConflictSince, long OtherReplyAt);
 }

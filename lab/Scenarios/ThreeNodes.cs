@@ -180,8 +180,12 @@ internal static class ThreeNodes
         reporter.RecordMeasurement(
             $"longest gap {seen.WorstPing.Longest.TotalMilliseconds,4:0} ms, "
             + $"{seen.Connects.Sum(gap => gap.Lost)} of {seen.Connects.Sum(gap => gap.Sent)} connections failed");
-        reporter.Log($"longest gap: ping {FormatWorstGap(seen.Pings)}, TCP connect {FormatWorstGap(seen.Connects)}, request {FormatWorstGap(seen.Requests)}");
-        reporter.Log($"lost: {FormatLossCount(seen.Pings)} pings, {FormatLossCount(seen.Connects)} connections, {FormatLossCount(seen.Requests)} requests");
+        reporter.Log(
+            $"longest gap: ping {FormatWorstGap(seen.Pings)}, TCP connect {FormatWorstGap(seen.Connects)}, "
+            + $"request {FormatWorstGap(seen.Requests)}");
+        reporter.Log(
+            $"lost: {FormatLossCount(seen.Pings)} pings, {FormatLossCount(seen.Connects)} connections, "
+            + $"{FormatLossCount(seen.Requests)} requests");
         reporter.Check(
             seen.LongestArpConflict.Longest <= MaxGap * reporter.ToleranceFactor,
             $"two machines answered ARP for one address for {seen.LongestArpConflict.Longest.TotalMilliseconds:0} ms at most");

@@ -11,5 +11,6 @@ internal sealed class ClientsServed() : Invariant("clients are served")
             address, request => request.Error is not null && round.IsQuiet(request.Time, request.Time + ClientProbe.RequestTimeout))
         select CreateViolation(
             run[0].Time, run[^1].Time + ClientProbe.RequestTimeout, run[^1].Time - run[0].Time + TakeoverTime,
-            $"{run.Count} requests to {address.Key} failed {FormatPeriod(run[0].Time, run[^1].Time)}, while no node was disturbed: {run[0].Error}");
+            $"{run.Count} requests to {address.Key} failed {FormatPeriod(run[0].Time, run[^1].Time)}, "
+            + $"while no node was disturbed: {run[0].Error}");
 }

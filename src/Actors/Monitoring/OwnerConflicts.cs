@@ -53,7 +53,8 @@ internal sealed class OwnerConflicts
                select new StatusMessages.ProblemRow(
                    "several-owners",
                    ProblemSeverity.Bad,
-                   $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. Check that they receive each other's advertisements.",
+                   $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. "
+                   + "Check that they receive each other's advertisements.",
                    "")
                {
                    Nodes = [.. owners.Where(observation.Snapshot.Reports.ContainsKey)],

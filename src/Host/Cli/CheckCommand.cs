@@ -27,7 +27,8 @@ internal static class CheckCommand
         }
 
         output.WriteLine(
-            $"{file} is good: {FormatCount(settings.Services.Vips.Length, "VIP")}, {FormatCount(settings.Services.Frontends.Length, "frontend")}, "
+            $"{file} is good: {FormatCount(settings.Services.Vips.Length, "VIP")}, "
+            + $"{FormatCount(settings.Services.Frontends.Length, "frontend")}, "
             + $"{FormatCount(settings.Services.Backends.Length, "backend")}");
         return ExitStatus.Success;
     }

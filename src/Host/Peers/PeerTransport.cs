@@ -163,8 +163,8 @@ public sealed class PeerTransport : Transport
         var (isAdmitted, evicted) = _pendingHandshakes.Admit(address, socket);
         if (evicted is { } silent)
         {
-            _rejectedPeers?.Report($"{silent.Address}", "it said nothing while others came (evicted without a handshake, because too many "
-                + "connections were pending)", isOutbound: false);
+            _rejectedPeers?.Report(
+                $"{silent.Address}", "evicted before its handshake, because too many connections were pending", isOutbound: false);
             silent.Connection.Dispose();
         }
 

@@ -156,7 +156,10 @@ internal sealed class RolloutCoordinator(
 
         var unconfirmed = await run.EndAsync();
         return run.HasActivated && unconfirmed.Count > 0
-            ? result with { Text = $"{result.Text}\n{FormatList("These nodes have not confirmed and keep trying; see status", unconfirmed)}" }
+            ? result with
+            {
+                Text = $"{result.Text}\n{FormatList("These nodes have not confirmed and keep trying; see status", unconfirmed)}",
+            }
             : result;
     }
 

@@ -70,8 +70,8 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
         + string.Concat(SelectServers((await source.ReadStatsAsync()).Lines, words).Select(line =>
         {
             var (host, port) = HaproxyServerState.Split(line.GetValue("addr"));
-            return $"{line.GetValue("pxname")}/{line.GetValue("svname")} {line.GetValue("iid")}/{line.GetValue("sid")} {host} {port} - - {line.GetValue("scur")} "
-                + $"{line.GetValue("smax")} - - - - - -\n";
+            return $"{line.GetValue("pxname")}/{line.GetValue("svname")} {line.GetValue("iid")}/{line.GetValue("sid")} "
+                + $"{host} {port} - - {line.GetValue("scur")} {line.GetValue("smax")} - - - - - -\n";
         }));
 
     public async Task<string> ShowSessionsAsync(string[] words, StatsSocketSessionState session)

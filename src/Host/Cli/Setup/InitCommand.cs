@@ -110,7 +110,8 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
             .AddLine("ha {")
             .AddLine("  # The nodes, in the same order on every node.")
             .AddLine(
-                $"  cluster {{ seeds = [{ServiceBlocks.FormatList(nodes.Prepend(own).Select(address => $"{new HostPort(address, 4053)}"))}] }}",
+                "  cluster { seeds = ["
+                + $"{ServiceBlocks.FormatList(nodes.Prepend(own).Select(address => $"{new HostPort(address, 4053)}"))}] }}",
                 string.Join(' ', nodes.Select(address => $"--node {address}")));
         ServiceBlocks.AddVip(text, switches.Vips, switches.To.Count > 0 ? "requires = [servers], " : "");
         ServiceBlocks.AddProxy(text, switches);

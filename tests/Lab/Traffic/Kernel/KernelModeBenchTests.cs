@@ -188,7 +188,8 @@ public sealed class KernelModeBenchTests
         ConnectProbe.Fetch(host, Address, Port, LabFixture.ResponseTimeout)?.Split(':')[0];
 
     private static string State() =>
-        $"{LabNetwork.DumpNetworkState(Node)}\n{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward", "net.ipv4.conf.eth0.forwarding").Output}";
+        $"{LabNetwork.DumpNetworkState(Node)}\n"
+        + $"{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward", "net.ipv4.conf.eth0.forwarding").Output}";
 
     private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

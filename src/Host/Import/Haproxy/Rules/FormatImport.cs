@@ -125,7 +125,8 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             return null;
         }
 
-        return $"{call with { Arguments = [PosixClasses.Expand(regex), EscapeRegex().Replace(with, match => $"{Decode(match)}"), .. flags] }}";
+        var decodedReplacement = EscapeRegex().Replace(with, match => $"{Decode(match)}");
+        return $"{call with { Arguments = [PosixClasses.Expand(regex), decodedReplacement, .. flags] }}";
     }
 
     /// <summary>An incomplete <c>\x</c> becomes a null character, which no text may contain.</summary>
