@@ -54,8 +54,9 @@ internal sealed record Trial(
 
         Thread.Sleep(TrailTime);
         TimeSpan? gone = monitor.HasAddress(owner) ? null : Stopwatch.GetElapsedTime(start, monitor.ChangedAt(owner));
-        TimeSpan? taken = monitor.FindOwner() is { } next
-            && next != owner ? Stopwatch.GetElapsedTime(start, monitor.ChangedAt(next)) : null;
+        TimeSpan? taken = monitor.FindOwner() is { } next && next != owner
+            ? Stopwatch.GetElapsedTime(start, monitor.ChangedAt(next))
+            : null;
         connect.RequestStop();
         stream.RequestStop();
         var length = Stopwatch.GetElapsedTime(start);

@@ -47,8 +47,10 @@ internal static class TextParsers
             + "  change_fail_arguments = <<END\na\nb\nEND\n  change_success_debounce = 2\n }\n}\n"),
         new(
             "pbm",
-            [BuildFrame("""{"type":"run","palette":"vip","command":"show","arguments":["-o","json"]}"""), BuildFrame(
-                """{"type":"get-palettes"}""")],
+            [
+                BuildFrame("""{"type":"run","palette":"vip","command":"show","arguments":["-o","json"]}"""),
+                BuildFrame("""{"type":"get-palettes"}""")
+            ],
             SplitTokens("""{ } [ ] " , : null "type" "answer" "palettes" "items" "arguments" \\ud800"""),
             FuzzPbmFrames) { Repair = RepairFrame },
         new("peers", [[3, 0, 0, 0, 1, 2, 3, 0, 0, 0, 0, 1, 0, 0, 0, 9]], [[0, 0, 0, 0], [255, 255, 255, 255], [0, 1, 0, 0]],

@@ -175,8 +175,7 @@ internal static class WireParsers
     private static byte[] BuildDnsResponse(DnsType type, int size, byte[] data) =>
     [
         .. Query[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. Query[12..], 0xc0, 12, .. ToBigEndian16((int)type), 0, 1, 0, 0, 0, 60,
-        .. ToBigEndian16(size),
-        .. data,
+        .. ToBigEndian16(size), .. data,
     ];
 
     private static long FuzzDnsResponse(Span<byte> bytes)

@@ -72,8 +72,8 @@ internal sealed partial class PoolSite : IDisposable
 
     /// <summary>True if all nodes agree on which nodes serve each address.</summary>
     public bool IsReady =>
-        Nodes.All(node => node.ShowTable("vip")
-            .ToDictionary(row => row["name"], row => row["slots"].Split(' ').Length) is { Count: 4 } sharers
+        Nodes.All(node =>
+            node.ShowTable("vip").ToDictionary(row => row["name"], row => row["slots"].Split(' ').Length) is { Count: 4 } sharers
             && (sharers["one"], sharers["two"], sharers["three"], sharers["by-client"]) == (1, 2, 3, 2));
 
     /// <summary>Returns the proxy endpoint on a node's own address.</summary>
@@ -88,8 +88,8 @@ internal sealed partial class PoolSite : IDisposable
         // A process inherits the namespace of the thread that starts it.
         var runs = targets.Select((target, i) => NamespaceThread.Start(
             Client,
-            () => reports[i] = Tools.RunAndReadOutput("wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s",
-                $"http://{target}/")))
+            () => reports[i] = Tools.RunAndReadOutput(
+                "wrk", "-t1", $"-c{Connections}", $"-d{duration.TotalSeconds:0}s", $"http://{target}/")))
                 .ToList();
         runs.ForEach(run => run.Join());
         return reports.Sum(report => RequestsLineRegex().Match(report) is { Success: true } requests && !ErrorLineRegex().IsMatch(report)
@@ -111,8 +111,7 @@ internal sealed partial class PoolSite : IDisposable
     public static void SetClientSourceAddress(IPAddress address) =>
         Shell.Run(
             "ip", "-n", LabNetwork.NamespaceOf(Client), "route", "replace", "10.77.0.0/24", "dev", "eth0", "proto", "kernel", "scope",
-            "link",
-            "src", $"{address}");
+            "link", "src", $"{address}");
 
     /// <summary>Runs an action while the client has an open connection.</summary>
     public static T WhileConnected<T>(IPEndPoint target, Func<T> action)

@@ -67,8 +67,7 @@ public sealed class LabNode(string name, string address, string programs, string
             "ip",
             [
                 "netns", "exec", LabNetwork.NamespaceOf(name), .. wrapper, "env", "--default-signal=HUP", .. UnitEnvironment,
-                .. Environment,
-                Path.Combine(Programs, "haactors"), "node", "--config", Config,
+                .. Environment, Path.Combine(Programs, "haactors"), "node", "--config", Config,
             ]);
         File.WriteAllText(Path.Combine(LabNetwork.StateFolder, $"{name}.pid"), $"{_process.Id}\n");
     }

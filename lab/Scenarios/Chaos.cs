@@ -67,8 +67,8 @@ internal static class Chaos
         network.SetFaults(ChaosStep.NoFaults.Fault);
         reporter.Await(
             TimeSpan.FromMinutes(3), "the nodes form one balanced cluster again",
-            () => site.Nodes.All(node => node.ShowTable("node") is var rows
-                && rows.Count == site.Nodes.Count && rows.All(row => row["status"] == "up")));
+            () => site.Nodes.All(node =>
+                node.ShowTable("node") is var rows && rows.Count == site.Nodes.Count && rows.All(row => row["status"] == "up")));
     }
 
     private static void StepClocks(ScenarioReporter reporter, LabSite site, ChaosRun run, List<SteppedClock> clocks)

@@ -36,8 +36,8 @@ internal static class CrashDuringMove
             var newOwner = site.Nodes.Where(node => node != owner).ElementAt(random.Next(site.Nodes.Count - 1));
             RunTrial(reporter, site, owner, newOwner, random.Next(2) == 0 ? owner : newOwner, MaxKillDelay * random.NextDouble());
             reporter.Await(
-                WaitTimeout, "no rule, route, loopback address, filter or setting is left", () =>
-                    site.DumpHandoverState() == handoverState);
+                WaitTimeout, "no rule, route, loopback address, filter or setting is left",
+                () => site.DumpHandoverState() == handoverState);
         }
     }
 

@@ -142,11 +142,11 @@ internal static class Migration
 
     private static bool HoldsVip(LabSite site, LabNode node) => site.ReadHolders().GetValueOrDefault(site.Addresses[0]) == node.Name;
 
-    private static Func<LabSite, LabNode, bool,
-    IDisposable> CreateKeepalivedStarter(int version) => (site, node, isFirst) => LabKeepalived.Start(
-        node.Name,
-        version,
-        $"virtual_router_id 51\npriority {(isFirst ? 150 : 100)}\nadvert_int 1\nvirtual_ipaddress {{\n{site.Addresses[0]}/24\n}}");
+    private static Func<LabSite, LabNode, bool, IDisposable> CreateKeepalivedStarter(int version) =>
+        (site, node, isFirst) => LabKeepalived.Start(
+            node.Name,
+            version,
+            $"virtual_router_id 51\npriority {(isFirst ? 150 : 100)}\nadvert_int 1\nvirtual_ipaddress {{\n{site.Addresses[0]}/24\n}}");
 
     private static LabRouter StartUcarp(LabSite site, LabNode node, bool isFirst) =>
         LabUcarp.Start(node.Name, node.Address, site.Addresses[0], "--vhid=51", "--pass=lab", $"--advskew={(isFirst ? 50 : 100)}");

@@ -226,8 +226,7 @@ public sealed class LabSite : IDisposable
     /// <summary>Connections to the service that a machine has at this moment.</summary>
     public static int CountConnections(LabNode node) => Shell.Run(
         "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "ss", "-Htn", "state", "established", "(", "sport", "=",
-        $":{ServicePort}",
-        "or", "sport", "=", $":{SecurePort}", ")")
+        $":{ServicePort}", "or", "sport", "=", $":{SecurePort}", ")")
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
 
     /// <summary>Starts long-lived and short connections from the client to the addresses.</summary>

@@ -22,8 +22,10 @@ internal abstract record SwitchFault : Fault
     protected static string FormatPortSet(IEnumerable<string> hosts) => $"{{ {string.Join(", ", hosts.Select(host => $"\"{host}\""))} }}";
 
     protected static string[] MatchTrafficBetween(IEnumerable<string> some, IEnumerable<string> others) =>
-        [$"iifname {FormatPortSet(some)} oifname {FormatPortSet(others)}",
-            $"iifname {FormatPortSet(others)} oifname {FormatPortSet(some)}"];
+    [
+        $"iifname {FormatPortSet(some)} oifname {FormatPortSet(others)}",
+        $"iifname {FormatPortSet(others)} oifname {FormatPortSet(some)}"
+    ];
 
     protected static string MatchCrossingTraffic(IEnumerable<string> nodes, Direction direction) => direction == Direction.Inbound
         ? $"iifname != {FormatPortSet(nodes)} oifname {FormatPortSet(nodes)}"

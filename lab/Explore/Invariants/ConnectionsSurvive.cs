@@ -21,7 +21,8 @@ internal sealed class ConnectionsSurvive() : Invariant("connections on undisturb
 
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from loss in round.Losses
-        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost) && !WasOwnerDisturbed(round, loss)
+        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost)
+            && !WasOwnerDisturbed(round, loss)
             && !WasOwnerBrieflyAbsent(round, loss)
         select CreateViolation(
             loss.Lost - DetectionTime, loss.Lost, TakeoverTime,

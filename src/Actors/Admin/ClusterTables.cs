@@ -146,15 +146,15 @@ internal static class ClusterTables
         return new AdminMessages.HealthTable([.. rows.OrderBy(row => row.Backend).ThenBy(row => row.Server).ThenBy(row => row.Node)]);
     }
 
-    private static AdminMessages.NodeRow BuildJoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot,
-        TimeProvider time) => BuildNodeRow(
-        snapshot,
-        time,
-        settings.Node.Name,
-        snapshot is null ? "" : $"{snapshot.View.Self.Host}:{snapshot.View.Self.Port}",
-        "joining",
-        settings.Node.Weight,
-        snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
+    private static AdminMessages.NodeRow BuildJoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time) =>
+        BuildNodeRow(
+            snapshot,
+            time,
+            settings.Node.Name,
+            snapshot is null ? "" : $"{snapshot.View.Self.Host}:{snapshot.View.Self.Port}",
+            "joining",
+            settings.Node.Weight,
+            snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
 
     // Builds the row of a node that is down. The row keeps the node's last counter values, so that sums over all nodes do not drop.
     private static AdminMessages.NodeRow BuildDownNodeRow(ClusterSnapshot snapshot, Absence lost)

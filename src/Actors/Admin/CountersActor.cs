@@ -18,8 +18,7 @@ public sealed class CountersActor : ReceiveActor
     private static readonly Type[] SubscribedEvents =
     [
         typeof(AssociationErrorEvent), typeof(ClusterMessages.UnreadableMessage), typeof(DeadLetter), typeof(Dropped),
-        typeof(UnhandledMessage),
-        typeof(Warning), typeof(Error),
+        typeof(UnhandledMessage), typeof(Warning), typeof(Error),
     ];
 
     // Indexed by Http2Abuse.
@@ -99,8 +98,9 @@ public sealed class CountersActor : ReceiveActor
             new("clients", "waited", "system", traffic.Frontends.Sum(frontend => frontend.AcceptPauses)),
             new("clients", "half-open", "cookies", traffic.Kernel.Cookies),
             new("clients", "half-open", "dropped", traffic.Kernel.Drops),
-            new("clients", "ended", "asked for nothing", traffic.Frontends.Sum(
-                frontend => frontend.GetOutcomeCount(SessionOutcome.Evicted))),
+            new(
+                "clients", "ended", "asked for nothing",
+                traffic.Frontends.Sum(frontend => frontend.GetOutcomeCount(SessionOutcome.Evicted))),
             new(
                 "clients",
                 "ended",

@@ -72,8 +72,10 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         return RuntimeServerValidator.Validate(configured, settings, server with { Host = target.Host }) is { } error
             ? IntentCommand.Refused(error)
             : new IntentCommand(
-                [new IntentValue(
-                    CreateKey(IntentKey.ServerAddress, backend, name), target.Address == server.Address ? "" : target.Address)],
+                [
+                    new IntentValue(
+                        CreateKey(IntentKey.ServerAddress, backend, name), target.Address == server.Address ? "" : target.Address)
+                ],
                 _ => $"{backend}/{name} has the address {target.Address}");
     }
 
@@ -87,8 +89,12 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         ServerEntry.TryParse(intent.ValueOf(CreateKey(IntentKey.AddedServer, backend, name)));
 
     private ImmutableArray<IntentValue> BuildUnsetValues(string backend, string name, params string[] kinds) =>
-        [.. from kind in kinds let key = CreateKey(kind, backend, name) where intent.ValueOf(key)
-            .Length > 0 select new IntentValue(key, "")];
+    [
+        .. from kind in kinds
+           let key = CreateKey(kind, backend, name)
+           where intent.ValueOf(key).Length > 0
+           select new IntentValue(key, "")
+    ];
 
     private IntentCommand RefuseNotAdded(string backend, string name, string advice) => IntentCommand.Refused(
         $"{backend}/{name} is defined by the {(Find(configured, backend, name) is null ? "discovery source" : "configuration")}. {advice}");

@@ -83,8 +83,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private void OnLookupEnded(BackendSettings backend, LookupResult result)
     {
-        var errors = result.Servers?.Select(
-            server => RuntimeServerValidator.Validate(_settings, backend, server.ToSettings(backend.ServerDefaults)));
+        var errors = result.Servers
+            ?.Select(server => RuntimeServerValidator.Validate(_settings, backend, server.ToSettings(backend.ServerDefaults)));
         if (errors?.FirstOrDefault(error => error is not null) is { } invalid)
             result = LookupResult.Failed(invalid);
 

@@ -38,8 +38,8 @@ public sealed record LocalNodeState(
         false);
 
     /// <summary>Builds the node report.</summary>
-    public ClusterMessages.NodeReport BuildReport(long incarnation, long version, Plan plan, Membership view,
-        RedundancyCounters wire) => new(
+    public ClusterMessages.NodeReport BuildReport(
+        long incarnation, long version, Plan plan, Membership view, RedundancyCounters wire) => new(
         Settings.Node.Name,
         incarnation,
         version,

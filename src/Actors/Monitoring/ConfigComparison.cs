@@ -24,10 +24,10 @@ internal sealed class ConfigComparison
     private readonly Dictionary<string, KeyDownload> _downloads = [];
 
     /// <summary>Returns the reply to a peer, or null if this node's configuration has changed since the request.</summary>
-    public static StatusMessages.ConfigKeys? GetKeyPage(ConfigFingerprint? own,
-        StatusMessages.GetConfigKeys request) => own?.Hash == request.Hash
-        ? new StatusMessages.ConfigKeys(own.Hash, request.Offset, own.Keys.Length, [.. own.Keys.Skip(request.Offset).Take(KeysPerPage)])
-        : null;
+    public static StatusMessages.ConfigKeys? GetKeyPage(ConfigFingerprint? own, StatusMessages.GetConfigKeys request) =>
+        own?.Hash == request.Hash
+            ? new StatusMessages.ConfigKeys(own.Hash, request.Offset, own.Keys.Length, [.. own.Keys.Skip(request.Offset).Take(KeysPerPage)])
+            : null;
 
     /// <summary>The paths with different digests, in order.</summary>
     public static ImmutableArray<string> FindDifferences(IReadOnlyCollection<KeyDigest> one, IReadOnlyCollection<KeyDigest> other)

@@ -10,7 +10,9 @@ namespace HaActors.Actors.Monitoring;
 internal static class OwnerProblems
 {
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
-        FindForeignOwners(observation).Concat(FindIncompleteOwners(observation)).Concat(FindOwnersWithoutServers(observation))
+        FindForeignOwners(observation)
+            .Concat(FindIncompleteOwners(observation))
+            .Concat(FindOwnersWithoutServers(observation))
             .Concat(FindNodesUnableToOwn(observation));
 
     // Finds VIPs owned by an external router. Only a warning, because during a migration that router may serve the clients correctly.

@@ -36,8 +36,12 @@ internal sealed class PlacementExplanation
         string vip, PlannerInput input, IEnumerable<SpreadMessages.SlotShare>? slots = null, RouteStatus? route = null) =>
         input.Vips.FirstOrDefault(known => known.Name == vip) is { } settings
             ? new AdminMessages.ExplainTable(
-                [.. new PlacementExplanation(input, settings).BuildRows(), .. (slots ?? [])
-                    .Select(BuildShareRow), .. BuildProviderRows(route)], null)
+                [
+                    .. new PlacementExplanation(input, settings).BuildRows(),
+                    .. (slots ?? []).Select(BuildShareRow),
+                    .. BuildProviderRows(route)
+                ],
+                null)
             : new AdminMessages.ExplainTable([], $"there is no VIP {vip}");
 
     private static AdminMessages.ExplainRow[] BuildProviderRows(RouteStatus? route) =>

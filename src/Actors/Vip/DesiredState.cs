@@ -146,8 +146,9 @@ public sealed record DesiredState
         var canTake = State == VipState.Backup && !IsDelayed && !preference.MustWait;
         return this with
         {
-            Preparation = isUnprepared && canTake
-                && Preparation == PreparationState.NotRequested ? PreparationState.Requested : Preparation,
+            Preparation = isUnprepared && canTake && Preparation == PreparationState.NotRequested
+                ? PreparationState.Requested
+                : Preparation,
             Command = Command is { } command && (command.Priority, command.IsRelief) == (priority, isRelief)
                 ? command
                 : new VipCommand(priority, preference.Cause) { IsRelief = isRelief },

@@ -28,7 +28,9 @@ internal static class TakeoverReadiness
         return unready is not null
             && snapshot.Owners().GetValueOrDefault(vip.Name) is { } owner && owner != settings.Node.Name
             && !snapshot.IsDrainedOrStopping(owner)
-            && vip.Requires.All(backend => Serves(owner, backend)) ? unready : null;
+            && vip.Requires.All(backend => Serves(owner, backend))
+                ? unready
+                : null;
 
         // True if at least one server passed its last check.
         bool Serves(string node, string backend) => settings.Backends.First(each => each.Name == backend).Servers

@@ -273,8 +273,9 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         if (_source == RankingSource.None)
         {
-            var source = _snapshot is { } snapshot && snapshot.View.SelfIsUp
-                && snapshot.Plan != Plan.None ? RankingSource.Plan : RankingSource.Fallback;
+            var source = _snapshot is { } snapshot && snapshot.View.SelfIsUp && snapshot.Plan != Plan.None
+                ? RankingSource.Plan
+                : RankingSource.Fallback;
             _log.Info(
                 "No plan within {0}: placing VIPs by {1}",
                 _timings.FallbackAfter,

@@ -38,8 +38,10 @@ internal static partial class KeyReference
             var path = block + item.Groups["key"].Value;
             var comment = string.Join('\n', item.Groups["comment"].Captures.Select(line => line.Value));
             var value = item.Groups["value"].Success ? JoinWrappedLines(item.Groups["value"].Value) : null;
-            yield return new KeyEntry(
-                path, JoinWrappedLines(DescribedKeyPattern().Replace(comment, "")), value) { IsBlock = value is null };
+            yield return new KeyEntry(path, JoinWrappedLines(DescribedKeyPattern().Replace(comment, "")), value)
+            {
+                IsBlock = value is null
+            };
             foreach (Match described in DescribedKeyPattern().Matches(comment))
             {
                 var parent = described.Groups["indent"].Length > 0 ? $"{path}.NAME." : block;

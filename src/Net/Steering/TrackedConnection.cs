@@ -41,8 +41,8 @@ internal readonly ref struct TrackedConnection
         (ClientPort, DestinationPort) = (ReadPort(ports, 2), ReadPort(ports, 3));
         Server = ReadAddress(reply, 1);
         ServerPort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 2);
-        _state = NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(_attributes, ProtocolState),
-            TcpState), 1) is [var state, ..]
+        _state = NetlinkMessage.FindAttribute(
+            NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(_attributes, ProtocolState), TcpState), 1) is [var state, ..]
             ? state
             : (byte)0;
     }

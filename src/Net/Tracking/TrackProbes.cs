@@ -65,8 +65,8 @@ internal static class TrackProbes
         }
     }
 
-    private static Func<CancellationToken,
-    Task<TrackReading>> CreateScriptProbe(TrackSettings track, ScriptTarget script, TimeProvider time)
+    private static Func<CancellationToken, Task<TrackReading>> CreateScriptProbe(
+        TrackSettings track, ScriptTarget script, TimeProvider time)
     {
         var check =
             new CheckSettings(script.Program, track.Interval, track.Interval, track.Interval, script.Timeout, track.Rise, track.Fall);

@@ -64,8 +64,7 @@ public sealed class StaleMasterTests(ITestOutputHelper output)
         {
             Shell.Try(
                 "ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "replace", "10.99.0.1/32", "dev", "lo", "valid_lft", "600",
-                "preferred_lft",
-                "600");
+                "preferred_lft", "600");
             return File.Exists(log) && new FileInfo(log).Length > 0;
         },
         () => "the monitor");

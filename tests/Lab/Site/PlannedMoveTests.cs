@@ -17,8 +17,8 @@ public sealed class PlannedMoveTests
 
         site.Move(to);
         site.Await(
-            $"{from.Name} keeps them", () =>
-                LabNetwork.DumpHandoverState(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
+            $"{from.Name} keeps them",
+            () => LabNetwork.DumpHandoverState(from.Name).Contains(site.Lab.Addresses[0], StringComparison.Ordinal));
         site.Await("both served", () => LogContains(from, "connections stay here"));
         var result = crowd.Stop();
 

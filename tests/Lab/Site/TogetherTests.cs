@@ -43,6 +43,6 @@ public sealed class TogetherTests
     }
 
     private static (bool Inside, bool Outside) Held(string host) =>
-        (LabNetwork.ReadAddresses(host).Contains("10.77.0.101"), LabNetwork.ReadAddresses(host, networkInterface: "eth1")
-            .Contains("10.78.0.102"));
+        (LabNetwork.ReadAddresses(host).Contains("10.77.0.101"),
+            LabNetwork.ReadAddresses(host, networkInterface: "eth1").Contains("10.78.0.102"));
 }

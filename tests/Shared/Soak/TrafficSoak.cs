@@ -69,8 +69,9 @@ internal sealed class TrafficSoak(int seed, int clientsPerMode)
                 faults,
                 "every connection was accepted",
                 () => plane.ReadCounters().Frontends.Sum(each => each.Total) == Interlocked.Read(ref _connected));
-            WaitUntil(faults, "no place at a server is taken", () =>
-                plane.ReadCounters().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
+            WaitUntil(
+                faults, "no place at a server is taken",
+                () => plane.ReadCounters().Servers.All(each => each is { Sessions: 0, Waiting: 0 }));
             WaitUntil(faults, "no session holds a buffer or a pipe", () => plane.GetHeldResources() == (0, 0));
             frontends = plane.ReadCounters().Frontends;
             foreach (var each in frontends.Where(each => each.Total != each.Outcomes.Sum()))

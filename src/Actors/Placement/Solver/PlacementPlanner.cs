@@ -54,9 +54,10 @@ public static class PlacementPlanner
     {
         foreach (var placements in HeaviestFirst(board.Vips.Where(placement => !placement.Frozen)))
         {
-            Assign(board, placements, board.Loads, board.GroupCounts, PlannerState.OwnerCandidates,
+            Assign(
+                board, placements, board.Loads, board.GroupCounts, PlannerState.OwnerCandidates,
                 (placement, node) => PlacementCost.Compute(
-                Differs(placement.Successor, node), Differs(placement.Home, node), Differs(placement.LastOwner, node), returnHome));
+                    Differs(placement.Successor, node), Differs(placement.Home, node), Differs(placement.LastOwner, node), returnHome));
         }
     }
 

@@ -170,9 +170,8 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
     private static string FormatExpiry(Ban ban) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.EndUnixMs));
 
-    private static ClientMessages.BanRow BuildRow(Ban ban) =>
-        new(ban.Network, FormatExpiry(ban), DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node,
-            ban.Cause);
+    private static ClientMessages.BanRow BuildRow(Ban ban) => new(
+        ban.Network, FormatExpiry(ban), DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(ban.SetUnixMs)), ban.Node, ban.Cause);
 
     private sealed class Save : INodeMessage
     {

@@ -116,8 +116,10 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
             from = page.Next;
         }
 
-        Sender.Tell(new AdminMessages.StickEntries([.. rows.Take(RowLimitedReply.MaxRows)],
-            null) { IsTruncated = rows.Count > RowLimitedReply.MaxRows });
+        Sender.Tell(new AdminMessages.StickEntries([.. rows.Take(RowLimitedReply.MaxRows)], null)
+        {
+            IsTruncated = rows.Count > RowLimitedReply.MaxRows
+        });
     }
 
     /// <summary>Compares the tables with their sizes.</summary>

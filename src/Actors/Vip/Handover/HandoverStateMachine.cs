@@ -221,8 +221,10 @@ internal static class HandoverStateMachine
         var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
         return keeping.Remaining < 0 && e.Remaining > 0
             ? (next,
-                [new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"), new CountConnections(
-                    e.Attempt)])
+                [
+                    new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"),
+                    new CountConnections(e.Attempt)
+                ])
             : (next, [new CountConnections(e.Attempt)]);
     }
 

@@ -294,14 +294,14 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <summary>Simulates which VIPs would move if a node failed, was drained or joined. At most one node name may be given.</summary>
     public Task<CommandResult> SimulateMovesAsync(string lose, string drain, string join, string output) =>
         ExecuteAsync(output, async format =>
-    {
-        var changes = new[] { ("lose", lose), ("drain", drain), ("join", join) }.Where(change => change.Item2.Length > 0).ToArray();
-        if (changes.Length > 1)
-            return Failure("-lose, -drain and -join cannot be combined");
-        var (change, node) = changes.FirstOrDefault(("", ""));
-        var simulated = await Ask<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf(change, node));
-        return simulated.Failure is { } failure ? Failure(failure) : Render(simulated.Rows, format);
-    });
+        {
+            var changes = new[] { ("lose", lose), ("drain", drain), ("join", join) }.Where(change => change.Item2.Length > 0).ToArray();
+            if (changes.Length > 1)
+                return Failure("-lose, -drain and -join cannot be combined");
+            var (change, node) = changes.FirstOrDefault(("", ""));
+            var simulated = await Ask<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf(change, node));
+            return simulated.Failure is { } failure ? Failure(failure) : Render(simulated.Rows, format);
+        });
 
     /// <summary>Shows the cluster's latest events and optionally follows new ones.</summary>
     /// <param name="subject">Filters by VIP, node or server; empty matches all.</param>

@@ -35,13 +35,10 @@ internal static class HaproxyServerState
         };
         object[] values =
         [
-            line.GetValue("iid"), line.GetValue("pxname"), line.GetValue("sid"), line.GetValue("svname"), isAddress
-                ? host
-                : "-", operational, details.AdminFlags,
-            line.GetValue("uweight"), details.InitialWeight, ZeroIfEmpty(line.GetValue("lastchg")), check < 0
-                ? 0
-                : check + FirstCode, result,
-            ZeroIfEmpty(line.GetValue("check_health")),
+            line.GetValue("iid"), line.GetValue("pxname"), line.GetValue("sid"), line.GetValue("svname"),
+            isAddress ? host : "-", operational, details.AdminFlags,
+            line.GetValue("uweight"), details.InitialWeight, ZeroIfEmpty(line.GetValue("lastchg")),
+            check < 0 ? 0 : check + FirstCode, result, ZeroIfEmpty(line.GetValue("check_health")),
             // srv_check_state: 6 means that the check is configured and enabled.
             isChecked ? 6 : 0, 0, 0, 0, isAddress ? "-" : host, port, "-", 0, 0, "-", "-", 0,
         ];

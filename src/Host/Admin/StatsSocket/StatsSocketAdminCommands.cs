@@ -50,8 +50,8 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     {
         if (words.Length == 0)
             throw new StatsSocketCommandException("A frontend name is expected.");
-        if (!(await source.ReadStatsAsync())
-            .Lines.Any(line => line.GetValue("svname") == "FRONTEND" && line.GetValue("pxname") == words[0]))
+        if (!(await source.ReadStatsAsync()).Lines
+            .Any(line => line.GetValue("svname") == "FRONTEND" && line.GetValue("pxname") == words[0]))
         {
             throw new StatsSocketCommandException("No such frontend.");
         }

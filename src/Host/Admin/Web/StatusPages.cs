@@ -180,8 +180,9 @@ internal sealed partial class StatusPages : IAsyncDisposable
         app.MapGet("/stats;csv", ServeCsvAsync);
         app.MapGet(
             "/haproxy",
-            context =>
-                context.Request.QueryString.Value == "?stats;csv" ? ServeCsvAsync(context) : Results.Redirect("/").ExecuteAsync(context));
+            context => context.Request.QueryString.Value == "?stats;csv"
+                ? ServeCsvAsync(context)
+                : Results.Redirect("/").ExecuteAsync(context));
         app.MapGet("/metrics", ServeMetricsAsync);
         foreach (var subject in NodeConsole.Subjects)
             app.MapGet($"/{subject}.json", (RequestDelegate)(context => ServeTableAsync(context, subject)));

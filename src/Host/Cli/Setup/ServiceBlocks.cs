@@ -16,8 +16,9 @@ internal static class ServiceBlocks
         if (addresses.Count == 0)
             return;
         var source = FormatSwitches("--vip", addresses);
-        var id = Endpoints.TryParsePrefix(addresses[0], out var prefix)
-            && prefix.Address.GetAddressBytes()[^1] is > 0 and var last ? last : 1;
+        var id = Endpoints.TryParsePrefix(addresses[0], out var prefix) && prefix.Address.GetAddressBytes()[^1] is > 0 and var last
+            ? last
+            : 1;
         text.AddLine()
             .AddLine("  # The id (1-255) must not be used by any other VRRP router on the network.")
             .AddLine("  vips {")

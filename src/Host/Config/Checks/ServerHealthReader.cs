@@ -27,9 +27,10 @@ internal static partial class ServerHealthReader
         var port = section.GetInt("agent-port", 0, 65535);
         var host = section.GetMatchingText("agent-addr", HostPattern(), "must be an address or a host name");
         var agent = new AgentSettings(
-            host.Length == 0
-                ? null
-                : host, port, section.GetDuration("agent-inter", MinDuration, MaxDuration), section.GetText("agent-send"));
+            host.Length == 0 ? null : host,
+            port,
+            section.GetDuration("agent-inter", MinDuration, MaxDuration),
+            section.GetText("agent-send"));
         return new ServerHealthSettings(
             port == 0 ? null : agent,
             ReadTrackedServers(section),

@@ -88,8 +88,9 @@ internal static class ActionTable
             "Removes all headers of this name.",
             "del-header Server",
             Messages,
-            call =>
-                call.Arguments is [var name] ? new HttpAction.DeleteHeader(ActionSyntax.ValidateHeader(name, allowsHost: false)) : null),
+            call => call.Arguments is [var name]
+                ? new HttpAction.DeleteHeader(ActionSyntax.ValidateHeader(name, allowsHost: false))
+                : null),
         new(
             "set-path TEXT",
             "Replaces the path and keeps the query.",
@@ -192,7 +193,7 @@ internal static class ActionTable
     }
 
     /// <param name="Parse">Returns null if the call does not fit the syntax.</param>
-    internal sealed record Entry(string Syntax, string Description, string Example, RuleKind[] Stages, Func<ActionSyntax,
-        HttpAction?> Parse)
+    internal sealed record Entry(
+        string Syntax, string Description, string Example, RuleKind[] Stages, Func<ActionSyntax, HttpAction?> Parse)
         : SyntaxEntry(Syntax, Description, Example);
 }

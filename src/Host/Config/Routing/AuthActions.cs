@@ -39,8 +39,8 @@ internal static class AuthActions
         ? text
         : throw new FormatException("realm: must be at most 200 ASCII characters, without double quotes or backslashes");
 
-    private static string ValidateTarget(string text) => text.StartsWith('/') && !text.Any(c => c is <= ' ' or > '~' or '#')
-        && !text.Contains("%[")
-        ? text
-        : throw new FormatException($"{text}: must be a path that starts with a slash, without spaces or variables");
+    private static string ValidateTarget(string text) =>
+        text.StartsWith('/') && !text.Any(c => c is <= ' ' or > '~' or '#') && !text.Contains("%[")
+            ? text
+            : throw new FormatException($"{text}: must be a path that starts with a slash, without spaces or variables");
 }

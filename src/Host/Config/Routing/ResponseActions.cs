@@ -39,8 +39,10 @@ internal static class ResponseActions
         {
             if (field is not ["hdr", var name, var text])
                 return null;
-            reply =
-                reply with { Fields = $"{reply.Fields}{ActionSyntax.ValidateHeader(name)}: {ActionSyntax.ValidatePrintable(text)}\r\n" };
+            reply = reply with
+            {
+                Fields = $"{reply.Fields}{ActionSyntax.ValidateHeader(name)}: {ActionSyntax.ValidatePrintable(text)}\r\n"
+            };
         }
 
         switch (bodyWords)

@@ -112,8 +112,10 @@ internal static class TrafficReader
             section,
             blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
         // In mode http the backend is optional: rules may respond to every request, or select all backends.
-        frontend =
-            frontend with { Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend") };
+        frontend = frontend with
+        {
+            Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend")
+        };
         section.RejectUnknownKeys();
         return frontend;
     }

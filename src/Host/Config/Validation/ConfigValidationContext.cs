@@ -77,8 +77,9 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
 
     /// <summary>The value that a key inherits from the operator's defaults, or null if it inherits none.</summary>
     private ConfigValue? SharedValue(string path) =>
-        reading.EffectiveValue(path) is { } found && found.Path != path
-        && ReferenceEquals(FindValueOrParent(found.Path), found) ? found : null;
+        reading.EffectiveValue(path) is { } found && found.Path != path && ReferenceEquals(FindValueOrParent(found.Path), found)
+            ? found
+            : null;
 
     /// <summary>The value of a key, or the nearest block around it.</summary>
     private ConfigValue FindValueOrParent(string path)

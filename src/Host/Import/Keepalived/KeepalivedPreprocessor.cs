@@ -147,8 +147,8 @@ internal sealed partial class KeepalivedPreprocessor
             foreach (var file in files)
             {
                 var text = ImportFile.Read(file);
-                if (TryAddWithinLimit(ref _includedCharacters, text.Length
-                    + CostOfFile, MaxIncludedCharacters, line, "included files have"))
+                if (TryAddWithinLimit(
+                    ref _includedCharacters, text.Length + CostOfFile, MaxIncludedCharacters, line, "included files have"))
                 {
                     Process(file, text, depth + 1);
                 }

@@ -3,8 +3,7 @@ namespace HaActors.Host.Import.Keepalived;
 /// <summary>Writes a <c>vrrp_instance</c> as a VIP.</summary>
 internal sealed class VrrpInstanceImport(
     KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedClusterConfig site, TrackImport tracks,
-    MailImport mail,
-    ImportWarnings warnings)
+    MailImport mail, ImportWarnings warnings)
 {
     // keepalived uses the first eight characters of auth_pass (RFC 2338 section 5.3.6).
     private const int MaxPasswordLength = 8;

@@ -88,17 +88,17 @@ internal sealed partial class PacketFilter
 
     private static bool MayMatch(string rule, PacketPath path) =>
         !IcmpRegex().IsMatch(rule) && ConditionRegex().Matches(rule).All(condition =>
-    {
-        var values = condition.Groups["values"].Value.Split(['{', '}', ',', ' ', '"'], StringSplitOptions.RemoveEmptyEntries);
-        return condition.Groups["key"].Value switch
         {
-            "ct state" or "ct state vmap" => values.Contains("new") || values.Contains("dnat"),
-            "iif" or "iifname" => values.Any(pattern => path.Inputs.Any(input => MatchesName(pattern, input))),
-            "oif" or "oifname" =>
-                values.Any(pattern => path.Output is null ? !Topology.IsGuestNetwork(pattern) : MatchesName(pattern, path.Output)),
-            _ => values.Any(range => MayContain(range, path.Port)),
-        };
-    });
+            var values = condition.Groups["values"].Value.Split(['{', '}', ',', ' ', '"'], StringSplitOptions.RemoveEmptyEntries);
+            return condition.Groups["key"].Value switch
+            {
+                "ct state" or "ct state vmap" => values.Contains("new") || values.Contains("dnat"),
+                "iif" or "iifname" => values.Any(pattern => path.Inputs.Any(input => MatchesName(pattern, input))),
+                "oif" or "oifname" =>
+                    values.Any(pattern => path.Output is null ? !Topology.IsGuestNetwork(pattern) : MatchesName(pattern, path.Output)),
+                _ => values.Any(range => MayContain(range, path.Port)),
+            };
+        });
 
     private static bool MatchesName(string pattern, string name) =>
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);

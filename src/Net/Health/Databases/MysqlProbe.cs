@@ -77,8 +77,10 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     private byte[] BuildHandshakeResponse(byte[]? proof)
     {
         byte[] method = proof is null ? [] : [.. Encoding.ASCII.GetBytes(MysqlLogin.Native), 0];
-        return [.. BuildHandshakeHeader(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)(proof?.Length ?? 0), .. proof
-            ?? [], .. method];
+        return
+        [
+            .. BuildHandshakeHeader(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)(proof?.Length ?? 0), .. proof ?? [], .. method
+        ];
     }
 
     /// <summary>

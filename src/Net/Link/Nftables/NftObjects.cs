@@ -41,8 +41,8 @@ internal sealed class NftObjects(NetlinkSocket socket)
         var counters = new Dictionary<string, long>();
         Dump(NewObject, BeginRequest(NewObject, family, table), attributes =>
         {
-            if (NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(attributes, ObjectData),
-                Packets) is { Length: sizeof(long) } packets)
+            if (NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(attributes, ObjectData), Packets)
+                is { Length: sizeof(long) } packets)
             {
                 counters[ReadText(attributes, Name)] = BinaryPrimitives.ReadInt64BigEndian(packets);
             }

@@ -118,9 +118,10 @@ internal sealed unsafe partial class FrameReader : IDisposable
         SetOption(RingVersion, &version, sizeof(int));
         // The kernel requires whole pages that hold whole slots.
         var block = Math.Max(Environment.SystemPageSize, _slotSize);
-        var ring =
-            new RingRequest { BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize,
-                SlotCount = Slots };
+        var ring = new RingRequest
+        {
+            BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize, SlotCount = Slots
+        };
         SetOption(ReceiveRing, &ring, sizeof(RingRequest));
         var memory = mmap(null, (nuint)RingSize, ReadWrite, Shared, _fd, 0);
         if (memory == -1)

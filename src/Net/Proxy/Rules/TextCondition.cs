@@ -45,8 +45,9 @@ internal sealed class TextCondition : CompiledCondition
         var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
         if (test.Match != HttpMatch.Regex && !_hasConverters && (_isHost || isTarget))
         {
-            var values = test.Values.Select(
-                value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match)).ToArray();
+            var values = test.Values
+                .Select(value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match))
+                .ToArray();
             if (!values.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
                 _normalized = new TextMatcher(test, values, buffer);
         }

@@ -66,8 +66,8 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
         var interval = machine.Link.IsPeerStalled(state.Master)
             ? machine.Parameters.UnthrottledInterval(state.MasterAdverInterval)
             : state.MasterAdverInterval;
-        return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond < machine.Parameters.MasterDownInterval(
-            state.Priority, interval) * 3 / 4;
+        return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond
+            < machine.Parameters.MasterDownInterval(state.Priority, interval) * 3 / 4;
     }
 
     private static bool IsUnavailable(VipMachine machine) =>

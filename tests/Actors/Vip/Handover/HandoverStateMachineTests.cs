@@ -33,8 +33,9 @@ public sealed class HandoverStateMachineTests
         Assert.Equal([new SendReply("h2", 7, ToH1), new StartTimer(new KeepingTimedOut(7))], Step(new Kept(7, ToH1)));
         Assert.Equal([new StartTimer(new DrainTimedOut(7)), new CountConnections(7)], Step(new LeftMaster()));
         Assert.Equal([new CountConnections(7)], Step(new Counted(7, 0)));
-        Assert.Equal([new BroadcastKeepingEnded(null), new StopKeepingConnections(false)], Step(new Counted(7, 0))
-            .Where(effect => effect is not Log));
+        Assert.Equal(
+            [new BroadcastKeepingEnded(null), new StopKeepingConnections(false)],
+            Step(new Counted(7, 0)).Where(effect => effect is not Log));
         Assert.Null(_state.Keeping);
     }
 

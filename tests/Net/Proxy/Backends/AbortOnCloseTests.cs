@@ -28,7 +28,7 @@ public sealed class AbortOnCloseTests
 
         second.ExpectReset();
         WaitUntil(
-            () => plane.OutcomeCount(SessionOutcome.ClientReset) == 1
-                && plane.Plane.ReadCounters().Backends.Single().Waiting == 0, "the outcome");
+            () => plane.OutcomeCount(SessionOutcome.ClientReset) == 1 && plane.Plane.ReadCounters().Backends.Single().Waiting == 0,
+            "the outcome");
     }
 }

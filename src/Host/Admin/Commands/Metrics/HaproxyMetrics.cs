@@ -80,11 +80,12 @@ internal static class HaproxyMetrics
             .AddGauge(
                 "haproxy_server_check_status",
                 "1 for the result of the last health check; other results are omitted.",
-                servers.Where(row => row.Line.GetValue("check_status").Length > 0).Select(
-                    row => new Sample(1, row.Labels, new LabelSet(("state", row.Line.GetValue("check_status"))))))
-            .AddGauge("haproxy_backend_agg_server_status", "Servers in this state.", servers.GroupBy(row => row.Line.GetValue("pxname"))
-                .SelectMany(
-                backend => States.Select(state =>
+                servers.Where(row => row.Line.GetValue("check_status").Length > 0)
+                    .Select(row => new Sample(1, row.Labels, new LabelSet(("state", row.Line.GetValue("check_status"))))))
+            .AddGauge(
+                "haproxy_backend_agg_server_status",
+                "Servers in this state.",
+                servers.GroupBy(row => row.Line.GetValue("pxname")).SelectMany(backend => States.Select(state =>
                     new Sample(backend.Count(row => row.State == state.Name), new LabelSet(("proxy", backend.Key)), state.Label))));
     }
 

@@ -69,8 +69,9 @@ internal static class NodeMetrics
             ParsePerNodeSamples(vips, row => row.Slots))
         .AddGauge("haactors_vip_routed", "1 if the provider has confirmed the route to the VIP's owner.", vips.Rows
             .Where(row => row.Route.Length > 0).Select(row => new Sample(row.Route == "confirmed" ? 1 : 0, ("vip", row.Name))))
-        .AddGauge("haactors_vip_connections", "Open connections to a VIP that all nodes serve, by node.", ParsePerNodeSamples(
-            vips, row => row.Connections))
+        .AddGauge(
+            "haactors_vip_connections", "Open connections to a VIP that all nodes serve, by node.",
+            ParsePerNodeSamples(vips, row => row.Connections))
         .AddHistogram(
             "haactors_vip_gap_seconds",
             "How long VIPs had no owner before this node took them.",

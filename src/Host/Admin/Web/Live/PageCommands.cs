@@ -72,8 +72,8 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
 
         await RespondAsync(
             context,
-            node =>
-                handler(node.WithIssuer($"{CsrfGuard.UserOf(context)} from {AddressOf(context)}"), name => GetQueryValue(context, name)));
+            node => handler(
+                node.WithIssuer($"{CsrfGuard.UserOf(context)} from {AddressOf(context)}"), name => GetQueryValue(context, name)));
     }
 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)

@@ -64,10 +64,10 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     }
 
     /// <summary>Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. Rules support its other escapes.</summary>
-    public static string DecodeReplacement(string format) => PlaceholderOrEscapeRegex()
-        .Replace(format, match => match.Value is ['\\', 'x', ..]
-        ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
-        : match.Value);
+    public static string DecodeReplacement(string format) =>
+        PlaceholderOrEscapeRegex().Replace(format, match => match.Value is ['\\', 'x', ..]
+            ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
+            : match.Value);
 
     /// <summary>Converts a sample expression to a format string; null if there is no equivalent.</summary>
     public string? TranslateSample(string expression)

@@ -48,8 +48,9 @@ internal static class ForwardedImport
         [
             .. from frontend in frontends
                let option = OptionOf(frontend.Section)
-               let rule = frontend.NeedsRule
-                   || option is null ? CreateHeaderRule([.. new[] { option, OptionOf(backend) }.OfType<Statement>()]) : null
+               let rule = frontend.NeedsRule || option is null
+                   ? CreateHeaderRule([.. new[] { option, OptionOf(backend) }.OfType<Statement>()])
+                   : null
                group (rule, frontend.Section.Name) by (rule?.Text, rule?.When.Key) into same
                select (same.First().rule, same.Select(each => file.Names.GetUniqueName(each.Name))),
         ];
@@ -66,8 +67,8 @@ internal static class ForwardedImport
         {
             if (line.Words.IndexOf("except") is > 0 and var i && ImportNetworks.TryNormalize(line[i + 1]) is { } network)
             {
-                when =
-                    Formula.And(when, Formula.Not(Formula.AclTest.Create("", [new AclLine("src", false, [network])], line.Consume(i, 2))));
+                when = Formula.And(
+                    when, Formula.Not(Formula.AclTest.Create("", [new AclLine("src", false, [network])], line.Consume(i, 2))));
             }
         }
 

@@ -35,8 +35,9 @@ internal sealed class LocalSockets
 
     /// <summary>Returns the loopback address that replaces the socket at both ends; null if the file has only one end.</summary>
     public string? GetLoopbackAddress(string address) =>
-        ParseSocketName(address) is { } name
-        && _pairedSockets.IndexOf(name) is >= 0 and var index ? $"127.0.0.1:{FirstPort + index}" : null;
+        ParseSocketName(address) is { } name && _pairedSockets.IndexOf(name) is >= 0 and var index
+            ? $"127.0.0.1:{FirstPort + index}"
+            : null;
 
     /// <summary>Returns the imported address of a server's socket; null if it is not a socket or cannot be reached.</summary>
     public string? GetServerAddress(string address) =>

@@ -122,8 +122,8 @@ internal sealed unsafe class RequestAuthentication(Session session)
         var address = session.Endpoints.Source.AddressBytes;
         var client = (ushort)StableHash.Compute(address[..Math.Min(address.Length, 8)]);
         var check = new PasswordCheck(
-            action.Users, credentials.ToArray(), client, (done, user) =>
-                Loop.PostUnlessStopped(_ => OnPasswordChecked(done, action, user)));
+            action.Users, credentials.ToArray(), client,
+            (done, user) => Loop.PostUnlessStopped(_ => OnPasswordChecked(done, action, user)));
         if (!PasswordVerifier.Shared.TryAdd(check))
             return false;
         (_check, Deadline) = (check, Loop.Now + CheckTimeoutMilliseconds);

@@ -65,8 +65,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
             }
 
             if (vips.BySlot[slot] is not { State.State: VipState.Master } machine || machine.Link != link
-                || !machine.HasAddress(claim.Address)
-                || claim.Mac == machine.Mac || now - machine.Since < MoveGrace)
+                || !machine.HasAddress(claim.Address) || claim.Mac == machine.Mac || now - machine.Since < MoveGrace)
             {
                 continue;
             }

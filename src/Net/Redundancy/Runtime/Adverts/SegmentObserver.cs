@@ -148,7 +148,8 @@ internal sealed class SegmentObserver
         else if (machine.ClaimedAt > machine.Since && now - machine.ClaimedAt < AddressConflictDetector.ClaimTimeout)
         {
             _sample.Add(
-                new SampleEntry(SampleEntryKind.ConflictingHost, machine.Vip.Name, FindPeerAddress(machine.Link, machine.Conflict.Mac),
+                new SampleEntry(
+                    SampleEntryKind.ConflictingHost, machine.Vip.Name, FindPeerAddress(machine.Link, machine.Conflict.Mac),
                     machine.Conflict.Mac));
         }
     }
