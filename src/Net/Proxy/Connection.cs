@@ -26,7 +26,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     private bool _hasSentCloseNotify;
     private nint _tls;          // 0 without TLS
     private TlsSocket* _tlsSocket;      // valid while _tls is not 0
-    private object? _tlsContext;   // must outlive the TLS session; a TlsPeer if this side is the TLS client
+    private object? _tlsContext;   // must outlive the TLS session; a TlsClientState if this side is the TLS client
     private Http2Stream? _stream;
     private Connection? _transport;   // the connection that carries the stream
 

@@ -9,9 +9,9 @@ namespace HaActors.Actors.Vip.Handover;
 /// The planned move of a VIP, as one pure function of state and event. Every preparation ends in <see cref="AllowTakeover"/>. The new owner
 /// may preempt only an owner that has replied. Connections break only if one of the two systems cannot keep them.
 /// <code>
-/// new owner:  TakeRequested -> SendRequest | OwnerReplied -> Redirect | Routed -> Proceed | BecameMaster -> BroadcastTaken
-/// owner:      HandoverRequested -> Keep | Kept -> SendReply | LeftMaster -> Count
-///             Counted(0) or DrainTimedOut -> StopKeeping, BroadcastKeepingEnded
+/// new owner:  TakeRequested -> SendRequest | OwnerReplied -> Redirect | Routed -> AllowTakeover | BecameMaster -> BroadcastNewOwner
+/// owner:      HandoverRequested -> KeepConnections | Kept -> SendReply | LeftMaster -> CountConnections
+///             Counted(0) or DrainTimedOut -> StopKeepingConnections, BroadcastKeepingEnded
 /// both:       PreviousOwnerDone -> Redirect to the next, or StopRedirect
 /// </code>
 /// </summary>

@@ -174,7 +174,7 @@ public sealed class HandoverActorTests : ActorTest
         var self = Akka.Cluster.Cluster.Get(System).SelfAddress;
         handover.Tell(CreateSnapshot(1, Plan.None).With("h1", node => node with { Address = self }));
 
-        // This node is both sender and receiver of the offer. Preparing the move would result in MayTake.
+        // This node is both sender and receiver of the offer. Preparing the move would result in TakeoverPrepared.
         handover.Tell(new HandoverMessages.OfferVips([new HandoverMessages.Offer("v1", ["h1"])]));
 
         Assert.IsType<HandoverMessages.OffersCompleted>(Expect<INodeMessage>());
