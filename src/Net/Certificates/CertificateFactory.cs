@@ -38,7 +38,9 @@ public static class CertificateFactory
             .Select(name => name.ToLowerInvariant()),
     ];
 
-    /// <summary>A self-signed certificate that lets a frontend listen before one is issued. Its expiry is not monitored.</summary>
+    /// <summary>
+    /// Creates a self-signed certificate that lets a frontend listen before the CA has issued the real one. Its expiry is not monitored.
+    /// </summary>
     public static TlsCertificate CreatePlaceholder(AcmeSettings acme)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -4,8 +4,8 @@ using HaActors.Net.Model.Tls;
 namespace HaActors.Net.Certificates;
 
 /// <summary>
-/// The certificates that have replaced configured ones without a reload: renewed files and those issued by ACME. One per data plane.
-/// Thread-safe.
+/// Holds the certificates that have replaced configured ones without a reload, because their files were renewed or an ACME CA issued them.
+/// Each data plane has one instance. Thread-safe.
 /// </summary>
 public sealed class LiveCertificates
 {
@@ -17,7 +17,9 @@ public sealed class LiveCertificates
     /// <summary>Raised on the caller's thread after certificates were replaced.</summary>
     public event Action? Changed;
 
-    /// <summary>Null unless a CA may be validating a name. The event loops read it.</summary>
+    /// <summary>
+    /// The responses to open ACME challenges, which the event loops read. Null while no CA is expected to validate a name.
+    /// </summary>
     public ChallengeResponses? Challenges
     {
         get => _challenges;
@@ -69,6 +71,6 @@ public sealed class LiveCertificates
 
 /// <summary>The progress of a certificate that is obtained by ACME.</summary>
 /// <param name="State">pending, ordering, valid or failing.</param>
-/// <param name="Next">The time of the next order; null if there is no certificate and nothing delays the order.</param>
+/// <param name="Next">The time of the next order; null if the first certificate can be ordered immediately.</param>
 /// <param name="Error">Why the last order failed or the next cannot start; otherwise empty.</param>
 public sealed record RenewalStatus(string State, DateTimeOffset? Next, string Error, int Failures);

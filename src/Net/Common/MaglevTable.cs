@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Common;
 
 /// <summary>
-/// A lookup table that distributes hashes among servers by weight. Nearly every hash keeps its server when one is added or removed
+/// A lookup table that distributes hashes among servers by weight. Nearly every hash keeps its server when a server is added or removed
 /// (Eisenbud et al., "Maglev", NSDI 2016, section 3.4). The table depends only on names and weights, not on server order, addresses or the
 /// node. Immutable and shared by all event loops.
 /// </summary>

@@ -9,7 +9,7 @@ internal static class ProbeText
     private const int MaxQuotedLength = 60;
     private const string Stars = "***";
 
-    /// <summary>A shorter secret could match inside unrelated words.</summary>
+    /// <summary>Shorter secrets are not redacted, because they could match inside unrelated words.</summary>
     private const int MinSecretLength = 4;
 
     /// <summary>Replaces secrets with asterisks, including a secret that is cut off at the end of the line.</summary>

@@ -72,8 +72,8 @@ internal sealed class TimerWheel(long nowMilliseconds, int slots = 512)
         var first = Math.Max(_tick + 1, now - _slots.Length + 1);
         for (var tick = first; tick <= now; tick++)
         {
-            // Advance one tick at a time, so a timer set by a callback goes to a different slot. Cancelled timers leave the list, so the
-            // loop terminates.
+            // Advance one tick at a time, so that a timer set by a callback goes to a slot other than the one being processed. Cancelled
+            // timers leave the slot's list, so the loop over that list terminates.
             _tick = tick;
             while (_slots[tick % _slots.Length] is { } timer)
             {

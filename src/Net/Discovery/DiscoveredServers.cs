@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Discovery;
 
-/// <summary>The servers that one node has found for one backend. Nodes exchange and store it; its properties are JSON keys.</summary>
+/// <summary>
+/// The servers that one node has found for one backend. Nodes exchange and store this record, and its properties are JSON keys.
+/// </summary>
 /// <param name="Servers">In the text form of <see cref="ServerEntry"/>.</param>
 /// <param name="UpdatedUnixMs">The time of the last successful lookup; 0 if there was none.</param>
 /// <param name="Stamp">When the node last published the list, in Unix milliseconds. It increases with each change.</param>

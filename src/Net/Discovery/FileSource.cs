@@ -3,15 +3,16 @@ using System.Text;
 namespace HaActors.Net.Discovery;
 
 /// <summary>
-/// Reads a server file, or the *.servers files of a folder. It is polled, because inotify misses changes on network file systems and
-/// behind replaced symbolic links.
+/// Reads a server file, or the *.servers files of a folder. The path is polled, because inotify misses changes on network file systems and
+/// does not notice when a symbolic link is replaced.
 /// </summary>
 internal sealed class FileSource(string path) : ServerSource
 {
     private const int MaxBytes = 4 << 20;
     private const int MaxRereads = 3;
 
-    // A file that is rewritten in place is briefly empty, which must not empty the backend.
+    // The time allowed for a file to settle. A file that is rewritten in place is briefly empty, and that must not remove the backend's
+    // servers.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(30);
 
     // Skips hidden files. An unreadable folder must fail rather than appear empty.

@@ -3,10 +3,10 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Discovery;
 
-/// <summary>The configuration's rules for servers, applied to those that appear at run time.</summary>
+/// <summary>Validates servers that are added or discovered at run time, using the same rules as for configured servers.</summary>
 public static class RuntimeServerValidator
 {
-    /// <summary>Returns why a backend cannot have a server, or null if it can.</summary>
+    /// <summary>Returns the reason why the server cannot be added to the backend, or null if it can be added.</summary>
     public static string? Validate(ServiceSettings settings, BackendSettings backend, ServerSettings server)
     {
         if (!server.Health.Track.IsEmpty || server.AddressPosition > 0)

@@ -6,7 +6,7 @@ namespace HaActors.Net.Discovery;
 /// <summary>Provides the servers of one backend. Run one lookup at a time.</summary>
 public abstract class ServerSource : IDisposable
 {
-    /// <summary>The limit for one source. A longer list is a failed lookup.</summary>
+    /// <summary>The maximum number of servers from one source. A lookup that returns more counts as failed.</summary>
     public const int MaxServers = 10_000;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
@@ -28,7 +28,8 @@ public abstract class ServerSource : IDisposable
         var cancel = timeout.Token;
         try
         {
-            // A read from a hung file system cannot be canceled. Starting another one would block another thread.
+            // Start a lookup only if the previous one has ended. A read from a hung file system cannot be canceled, so each new lookup
+            // would block another thread.
             if (_lookup is not { IsCompleted: false })
                 _lookup = Task.Run(() => ReadAsync(cancel));
             var result = await _lookup.WaitAsync(cancel).ConfigureAwait(false);
@@ -49,7 +50,7 @@ public abstract class ServerSource : IDisposable
 /// <summary>The outcome of one lookup.</summary>
 /// <param name="Servers">The complete list, which may be empty; null if the lookup failed.</param>
 /// <param name="Error">Why the lookup failed or an entry was skipped; otherwise empty.</param>
-/// <param name="TimeToLive">How long the list needs no further lookup.</param>
+/// <param name="TimeToLive">How long the list stays valid without another lookup.</param>
 public sealed record LookupResult(ImmutableArray<ServerEntry>? Servers, string Error = "", TimeSpan TimeToLive = default)
 {
     public static LookupResult Failed(string error) => new(null, error);

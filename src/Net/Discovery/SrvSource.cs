@@ -74,7 +74,8 @@ internal sealed class SrvSource(SrvDiscovery settings) : ServerSource
         }
         catch (DnsResponseException e)
         {
-            // The library's own message contains the query ID, so every failure would be logged as a new one.
+            // Use a fixed message. The DNS library's message contains the query ID, so a repeated failure would be logged as a new error
+            // every time.
             throw new IOException($"no valid response over TCP from {string.Join(", ", _client.NameServers)}", e);
         }
 

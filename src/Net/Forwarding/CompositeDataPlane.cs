@@ -11,7 +11,8 @@ using HaActors.Net.Proxy.Tracing;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// A node's data plane: the kernel forwards frontends of mode kernel, and the proxy serves all others. Both receive every pool.
+/// A node's data plane: the kernel forwards frontends of mode kernel, and the proxy serves all others. Every server pool is passed to both
+/// the kernel forwarder and the proxy.
 /// </summary>
 /// <param name="proxy">Disposed together with this object, as is the kernel forwarder.</param>
 public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel) : IDataPlane

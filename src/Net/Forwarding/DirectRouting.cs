@@ -40,7 +40,9 @@ internal sealed class DirectRouting(Nft nft)
 
     public bool Uses(string backend) => _open.Values.Any(frontend => frontend.Backend == backend);
 
-    /// <summary>Builds the scripts for the current state. They keep the servers and binds of connections that may still be open.</summary>
+    /// <summary>
+    /// Builds the scripts for the current state. The scripts still include the servers and binds of connections that may still be open.
+    /// </summary>
     /// <exception cref="LinuxException">The routes cannot be read.</exception>
     public ImmutableArray<DirectScript> Prepare(IReadOnlyDictionary<string, ServerPool> pools)
     {
@@ -68,7 +70,7 @@ internal sealed class DirectRouting(Nft nft)
             servers.RemoveAll(server => Excluded.Contains((backend, server)));
     }
 
-    /// <summary>Call when the scripts have been loaded, or with none when the tables have been removed.</summary>
+    /// <summary>Call after the scripts have been loaded. After the tables have been removed, call with an empty array.</summary>
     public void OnLoaded(ImmutableArray<DirectScript> scripts)
     {
         Active = scripts;
@@ -112,8 +114,8 @@ internal sealed class DirectRouting(Nft nft)
     }
 
     /// <summary>
-    /// Forgets the matching flows, so their next packets go to another server, which resets TCP connections. A server that the hash selects
-    /// is skipped, because it would get most of its flows back.
+    /// Forgets the matching flows, so their next packets go to another server, which resets TCP connections. Flows are kept if their server
+    /// is still a candidate of the hash, because the hash would send most of them to the same server again.
     /// </summary>
     /// <returns>The number of flows that were open.</returns>
     /// <exception cref="LinuxException">A set cannot be read.</exception>
@@ -148,7 +150,8 @@ internal sealed class DirectRouting(Nft nft)
         return count;
     }
 
-    // Validation checks neither routes nor the servers that are found at run time.
+    // Finds the servers that direct routing cannot reach. Configuration validation misses them, because it sees neither routes nor servers
+    // discovered at run time.
     private ImmutableArray<(string Backend, PoolServer Server)> FindExcluded(IReadOnlyDictionary<string, ServerPool> pools)
     {
         if (_open.Count == 0)

@@ -15,7 +15,8 @@ namespace HaActors.Net.Forwarding;
 /// </summary>
 internal sealed class DirectScript
 {
-    // The size of each set. Further flows are not remembered, so the hash selects their server.
+    // The capacity of each flow set. When a set is full, new flows are not recorded, and the hash selects the server for each of their
+    // packets.
     private const int MaxFlows = 65_536;
 
     // The timeouts of IPVS for SYN_RECV, ESTABLISHED, FIN_WAIT and UDP (net/netfilter/ipvs/ip_vs_proto_tcp.c, ip_vs_proto_udp.c).
@@ -74,7 +75,7 @@ internal sealed class DirectScript
     /// <summary>True if the table has nothing to forward or refuse.</summary>
     public bool IsEmpty { get; }
 
-    /// <summary>Every target with each bind whose packets may go to it.</summary>
+    /// <summary>All pairs of a target and a bind whose packets may be sent to that target.</summary>
     public ImmutableArray<(DirectTarget Target, ForwardMatch Match)> Routes { get; }
 
     public ImmutableArray<DirectTarget> Targets { get; }
@@ -113,7 +114,7 @@ internal sealed class DirectScript
         AddFlowSet(target.ClosingSet);
         // dup decrements the TTL without checking it, and a server that lacks the address may route the packet back.
         AddChain($"send{number}", $"{HopLimit} > 1 dup to {target.Address}", "drop");
-        // An update of a full set ends its rule, so each is a rule of its own.
+        // Each set update has its own rule, because nftables skips the rest of a rule when an update finds the set full.
         AddChain(
             $"closing{number}",
             Forget(target.OpenSet),
@@ -126,7 +127,10 @@ internal sealed class DirectScript
             $"goto send{number}");
     }
 
-    /// <summary>These rules come first, so a connection keeps its server even if another frontend has taken over the bind.</summary>
+    /// <summary>
+    /// Writes the rules for known connections. They come first, so a connection keeps its server even if another frontend has taken over
+    /// the bind.
+    /// </summary>
     private void WriteKnownConnections()
     {
         foreach (var (index, routes) in Routes.Where(route => route.Match.Protocol == "tcp").GroupBy(route => route.Match).Index())
@@ -147,8 +151,9 @@ internal sealed class DirectScript
 
     private void WriteService(string chain, Service service)
     {
-        // A connection with a socket belongs to the proxy, which served the frontend before a reload. A client on this machine has the bind
-        // address as its source. The server has the same address, so its replies would never arrive.
+        // Two kinds of packet are not forwarded. A connection with a local socket belongs to the proxy, which served the frontend before a
+        // reload. A client on this machine has the bind address as its source. The server also has that address, so its replies would never
+        // reach the client.
         AddChain(chain, "tcp flags & (fin | syn | rst | ack) != syn socket wildcard 0 accept", "iif lo goto refuse");
         foreach (var server in service.Servers)
             WriteServer(chain, server);
@@ -195,8 +200,8 @@ internal sealed class DirectScript
     }
 
     /// <summary>
-    /// Routers send "packet too big" to the source of a server's reply, which is the bind address. Every server gets a copy, and those
-    /// without the connection ignore it.
+    /// Writes the rules for ICMP errors. Routers send "packet too big" to the source of a server's reply, which is the bind address. Every
+    /// server gets a copy of the error, and servers that do not have the connection ignore it.
     /// </summary>
     private void WriteErrors()
     {
@@ -228,7 +233,7 @@ internal sealed class DirectScript
 
     private void AddRule(string chain, string rule) => _text.Append($"add rule {_table} {chain} {rule}\n");
 
-    /// <summary>The part of an open frontend in this family.</summary>
+    /// <summary>The binds and servers of an open frontend that belong to this script's address family.</summary>
     private sealed record Service(ForwardMatch[] Matches, Server[] Servers, bool IsBySource);
 
     /// <param name="IsHashed">False for a server that is drained or on standby.</param>

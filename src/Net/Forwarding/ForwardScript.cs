@@ -28,7 +28,7 @@ internal sealed class ForwardScript
     private readonly List<(string Backend, string Server)> _servers = [];
 
     /// <param name="flags">The table flags; see <see cref="Nft.Flags"/>.</param>
-    /// <param name="pools">The pools of the frontends' backends. A backend without one has no usable server.</param>
+    /// <param name="pools">The pools of the frontends' backends. A backend without a pool has no usable server.</param>
     public ForwardScript(string flags, ImmutableArray<FrontendSettings> frontends, IReadOnlyDictionary<string, ServerPool> pools)
     {
         Frontends = [.. frontends.Select(frontend => frontend.Name)];
@@ -112,7 +112,7 @@ internal sealed class ForwardScript
         {
             if (PoolOf(frontend) is not { } pool || !ReachableServers(pool).Any(server => IsV4(server.Endpoint) == match.IsV4))
                 continue;
-            // An untracked connection may belong to the proxy, which served the frontend before a reload.
+            // A connection that conntrack does not know may belong to the proxy, which served the frontend before a reload.
             var isStateless = IsStateless(pool);
             if (isStateless && match.Protocol == "tcp")
                 AddRule("binds", $"{match.BeforeNat} {Flags} != syn socket wildcard 0 accept");
@@ -124,7 +124,8 @@ internal sealed class ForwardScript
                 AddRule("given", rule);
         }
 
-        // Before the NAT chains of Docker and others (-100): at equal priority, the chain that was loaded last would get a shared port.
+        // Run before the NAT chains of Docker and other programs (priority -100). At equal priority, the chain that was loaded last would
+        // get the connections to a port that both use.
         AddBaseChain("in", "type nat hook prerouting priority -101");
         AddRule("in", "fib daddr type local jump binds");
         // Traffic from this host to its own addresses.
@@ -159,8 +160,8 @@ internal sealed class ForwardScript
     }
 
     /// <summary>
-    /// Translates replies of connections taken over from another node, where a reply may be the first packet that this node sees. Its
-    /// source must be the address that the client connected to, which is known only if there is a single bind.
+    /// Translates replies of connections taken over from another node, where a reply may be the first packet that this node sees. The
+    /// reply's source must become the address that the client connected to, which is known only if the frontend has a single bind.
     /// </summary>
     private void WriteReplyRule(ServerPool pool, IPEndPoint server)
     {
@@ -178,7 +179,8 @@ internal sealed class ForwardScript
     }
 
     /// <summary>
-    /// Rejects new connections that were not translated because they have no server. Another local program may be listening on the port.
+    /// Rejects new connections that were not translated because they have no server. Without these rules, they could reach another local
+    /// program that listens on the port.
     /// </summary>
     private void WriteRejectRules()
     {
@@ -205,12 +207,15 @@ internal sealed class ForwardScript
     private string ChainOf(ServerPool pool, bool isV4) => $"b{_pools.IndexOf(pool)}_{(isV4 ? 4 : 6)}";
 
     /// <summary>
-    /// True if connections can continue through any node, because the server is chosen by source hash and sees the client's address.
-    /// Otherwise an untracked connection is useless, as its server would not recognize it either.
+    /// True if connections can continue through any node, because the server is chosen by source hash and sees the client's address. If
+    /// either condition fails, forwarding a connection that conntrack does not know is useless, because the server would not recognize it.
     /// </summary>
     public static bool IsStateless(ServerPool? pool) => pool is { Balance: BalanceAlgorithm.Source, Balancing.SourceClient: true };
 
-    /// <summary>The servers that can get new connections: first those of the algorithm, then those with sticky clients.</summary>
+    /// <summary>
+    /// The servers that can get new connections: first those that the balancing algorithm selects from, then those that only sticky clients
+    /// reach.
+    /// </summary>
     private static IEnumerable<PoolServer> ReachableServers(ServerPool pool) =>
         pool.Servers.Concat(pool.BoundOnly.Where(server => StickySet.Of(pool, server) is not null));
 

@@ -36,7 +36,7 @@ internal sealed class ForwardedConnectionTotals
         }
     }
 
-    /// <summary>Accumulates the current counts, because the table's counters restart at zero.</summary>
+    /// <summary>Adds the current counter values to the totals, because the counters of the new table start at zero.</summary>
     public void OnTableReplaced()
     {
         foreach (var (key, count) in _current)

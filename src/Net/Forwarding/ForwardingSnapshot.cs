@@ -8,8 +8,8 @@ namespace HaActors.Net.Forwarding;
 /// A snapshot of the connections that the kernel forwards. For UDP only totals are known, because a flow has no defined end.
 /// </summary>
 /// <param name="Sessions">
-/// The open TCP connections. Those to an address that another host has taken over are excluded: the kernel sees no more of their packets
-/// and keeps them for days.
+/// The open TCP connections. Connections to an address that another host has taken over are excluded, because the kernel sees no more of
+/// their packets and keeps their conntrack entries for days.
 /// </param>
 internal sealed record ForwardingSnapshot(
     long Sessions, ImmutableArray<FrontendCounters> Frontends, ImmutableDictionary<(string Backend, string Server), ServerCounters> Servers)

@@ -33,7 +33,7 @@ internal sealed class ForwardingState
 
     public IReadOnlyDictionary<string, ServerPool> Pools => _pools;
 
-    /// <summary>Every server that the backends of the frontends have had.</summary>
+    /// <summary>Every server that is, or has been, in a backend of these frontends.</summary>
     public IReadOnlyCollection<(string Backend, string Server)> Servers => _lastEndpoints.Keys;
 
     /// <summary>The endpoints of the servers that still serve their existing clients.</summary>
@@ -81,7 +81,9 @@ internal sealed class ForwardingState
     public bool IsStateless(string backend, string server) =>
         _pools.GetValueOrDefault(backend) is { } pool && ForwardScript.IsStateless(pool) && pool.Servers.Any(each => each.Name == server);
 
-    /// <summary>Finds a connection's frontend, or null, and its server's name, which is empty if unknown.</summary>
+    /// <summary>
+    /// Finds the frontend and server name of a connection. The frontend is null and the name is empty if they are unknown.
+    /// </summary>
     public (FrontendSettings? Frontend, string Server) Find(in TrackedConnection connection)
     {
         var any = WireAddress.From(connection.Destination.IsV4 ? IPAddress.Any : IPAddress.IPv6Any);

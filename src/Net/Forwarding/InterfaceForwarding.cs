@@ -6,9 +6,9 @@ using HaActors.Net.Link.Nftables;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// Enables IPv4 forwarding per interface and does not change <c>net.ipv4.ip_forward</c>. If Docker, libvirt or the operator enables that
-/// setting later, forwarding must stay on after this process exits. The changed interfaces are recorded as chain names in an empty table,
-/// so that the next run can revert them after a crash. Not thread-safe.
+/// Enables IPv4 forwarding per interface and does not change <c>net.ipv4.ip_forward</c>. If Docker, libvirt or the operator enables
+/// ip_forward later, forwarding must stay on after this process exits. The changed interfaces are recorded as chain names in an empty
+/// table, so that the next run can revert them after a crash. Not thread-safe.
 /// </summary>
 internal sealed partial class InterfaceForwarding(Nft nft)
 {
@@ -40,7 +40,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     public void Refresh() => _ = Update(onlyNew: true);
 
     /// <summary>Leaves forwarding on from now on, because traffic of other programs depends on it.</summary>
-    /// <returns>True if it would have been turned off otherwise.</returns>
+    /// <returns>True if forwarding would have been turned off without this call.</returns>
     public bool LeaveEnabled()
     {
         var wasOurs = _changed.Count > 0;
@@ -50,7 +50,9 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         return wasOurs;
     }
 
-    /// <summary>Reverts what this or a crashed run has enabled, unless forwarding has been turned on globally since.</summary>
+    /// <summary>
+    /// Turns forwarding off where this run or a crashed earlier run enabled it, unless it has since been turned on globally.
+    /// </summary>
     public void Restore()
     {
         _ = nft.TryRun($"delete table inet {ObsoleteTable}\n", out _);
@@ -65,7 +67,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         }
         catch (IOException)
         {
-            // No descriptor is free. The record stays for the next run.
+            // No file descriptor is free. The table that lists the changed interfaces remains, so the next run can revert them.
         }
     }
 

@@ -131,7 +131,8 @@ public sealed partial class KernelForwarding : IDisposable
     public void ReplacePool(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
 
     /// <summary>
-    /// Ends the matching connections; clients notice when they next send. Connections that need no state on a node continue.
+    /// Ends the matching connections; clients notice when they next send. Connections that can be forwarded without conntrack state are not
+    /// interrupted.
     /// </summary>
     /// <returns>The number of connections ended.</returns>
     public int KillConnections(SessionFilter filter)
@@ -174,7 +175,7 @@ public sealed partial class KernelForwarding : IDisposable
                 work();
             if (_script is not null && Environment.TickCount64 >= _nextMaintenance)
                 RunMaintenance();
-            // Server changes arrive in bursts, and one new table covers all that are queued.
+            // Server changes arrive in bursts, so the table is rebuilt only once, after all queued changes have been processed.
             if (!_isStale || _script is null || _work.Count > 0 || Apply() is not { } error)
                 continue;
             _isStale = true;
@@ -218,7 +219,9 @@ public sealed partial class KernelForwarding : IDisposable
         return !isQueued ? "this node is stopping" : done.Task.Wait(WorkerTimeout) ? done.Task.Result : "the kernel did not respond";
     }
 
-    /// <summary>Opens a frontend for either NAT or direct routing, and closes it for the other.</summary>
+    /// <summary>
+    /// Opens a frontend in the forwarding method that it uses (NAT or direct routing), and closes it in the other method.
+    /// </summary>
     /// <returns>An action that undoes the opening.</returns>
     private Action SetOpen(FrontendSettings frontend)
     {
@@ -234,7 +237,7 @@ public sealed partial class KernelForwarding : IDisposable
     }
 
     /// <summary>Loads the current state into the kernel.</summary>
-    /// <returns>Null on success. Otherwise the error, and the previous table remains.</returns>
+    /// <returns>Null on success. On failure, returns the error and leaves the previous table in place.</returns>
     private string? Apply()
     {
         _isStale = false;
@@ -296,7 +299,8 @@ public sealed partial class KernelForwarding : IDisposable
     }
 
     /// <summary>
-    /// Returns why IPv6 cannot be forwarded, or null. Enabling it can make a host lose its routes, so that is left to the operator.
+    /// Returns why IPv6 cannot be forwarded, or null. Enabling IPv6 forwarding can make a host lose its routes, so that is left to the
+    /// operator.
     /// </summary>
     private static string? CheckIPv6Forwarding() => SystemSettings.Exists(ForwardingOfV6) && SystemSettings.Read(ForwardingOfV6) != 0
         ? null

@@ -48,7 +48,8 @@ internal static class ServerSchedule
     }
 
     /// <summary>
-    /// Maps each hash slot to a server. All nodes get the same table, and adding or removing a server moves few slots of the others.
+    /// Maps each hash slot to a server. All nodes get the same table, and adding or removing a server reassigns few of the other servers'
+    /// slots.
     /// </summary>
     public static ImmutableArray<int> BuildHashTable(ImmutableArray<(string Name, int Weight)> servers)
     {

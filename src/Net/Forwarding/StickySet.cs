@@ -5,8 +5,8 @@ using HaActors.Net.Proxy;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>
-/// The nftables set of the client addresses that stick to one server. It is deleted when the server becomes unusable, so its clients get
-/// a new server and stay there.
+/// The nftables set of the client addresses that stick to one server. The set is deleted when the server becomes unusable, so its clients
+/// get a new server and stay there.
 /// </summary>
 internal sealed class StickySet
 {
@@ -27,7 +27,10 @@ internal sealed class StickySet
     /// <summary>Matches the packets of the server's clients.</summary>
     public string Match => $"{Client} @{_name}";
 
-    /// <summary>Adds the client or restarts its lifetime. Must be a rule of its own, because a full set ends the rule.</summary>
+    /// <summary>
+    /// Adds the client or restarts its lifetime. This statement needs its own rule, because nftables skips the rest of a rule if the set is
+    /// full.
+    /// </summary>
     public string Update => $"update @{_name} {{ {Client} timeout {(long)Math.Ceiling(_stick.Expire.TotalSeconds)}s }}";
 
     private string Client => _isV4 ? "ip saddr" : "ip6 saddr";

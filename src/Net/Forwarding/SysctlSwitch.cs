@@ -49,7 +49,7 @@ internal sealed class SysctlSwitch(Nft nft, string name, string table)
         }
     }
 
-    /// <summary>Turns the setting off if this run turned it on, or a previous run did and could not restore it.</summary>
+    /// <summary>Turns the setting off if this run turned it on, or if a previous run turned it on and could not restore it.</summary>
     public void Restore()
     {
         if (!_isOurs && !nft.HasTable("inet", table))

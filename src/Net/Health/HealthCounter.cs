@@ -56,9 +56,9 @@ public static class HealthStates
 /// A success leads to Up, except from Down or GoingUp, where it leads to GoingUp until there are rise consecutive successes. A success that
 /// asks for no new sessions leads to Draining instead of Up. A failure leads from Up to GoingDown, and from GoingDown or Draining to Down
 /// after fall consecutive failures (immediately if fall is 1). From Down or GoingUp it leads to Down. A server starts as unknown, and its
-/// first check decides either way. HAProxy starts it as up, one failure from down, which sends clients to a server that was never seen
-/// working. Starting as down would cost rise × inter at every node start. In Starting only fall consecutive timeouts lead to Down, because
-/// a host that has just started is busy and may itself cause the delay.
+/// first check marks it up or down. HAProxy starts it as up, one failure from down, which sends clients to a server that was never seen
+/// working. Starting as down would cost rise × inter at every node start. In Starting, a timeout leads to Down only after it has occurred
+/// fall times in a row, because a host that has just started is busy and may itself cause the delay.
 /// </remarks>
 /// <param name="State">Outcome of the checks so far.</param>
 /// <param name="Consecutive">
@@ -117,8 +117,8 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     };
 
     /// <summary>
-    /// The state after errors in live traffic. They are ignored before the first check, while the server is down or draining, and if its
-    /// state is forced.
+    /// The state after errors in live traffic. Such errors are ignored before the first check, while the server is down or draining, and if
+    /// its state is forced.
     /// </summary>
     public HealthCounter AfterTrafficError(TrafficErrorAction effect, CheckSettings check) => (State, effect) switch
     {

@@ -3,12 +3,12 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health;
 
-/// <summary>One kind of check against one server. Safe to run again as soon as the last run ended.</summary>
+/// <summary>Probes one server with one type of check. It can be run again as soon as the previous run has ended.</summary>
 public interface IProbe
 {
     /// <summary>
-    /// Runs the probe once. Never throws: a timeout or cancellation is returned as a result. Completes within the check's timeout, or for a
-    /// program within its additional kill timeouts.
+    /// Runs the probe once. Never throws: a timeout or cancellation is returned as a result. Completes within the check's timeout. A
+    /// program probe may take longer, by the time allowed for killing the program.
     /// </summary>
     Task<ProbeResult> RunAsync(CancellationToken cancel);
 }

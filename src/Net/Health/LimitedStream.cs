@@ -44,7 +44,7 @@ internal sealed class LimitedStream(Socket socket) : Stream
     {
     }
 
-    // A probe never blocks a thread.
+    // Synchronous reads are not supported, because a probe must never block a thread.
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();

@@ -21,7 +21,7 @@ internal sealed class ProbeProgress
 {
     public ProbeLayer Layer { get; set; } = ProbeLayer.Connection;
 
-    /// <summary>A warning for the operator even if the probe succeeds; empty for none.</summary>
+    /// <summary>A warning that is shown to the operator even if the probe succeeds; empty for none.</summary>
     public string Warning { get; set; } = "";
 }
 
@@ -65,7 +65,7 @@ internal sealed class ProbeConnection : IDisposable
         }
         catch (IOException error) when (error.InnerException is ProbeFailure failure)
         {
-            // SslStream wraps what the stream beneath it throws.
+            // SslStream wraps exceptions from the underlying stream, so rethrow the original one.
             throw failure;
         }
     }

@@ -1,8 +1,8 @@
 namespace HaActors.Net.Health;
 
 /// <summary>
-/// Ends a probe with a failure. Only <see cref="Probe"/> catches it and converts it to a result. It is an exception because any read can
-/// decide the result.
+/// Ends a probe with a failure. Only <see cref="Probe"/> catches it and converts it to a result. An exception is used because any read,
+/// however deeply nested, can fail the probe.
 /// </summary>
 internal sealed class ProbeFailure(ProbeCode code, string detail) : Exception(detail)
 {

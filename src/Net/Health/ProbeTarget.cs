@@ -41,7 +41,8 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
         }, cancel);
 
     /// <summary>
-    /// Like <see cref="ConnectAsync(CancellationToken)"/>, with a socket created by the caller. Its protocol may ignore the port.
+    /// Like <see cref="ConnectAsync(CancellationToken)"/>, with a socket created by the caller. The socket's protocol may ignore the port,
+    /// as ICMP does.
     /// </summary>
     public async Task<Socket> ConnectAsync(Func<IPAddress, Socket> createSocket, CancellationToken cancel)
     {

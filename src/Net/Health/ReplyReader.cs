@@ -72,7 +72,7 @@ internal sealed class ReplyReader(ProbeConnection connection)
         return _bytes[(_start - count).._start];
     }
 
-    /// <summary>Sends a line. It never appears in a message, because it may contain a password.</summary>
+    /// <summary>Sends a line. The line is never quoted in an error message, because it may contain a password.</summary>
     public ValueTask SendLineAsync(string line, CancellationToken cancel) =>
         connection.SendAsync(Encoding.UTF8.GetBytes(line + "\r\n"), cancel);
 

@@ -45,7 +45,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         }
         catch (Exception error)
         {
-            // The timeout itself may have broken the connection.
+            // If the timeout has expired, report a timeout, because the cancellation itself may have caused the connection error.
             return timeout.IsCancellationRequested ? TimedOut(progress.Layer) : Failed(progress.Layer, error);
         }
     }

@@ -63,7 +63,7 @@ internal sealed class TlsClient
 
     private X509ChainPolicy CreateChainPolicy()
     {
-        // Nothing is fetched from the network in the middle of a probe.
+        // Revocation is not checked, so that validating the certificate needs no network access during a probe.
         var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
         if (_tls.Verify && _caCertificates.Value is { } caCertificates)
         {

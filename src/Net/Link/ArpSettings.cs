@@ -50,7 +50,9 @@ public sealed class ArpSettings
         }
     }
 
-    /// <summary>The state to monitor for drift. It counts as intact once the settings have no users.</summary>
+    /// <summary>
+    /// The state to monitor for drift. It is always reported as intact after the last lease on the settings has been released.
+    /// </summary>
     internal KernelState StateOf(string interfaceName) => new(
         $"arp_ignore and arp_announce of {interfaceName}",
         () =>
@@ -111,7 +113,7 @@ public sealed class ArpSettings
     private static (string Namespace, string Interface) KeyOf(string interfaceName) =>
         (new FileInfo("/proc/thread-self/ns/net").LinkTarget ?? "", interfaceName);
 
-    /// <summary>One user's hold on the settings of an interface.</summary>
+    /// <summary>A lease that keeps an interface's ARP settings in effect until it is disposed.</summary>
     internal sealed class Lease(
         ArpSettings owner, (string Namespace, string Interface) key, ImmutableArray<(string Name, int Value)> original) : IDisposable
     {

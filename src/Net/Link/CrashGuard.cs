@@ -11,16 +11,16 @@ namespace HaActors.Net.Link;
 
 /// <summary>
 /// A small child process (a shell, about 1 MB) that removes the virtual addresses within milliseconds if this process crashes. Address
-/// expiry alone would leave two owners for up to 1.25 s. The child detects the crash by end of input, so a stopped process (SIGSTOP) still
-/// relies on expiry. Not thread-safe.
+/// expiry alone would leave two owners for up to 1.25 s. The child detects the crash by end of input, so if this process is only stopped
+/// (SIGSTOP), the addresses are removed by expiry. Not thread-safe.
 /// </summary>
 public sealed class CrashGuard : IDisposable
 {
     // Each input line is a number and the item to undo, or only a number to clear that item. Items are ADDRESS/LENGTH@INTERFACE,
     // link:NUMBER, nft:TABLE (netdev family), inet:TABLE, arp:TABLE, or sys:PATH=VALUE below /proc/sys. Links are deleted after addresses,
-    // because that is slow. "done" is a normal exit; end of input is a crash. A shell reads byte by byte, so only changes are sent. If
-    // permitted, the child has real-time priority until the addresses are removed, because the successor may already be announcing them.
-    // The successor also needs the CPU if both are guests on one host.
+    // because deleting a link is slow. "done" is a normal exit; end of input is a crash. A shell reads byte by byte, so only changes are
+    // sent. If permitted, the child has real-time priority until the addresses are removed, because the new Master may already be
+    // announcing them. The child then drops that priority, because the new Master also needs the CPU if both nodes are guests on one host.
     private const string Script = """
         exec >/dev/null 2>&1
         trap '' HUP INT QUIT TERM
@@ -115,8 +115,8 @@ public sealed class CrashGuard : IDisposable
 
     /// <summary>
     /// Replaces the cleanup list. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
-    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". The last is skipped if another program has
-    /// turned ip_forward on.
+    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". A "forwarding" item is skipped if another program
+    /// has turned ip_forward on.
     /// </summary>
     public void SetCleanupItems(IEnumerable<string> items)
     {
@@ -164,7 +164,7 @@ public sealed class CrashGuard : IDisposable
         }
         catch (SocketException)
         {
-            // Another process killed the child. The addresses still expire.
+            // Another process killed the child. After a crash, the addresses would still be removed when their lifetime expires.
         }
     }
 

@@ -5,8 +5,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Implements <see cref="IHeartbeatSocket"/> with sockets that receive no other frames. The redundancy thread reads them when it wakes to
-/// send its own heartbeat. Waking for every heartbeat of every node would cost more than all other work.
+/// Implements <see cref="IHeartbeatSocket"/> with sockets that receive only heartbeats and probe replies. The redundancy thread reads them
+/// when it wakes to send its own heartbeat. Waking for every heartbeat of every node would cost more than all other work.
 /// </summary>
 internal sealed class HeartbeatSocket : IHeartbeatSocket
 {

@@ -30,7 +30,7 @@ public interface IAddressTable
 
     /// <summary>
     /// Makes the node's own IPv6 addresses usable if duplicate address detection is pending, or has failed because another node held them
-    /// until now. They get no lifetime. Other addresses, and missing ones, are not changed.
+    /// until now. These addresses are permanent. Other addresses, and missing ones, are not changed.
     /// </summary>
     /// <returns>0, or the errno of the first failure.</returns>
     int SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses);

@@ -12,8 +12,8 @@ public interface IHeartbeatSocket : IDisposable
     int ReceiveHeartbeat(Span<byte> frame, out long age);
 
     /// <summary>
-    /// Reads an ARP reply or a neighbour discovery message with any target. They stay queued until they are read.
-    /// Otherwise like <see cref="ReceiveHeartbeat"/>.
+    /// Reads an ARP reply or a neighbour discovery message with any target. Such frames stay queued until they are read. Parameters and
+    /// result are as for <see cref="ReceiveHeartbeat"/>.
     /// </summary>
     int ReceiveProbeReply(Span<byte> frame, out long age);
 }

@@ -1,7 +1,7 @@
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Reports kernel state that this process has set and another program has changed. One instance per process; thread-safe.
+/// Reports when another program has changed kernel state that this process had set. One instance per process; thread-safe.
 /// </summary>
 public sealed class KernelDriftEvents
 {

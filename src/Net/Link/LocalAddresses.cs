@@ -18,7 +18,8 @@ internal static class LocalAddresses
         NetlinkDump.Read(socket, buffer, end, NetlinkMessage.NewAddress, "RTM_GETADDR", body =>
         {
             var attributes = body[NetlinkMessage.AddressSize..];
-            // IPv6 has only IFA_ADDRESS. For IPv4 that attribute may be the peer's address.
+            // IPv6 addresses are in IFA_ADDRESS. For IPv4, prefer IFA_LOCAL, because IFA_ADDRESS may hold the peer of a point-to-point
+            // link.
             var address = NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaLocal) is { IsEmpty: false } local
                 ? local
                 : NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaAddress);

@@ -154,7 +154,7 @@ public sealed class PcapLinkPort : ILinkPort
             received(frame);
     }
 
-    /// <summary>Joins the group, so that NICs and snooping switches pass its frames without promiscuous mode.</summary>
+    /// <summary>Joins the multicast group, so that NICs and snooping switches pass the group's frames without promiscuous mode.</summary>
     private static Socket JoinMulticastGroup(AddressFamily family, SocketOptionLevel level, object group)
     {
         var socket = new Socket(family, SocketType.Dgram, ProtocolType.Udp);

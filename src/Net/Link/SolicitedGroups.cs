@@ -5,9 +5,9 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Keeps a link in the solicited-node groups (RFC 4291 section 2.7.1) of IPv6 addresses that are added and removed. Otherwise the kernel
-/// announces that it leaves the group when an address is removed. On a link with a virtual MAC, that frame would point switches at this
-/// node just after the virtual router has moved.
+/// Keeps a link in the solicited-node groups (RFC 4291 section 2.7.1) of IPv6 addresses that are added and removed. Without this
+/// membership, the kernel announces that it leaves the group when an address is removed. On a link with a virtual MAC, that frame would
+/// make switches learn the virtual MAC on this node's port just after another node has become Master.
 /// </summary>
 internal sealed class SolicitedGroups : IDisposable
 {

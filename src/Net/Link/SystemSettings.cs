@@ -20,8 +20,8 @@ internal static class SystemSettings
         File.WriteAllText("/proc/sys/" + path, value.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>
-    /// Reverts a setting that this process changed. It stays if another program has changed it since, or if the machine's sysctl files now
-    /// ask for the current value.
+    /// Reverts a setting that this process changed. The setting is left unchanged if another program has changed it since, or if the
+    /// machine's sysctl files now ask for the current value.
     /// </summary>
     /// <param name="written">The value that this process wrote.</param>
     /// <param name="original">The value before that.</param>
@@ -34,7 +34,7 @@ internal static class SystemSettings
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The setting has gone with its interface, or is read-only in a container.
+            // The setting no longer exists because its interface was removed, or it is read-only in a container.
         }
     }
 

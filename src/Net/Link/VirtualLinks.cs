@@ -9,9 +9,10 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Link;
 
 /// <summary>
-/// Manages the macvlan links that carry virtual MACs, and the sysctls that stop a link and its parent from replying for each other. An
-/// alias marks a link as ours and records the parent's original settings for a later run. Other links are never touched. Links are created
-/// in the down state. Use from one thread in the namespace of the interfaces; each call may block for about 10 ms.
+/// Manages the macvlan links that carry virtual MACs, and the sysctls that stop a link and its parent interface from answering ARP for each
+/// other's addresses. An alias marks a link as ours and records the parent's original settings for a later run. Other links are never
+/// touched. Links are created in the down state. Use from one thread in the namespace of the interfaces; each call may block for about 10
+/// ms.
 /// </summary>
 internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
 {
@@ -117,8 +118,8 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
     /// <summary>
     /// Configures the link to reply for and announce only its own addresses, and to forward like its parent. It accepts packets from hosts
     /// routed through the parent (rp_filter 2 overrides a global strict setting, because the higher value applies). It generates no IPv6
-    /// addresses, because one derived from the virtual MAC would be the same on every node. It reports its multicast groups immediately
-    /// after coming up and not later, when the virtual MAC may have moved.
+    /// addresses, because one derived from the virtual MAC would be the same on every node. It reports its multicast groups only
+    /// immediately after coming up, because a later report could be sent after the virtual MAC has moved to another node.
     /// </summary>
     private static void Configure(string name, VipSettings vip)
     {

@@ -2,7 +2,7 @@ namespace HaActors.Net.Model;
 
 /// <summary>
 /// The administrative state of a server or frontend, set by an operator or a server's agent, independently of health (HAProxy's admin
-/// state). Later values take precedence.
+/// state). If two states apply, the one declared later in this enum takes precedence.
 /// </summary>
 public enum AdminState
 {

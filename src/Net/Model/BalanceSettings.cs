@@ -9,7 +9,7 @@ public sealed record BalanceSettings
     /// <summary>With <see cref="BackendSettings.PreferLocal"/>: uses servers on other nodes while the local servers are full.</summary>
     public bool Spill { get; init; }
 
-    /// <summary>The number of servers that <see cref="BalanceAlgorithm.Random"/> draws, 1-64.</summary>
+    /// <summary>The number of candidate servers that <see cref="BalanceAlgorithm.Random"/> picks at random, 1-64.</summary>
     public int RandomDraws { get; init; } = 2;
 
     /// <summary>
@@ -33,7 +33,8 @@ public sealed record BalanceSettings
     public bool TcpKeepAlive { get; init; }
 
     /// <summary>
-    /// A client that finishes sending before it has a server is treated as disconnected (HAProxy <c>option abortonclose</c>).
+    /// A client that closes its sending side before it is connected to a server is treated as disconnected (HAProxy
+    /// <c>option abortonclose</c>).
     /// </summary>
     public bool AbortOnClose { get; init; }
 

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Model;
 
-/// <summary>Digests of the part of the configuration that must be equal on all nodes. It contains no values.</summary>
+/// <summary>
+/// Digests of the part of the configuration that must be equal on all nodes. The fingerprint does not contain the configured values
+/// themselves.
+/// </summary>
 /// <param name="Hash">The hash of all keys and their digests.</param>
 /// <param name="Keys">In ordinal order of their paths.</param>
 public sealed record ConfigFingerprint(string Hash, ImmutableArray<KeyDigest> Keys);

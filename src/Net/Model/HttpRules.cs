@@ -83,7 +83,10 @@ public abstract record HttpCondition
     /// <summary>This node is draining or stopping (HAProxy <c>stopping</c>).</summary>
     public sealed record Stopping : HttpCondition;
 
-    /// <summary>True if a client in mode tcp has sent data or, more specifically, a TLS ClientHello within the inspect timeout.</summary>
+    /// <summary>
+    /// True if a client in mode tcp has sent data within the inspect timeout. If <c>IsClientHello</c> is set, the data must be a TLS
+    /// ClientHello.
+    /// </summary>
     public sealed record FirstBytes(bool IsClientHello) : HttpCondition;
 
     /// <summary>The client connection uses TLS (HAProxy <c>ssl_fc</c>).</summary>
@@ -119,7 +122,8 @@ public enum HttpSubject
     Method,
 
     /// <summary>
-    /// Each header with a given name, and each of its comma-separated values (HAProxy <c>hdr</c>, which tests only the values).
+    /// The whole value of each header with a given name, and also each comma-separated part of that value (HAProxy <c>hdr</c>, which tests
+    /// only the parts).
     /// </summary>
     Header,
 
@@ -249,7 +253,7 @@ public abstract record HttpAction
 public sealed record CookieSettings(string Name)
 {
     /// <summary>
-    /// The server does not see the cookie. The client receives it only if the request had no cookie or one for another server.
+    /// The server does not see the cookie. The proxy sets the cookie only if the request had none, or had a cookie for a different server.
     /// </summary>
     public bool Indirect { get; init; }
 

@@ -17,10 +17,13 @@ public abstract record HttpRuleSettings
     /// <summary>The response compression settings. The backend's take precedence over the frontend's.</summary>
     public CompressionSettings Compression { get; init; } = CompressionSettings.None;
 
-    /// <summary>Evaluated in order for each request, the frontend's first.</summary>
+    /// <summary>The rules that are evaluated in order for each request. The frontend's rules run before the backend's.</summary>
     public ImmutableArray<HttpRule> Rules { get; init; } = [];
 
-    /// <summary>Evaluated in order for each server response, the backend's first. They change only headers.</summary>
+    /// <summary>
+    /// The rules that are evaluated in order for each server response. The backend's rules run before the frontend's. They change only
+    /// headers.
+    /// </summary>
     public ImmutableArray<HttpRule> ResponseRules { get; init; } = [];
 
     /// <summary>
@@ -39,7 +42,7 @@ public sealed record HttpSettings : HttpRuleSettings
     public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// If true, each rule sees the changes made by earlier rules, as in HAProxy. Otherwise all rules see the original message.
+    /// If true, each rule sees the changes made by earlier rules, as in HAProxy. If false, all rules see the original message.
     /// </summary>
     public bool RulesSeeChanges { get; init; }
 
@@ -55,7 +58,7 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>The header that carries the request ID to servers and on error pages; empty for none.</summary>
     public string RequestIdHeader { get; init; } = "";
 
-    /// <summary>The path to which the proxy itself responds with 200 or 503 (HAProxy <c>monitor-uri</c>); empty for none.</summary>
+    /// <summary>The request path that the proxy answers itself with 200 or 503 (HAProxy <c>monitor-uri</c>); empty for none.</summary>
     public string MonitorUri { get; init; } = "";
 
     /// <summary>The condition for a 503 response (HAProxy <c>monitor fail</c>); null for never.</summary>
@@ -92,7 +95,8 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Idle connections to a server that each loop keeps, 0-100000 (HAProxy <c>pool-max-conn</c>, which counts those of all threads).
+    /// The maximum number of idle connections to a server that each event loop keeps, 0-100000 (HAProxy <c>pool-max-conn</c>, which is a
+    /// total for all threads).
     /// </summary>
     public int MaxIdle { get; init; } = 1000;
 
@@ -113,8 +117,8 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 public enum HttpReuse
 {
     /// <summary>
-    /// Every request except a client's first. The first request may use one too if it can be retried, in case the connection turns out to
-    /// be dead.
+    /// Every request except a client's first may use an idle connection. A first request may do so only if it can be retried, because the
+    /// connection may turn out to be dead.
     /// </summary>
     Safe,
 

@@ -11,7 +11,9 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>The maximum number of limits per frontend. A session tracks them in a 32-bit mask.</summary>
     public const int MaxPerFrontend = 32;
 
-    /// <summary>The number of sources tracked, 64-10000000, at 70 bytes each. Beyond that, the least active ones are evicted.</summary>
+    /// <summary>
+    /// The maximum number of tracked sources, 64-10000000, at 70 bytes each. When the table is full, the least active sources are evicted.
+    /// </summary>
     public int Size { get; init; } = 65536;
 
     /// <summary>The connections or requests that the limit applies to; null for all.</summary>

@@ -5,8 +5,8 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Net.Model;
 
 /// <summary>
-/// Everything that the actors and the network layers act on, validated and immutable. The host makes one from HOCON at start
-/// and one more at every reload, with the next revision.
+/// The validated, immutable configuration of the actors and the network layers. The host creates an instance from HOCON at startup, and a
+/// new one with the next revision at every reload.
 /// </summary>
 /// <param name="Revision">Counts configurations since the process started, from 1.</param>
 /// <param name="Node">This machine.</param>

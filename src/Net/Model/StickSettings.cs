@@ -20,9 +20,9 @@ public enum StickKey
     /// <summary>The client's address (HAProxy <c>src</c>).</summary>
     Source,
 
-    /// <summary>The value of a request header (HAProxy <c>hdr</c>); requests without it are not bound.</summary>
+    /// <summary>The value of a request header (HAProxy <c>hdr</c>); requests without it do not stick to a server.</summary>
     Header,
 
-    /// <summary>The value of a cookie (HAProxy <c>cook</c>); requests without it are not bound.</summary>
+    /// <summary>The value of a cookie (HAProxy <c>cook</c>); requests without it do not stick to a server.</summary>
     Cookie,
 }

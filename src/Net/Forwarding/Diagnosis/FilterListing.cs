@@ -7,8 +7,9 @@ using HaActors.Net.Native.Processes;
 namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
-/// Lists the machine's packet filter in nft syntax. It runs the programs, because libnftables would block every other user in this process
-/// for the length of a listing and load iptables plug-ins into it. Without CAP_NET_ADMIN or the programs, the listing is empty.
+/// Lists the machine's packet filter in nft syntax. It runs the nft and iptables programs instead of calling libnftables. The library would
+/// block its other callers in this process during a listing, and would load iptables plug-ins into the process. Without CAP_NET_ADMIN or
+/// those programs, the listing is empty.
 /// </summary>
 internal static partial class FilterListing
 {
@@ -23,7 +24,9 @@ internal static partial class FilterListing
     /// <summary>Reads the rules of the calling thread's network namespace. Blocks.</summary>
     public static string Read() => Run("nft", "--stateless", "--terse", "list", "ruleset") + ReadLegacy("ip") + ReadLegacy("ip6");
 
-    /// <summary>Translates iptables-save output to nft syntax. Matches that <see cref="PacketFilter"/> ignores are copied.</summary>
+    /// <summary>
+    /// Translates iptables-save output to nft syntax. Matches that <see cref="PacketFilter"/> ignores are copied unchanged.
+    /// </summary>
     public static string FromIptables(string family, string saved)
     {
         var lines = saved.Split('\n').Select(line => line.Split(' ', 3)).ToArray();
@@ -57,7 +60,7 @@ internal static partial class FilterListing
         };
     });
 
-    // Running the program on a machine without the table would load the legacy modules.
+    // Reads the iptables-legacy rules only if their table exists. Otherwise listing them would load the legacy kernel modules.
     private static string ReadLegacy(string family)
     {
         var tables = $"/proc/thread-self/net/{family}_tables_names";
@@ -88,7 +91,7 @@ internal static partial class FilterListing
                 child.Output.ReceiveTimeout = (int)ReadTimeout.TotalMilliseconds;
                 while (output.Length < MaxLength && child.Output.Receive(buffer) is > 0 and var length)
                     output.Write(buffer, 0, length);
-                // A partial listing may lack the rule that accepts the connections.
+                // Discard an incomplete listing, because it may lack the rule that accepts the connections.
                 return output.Length < MaxLength && child.Completion.Wait(ReadTimeout) && child.Completion.Result == 0
                     ? Encoding.UTF8.GetString(output.GetBuffer(), 0, (int)output.Length)
                     : "";

@@ -8,7 +8,7 @@ namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
 /// Finds the packet filter rules, bridges and routes that prevent a frontend in mode kernel from reaching its servers. Health checks cannot
-/// detect them, because checks leave through the output hook and are not forwarded.
+/// detect these obstacles, because their packets leave through the output hook and are not forwarded.
 /// </summary>
 public static class ForwardingInspection
 {
@@ -46,7 +46,7 @@ public static class ForwardingInspection
         }
         catch (Exception e) when (e is LinuxException or IOException or UnauthorizedAccessException)
         {
-            // For example, no descriptor is free. The packet counters still detect a blocked frontend.
+            // The inspection failed, for example because no file descriptor is free. The packet counters still detect a blocked frontend.
         }
 
         return causes.ToImmutable();

@@ -8,15 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
-/// Reports the frontends in mode kernel that the machine blocks, in the node's status and log. Not thread-safe. Each inspection runs
-/// on a short-lived thread, which inherits the caller's network namespace, so that a large rule set does not delay server changes.
+/// Reports in the node's status and log when this machine blocks the traffic of a frontend in mode kernel. Not thread-safe. Each inspection
+/// runs on a short-lived thread, which inherits the caller's network namespace, so that a large rule set does not delay server changes.
 /// </summary>
 internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger logger)
 {
     /// <summary>The kind of the reported problems. Their subject is the frontend's name.</summary>
     public const string Kind = "forwarding";
 
-    // Inspections take at most 1% of the time.
+    // The pause after an inspection is this multiple of its duration, so inspections take at most 1% of the time.
     private const int PauseFactor = 100;
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(5);

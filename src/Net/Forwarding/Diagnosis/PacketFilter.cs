@@ -7,7 +7,8 @@ namespace HaActors.Net.Forwarding.Diagnosis;
 
 /// <summary>
 /// Finds a chain of the machine's packet filter that drops every new connection on a path. It understands only the common matches and
-/// assumes that any other rule may apply, so it can miss a drop. <see cref="PathCounters"/> detects those once clients arrive. Pure.
+/// assumes that any other rule may apply, so it can miss a drop. <see cref="PathCounters"/> detects the missed drops once clients arrive.
+/// This class has no side effects.
 /// </summary>
 internal sealed partial class PacketFilter
 {

@@ -34,11 +34,13 @@ internal sealed class PathCounters
     /// <summary>The totals of each frontend. They survive replacements of the table.</summary>
     public ImmutableDictionary<string, PathTotals> Totals { get; private set; } = ImmutableDictionary<string, PathTotals>.Empty;
 
-    /// <summary>True if the last reading shows IPv4 connections between two interfaces that belong to no frontend.</summary>
+    /// <summary>
+    /// True if the last counter reading shows IPv4 connections that are forwarded between two interfaces and do not belong to any frontend.
+    /// </summary>
     public bool HasOtherTraffic { get; private set; }
 
     /// <summary>The rules, to be run in one transaction with the <see cref="ForwardScript"/>.</summary>
-    /// <param name="frontends">Including closed ones that may still have connections.</param>
+    /// <param name="frontends">The open frontends, and closed ones that may still have connections.</param>
     public static string BuildScript(ImmutableArray<FrontendSettings> frontends)
     {
         var text = new StringBuilder($"add counter {Table} other\n");
@@ -57,7 +59,8 @@ internal sealed class PathCounters
             }
         }
 
-        // NAT runs at priority -100. Other programs' filter chains lie between the two extremes.
+        // NAT runs at priority -100, so priority -99 sees translated packets. The other counters use extreme priorities, so they run before
+        // and after the filter chains of other programs.
         Hook("prerouting", -99, "translated");
         text.Append($"add rule {Table} translated_prerouting ct state untracked jump untracked\n");
         foreach (var hook in (string[])["forward", "input"])

@@ -1,12 +1,14 @@
 namespace HaActors.Net.Forwarding.Diagnosis;
 
-/// <summary>Decides whether one frontend is blocked, from its packet counters and from the inspection of the machine. Pure.</summary>
+/// <summary>
+/// Decides whether one frontend is blocked, from its packet counters and from the inspection of the machine. Performs no I/O.
+/// </summary>
 internal sealed class PathHealth
 {
-    // A client whose SYN is dropped sends this many within three seconds.
+    // The number of lost packets that indicates a block. A client whose SYN is dropped sends this many SYNs within three seconds.
     private const int MinLostPackets = 3;
 
-    // A filter that admits only some clients is not a fault, so losses count only while no connection passes.
+    // How long losses are ignored after a connection has passed. A packet filter that admits only some clients is not a fault.
     private static readonly TimeSpan PassValidity = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LossValidity = TimeSpan.FromMinutes(5);
 
@@ -31,13 +33,14 @@ internal sealed class PathHealth
         else if (now - _lostAt > LossValidity)
             _lost = default;
 
-        // The losses so far are explained by a finding that has now been fixed.
+        // The cause that the inspection found has been fixed. It explains the losses so far, so they no longer count.
         if (_finding is not null && finding is null)
             _lost = default;
         if (finding != _finding)
             (_finding, _atFinding) = (finding, totals);
 
-        // Passing traffic takes precedence over the inspection, which can only guess the clients' interface.
+        // If connections get through, trust that over the inspection's finding, because the inspection can only guess the clients'
+        // interface.
         var since = totals - _atFinding;
         if (finding is not null && (since.Passed == 0 || since.Passed < since.Translated * 0.9))
             return finding;

@@ -78,7 +78,7 @@ internal sealed partial class Topology : IDisposable
             candidates = ports;
         return candidates.Count > 0 && candidates.All(port => !port.IsHairpin && LeadsToClients(port)) ? candidates[0].Name : null;
 
-        // The port of a VM or container leads only to that guest.
+        // The bridge port of a VM or container leads only to that guest, so clients do not arrive through it.
         bool LeadsToClients(Device port) => ports.Count == 1 || port.Kind is not ("veth" or "tun")
             || learned.Where(entry => entry.Device == port.Index).DistinctBy(entry => entry.Mac).Count() > 1;
     }
@@ -92,7 +92,7 @@ internal sealed partial class Topology : IDisposable
     {
         _addresses ??= ReadAddresses();
         var devices = _addresses[WireAddress.From(bind)].Select(Devices.GetValueOrDefault).OfType<Device>().ToList();
-        // A VIP that another node owns will arrive on the interface of its subnet.
+        // No local interface has the bind address, for example because another node holds the VIP. Use the interface of its subnet.
         if (devices.Count == 0 && RouteTo(bind) is { } route)
             devices.Add(route.Device);
         devices.RemoveAll(device => device.Name == "lo");

@@ -16,8 +16,8 @@ internal readonly record struct MysqlGreeting(string Version, byte[] Salt, bool 
     private const int SaltSize = 20;
     private const int FirstPart = 8;
 
-    // The length of the thread ID, which lies between the version and the first part of the salt. Between the two parts of the salt are a
-    // zero, capabilities, character set, status, a length and ten reserved bytes.
+    // This constant is the length of the thread ID, which lies between the version and the first part of the salt. Between the two parts of
+    // the salt are a zero, capabilities, character set, status, a length and ten reserved bytes.
     private const int BeforeSalt = 4;
     private const int BetweenParts = 1 + 2 + 1 + 2 + 2 + 1 + 10;
 

@@ -7,8 +7,8 @@ namespace HaActors.Net.Health.Databases;
 
 /// <summary>
 /// Checks MySQL and MariaDB: reads the greeting, starts TLS if configured, and sends a user name. Without a password the check succeeds
-/// even if the user is rejected. Completing the handshake avoids counting towards max_connect_errors, which would lock this host out (MySQL
-/// manual, "Connection Phase Packets"). With a password, the login must succeed.
+/// even if the user is rejected. The check completes the handshake so that it does not count towards max_connect_errors, which would lock
+/// this host out (MySQL manual, "Connection Phase Packets"). With a password, the login must succeed.
 /// </summary>
 internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings settings, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)

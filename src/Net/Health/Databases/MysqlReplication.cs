@@ -61,7 +61,7 @@ internal sealed class MysqlReplication(MysqlPackets packets)
         return (columns, await ReadSectionAsync(cancel).ConfigureAwait(false));
     }
 
-    // The connection's byte limit bounds the loop.
+    // Reads the packets of one section of a result set. The connection's byte limit prevents an endless loop.
     private async Task<List<byte[]>> ReadSectionAsync(CancellationToken cancel)
     {
         var section = new List<byte[]>();

@@ -5,9 +5,9 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>
-/// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. Without a password the first reply decides: a password request,
-/// an accepted user or an error about the user all show a working server. With a password the login must succeed, but a database with the
-/// user's name need not exist (PostgreSQL manual, "Message Formats").
+/// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. If no password is configured, the server passes if its first
+/// reply requests a password, accepts the user or reports an error about the user. With a password the login must succeed, but a database
+/// with the user's name need not exist (PostgreSQL manual, "Message Formats").
 /// </summary>
 internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettings settings, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)

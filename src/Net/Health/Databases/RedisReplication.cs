@@ -7,7 +7,9 @@ namespace HaActors.Net.Health.Databases;
 /// <summary>Queries the replication state of Redis or Valkey.</summary>
 internal static class RedisReplication
 {
-    /// <summary>A replica does not know its primary's offset, so its lag is the time since it last received data.</summary>
+    /// <summary>
+    /// Queries the role and lag. A replica does not know its primary's offset, so its lag is the time since it last received data.
+    /// </summary>
     /// <exception cref="ProbeFailure">The command failed.</exception>
     public static async Task<ReplicationState> QueryAsync(ReplyReader reader, CancellationToken cancel)
     {

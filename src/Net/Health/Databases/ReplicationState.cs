@@ -7,7 +7,10 @@ namespace HaActors.Net.Health.Databases;
 /// <param name="LagSeconds">For a replica: how far it is behind. Null if that is unknown, because replication is not running.</param>
 internal readonly record struct ReplicationState(bool IsReplica, long? LagSeconds)
 {
-    /// <summary>The detail omits the measured lag, because each change of a detail is sent to all nodes.</summary>
+    /// <summary>
+    /// Compares the state with the required role. The result's detail text omits the measured lag, because every change of that text is
+    /// sent to all nodes.
+    /// </summary>
     public (ProbeCode Code, string Detail) Evaluate(RoleSettings role)
     {
         var name = IsReplica ? "replica" : "primary";

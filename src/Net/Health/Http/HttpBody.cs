@@ -46,7 +46,7 @@ internal sealed class HttpBody
         _ => bytes,
     });
 
-    // With accept-invalid-response, the rest of the head may be malformed.
+    // Keeps only the fields that frame the body, because with accept-invalid-response the rest of the head may be malformed.
     private static byte[] KeepFramingFields(ReadOnlySpan<byte> head)
     {
         List<byte> kept = [.. "HTTP/1.1 200\r\n"u8];

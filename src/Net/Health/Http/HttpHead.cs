@@ -26,7 +26,7 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
     // RFC 9110 section 15.
     private const int MaxStatus = 599;
 
-    /// <summary>Why the proxy would reject the complete head, if it would.</summary>
+    /// <summary>The reason why the proxy would reject this complete head, if there is one.</summary>
     public HeadError Error { get; private init; }
 
     /// <summary>

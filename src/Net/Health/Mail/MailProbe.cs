@@ -63,7 +63,7 @@ internal abstract class MailProbe : Probe
         }
         catch (Exception error) when (error is ProbeFailure or IOException)
         {
-            // The check has already succeeded.
+            // Ignore a failure to quit, because the check has already succeeded.
         }
     }
 

@@ -3,7 +3,10 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Mail;
 
-/// <summary>SMTP and LMTP: EHLO, with HELO for servers that do not know it, or LHLO; STARTTLS; AUTH PLAIN; QUIT.</summary>
+/// <summary>
+/// Checks an SMTP or LMTP server. Sends EHLO (HELO if the server does not support EHLO, LHLO for LMTP), then STARTTLS and AUTH PLAIN if
+/// configured, then QUIT.
+/// </summary>
 internal sealed class SmtpProbe(CheckSettings check, MailProbeSettings mail, ProbeTarget server, TimeProvider time)
     : MailProbe(check, mail, server, time)
 {

@@ -12,7 +12,7 @@ internal sealed class DnsProbe(CheckSettings check, DnsProbeSettings dns, ProbeT
     // Without EDNS a UDP reply is at most this long (RFC 1035 section 4.2.1). A longer datagram is not a reply.
     private const int MaxDatagramSize = 512;
 
-    // An unrelated datagram is a spoofing attempt or a late reply to an earlier probe.
+    // The number of unrelated datagrams that a probe skips at most. Each is a spoofing attempt or a late reply to an earlier probe.
     private const int MaxUnrelatedDatagrams = 100;
 
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)

@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Health.Programs;
 
 /// <summary>
-/// Runs notify programs: in order for each subject, and concurrently for different subjects. There is one instance per process, because
-/// neither a reload nor a new actor system may stop a program or lose a queued one. Thread-safe.
+/// Runs notify programs. Programs for the same subject (a server or a VIP) run in order, and those for different subjects run concurrently.
+/// There is one instance per process, because neither a reload nor a new actor system may stop a program or lose a queued one. Thread-safe.
 /// </summary>
 public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
 {
     // The queue limit per subject. On overflow the two oldest entries are skipped: a state change and the change that reverses it.
     private const int MaxWaiting = 10;
 
-    // Outcomes kept while there is no observer, for example between two actor systems.
+    // The maximum number of outcomes that are kept while no observer is set, for example while the actor system restarts.
     private const int MaxUndelivered = 100;
 
     private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(1);

@@ -66,7 +66,8 @@ public sealed class ProgramRunner(TimeProvider? time = null) : IProgramRunner
             var firstLine = ReadFirstLineAsync(child.Output);
             if (await WaitForExitAsync(child, call.Timeout, cancel).ConfigureAwait(false))
             {
-                // A descendant that left the group may keep the output open forever, so use only what has been written so far.
+                // A descendant process that left the process group may keep the output open forever, so use only what has been written so
+                // far.
                 child.Output.Shutdown(SocketShutdown.Receive);
                 return ToResult(await child.Completion.ConfigureAwait(false), await firstLine.ConfigureAwait(false));
             }

@@ -10,7 +10,7 @@ public static class ScriptUser
 
     private const ulong SetUserAndGroup = (1 << 7) | (1 << 6);      // CAP_SETUID, CAP_SETGID, linux/capability.h
 
-    // Part of util-linux, which every distribution has.
+    // The path of setpriv. It is part of util-linux, which every distribution includes.
     private static readonly string? SetprivPath = new[] { "/usr/bin/setpriv", "/bin/setpriv" }.FirstOrDefault(File.Exists);
 
     // Looked up once, because with a directory service each lookup of a missing account goes over the network.

@@ -57,7 +57,7 @@ public sealed class CheckScheduler : ICheckScheduler
 
     internal UnchangedResultBatcher UnchangedResults { get; } = new();
 
-    /// <summary>Milliseconds on the system's coarse monotonic clock, read once per turn.</summary>
+    /// <summary>Milliseconds on the system's coarse monotonic clock, read once per iteration of the scheduler's loop.</summary>
     internal long Now { get; private set; } = Environment.TickCount64;
 
     public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> onReport)
@@ -102,7 +102,7 @@ public sealed class CheckScheduler : ICheckScheduler
         _changes.Enqueue(change);
         if (Thread.CurrentThread == _thread)
             return;
-        // An aborted probe may complete after the scheduler is disposed.
+        // Take the lock because an aborted probe may complete, and try to wake the scheduler, after the scheduler is disposed.
         lock (_wakeGate)
         {
             if (!_isWakeClosed)

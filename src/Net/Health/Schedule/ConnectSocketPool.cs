@@ -5,9 +5,9 @@ using HaActors.Net.Native.Network;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// Reusable sockets for TCP checks. Disconnecting a socket costs the kernel a third of closing it and opening a new one. Connections
-/// started in one scheduler iteration are polled together at its end, when nearby servers have already responded. Only the rest go to
-/// epoll. Scheduler thread only.
+/// Reusable sockets for TCP checks. Disconnecting a socket for reuse takes a third of the kernel time needed to close it and open a new
+/// one. Connections started in one scheduler iteration are polled together at its end, when nearby servers have already responded. Only
+/// connections that are still pending then are added to epoll. Scheduler thread only.
 /// </summary>
 /// <remarks>
 /// The final ACK of the handshake is held back, as in HAProxy's checks. The server's kernel sees a reset, and the application sees no
@@ -49,7 +49,8 @@ internal sealed class ConnectSocketPool(Epoll epoll) : IDisposable
 
         error = 0;
         socket.Owner = owner;
-        // Poll before adding the socket. Polling may complete checks, and this check has not been given its socket yet.
+        // Poll the pending sockets before adding the new one. Polling may complete a check, which must not happen before that check has
+        // received its socket.
         if (_pendingCount == MaxPending)
             PollPending();
         _pending[_pendingCount++] = socket;

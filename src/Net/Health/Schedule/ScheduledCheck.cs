@@ -155,7 +155,7 @@ internal abstract class ScheduledCheck(
     /// <summary>True once the configured number of probes has run.</summary>
     private bool HasReachedRunLimit => check.Runs > 0 && _runs >= check.Runs;
 
-    // Keeps the probe's own detail visible next to a forced state.
+    // Adds the forced status to the probe's detail text, so that operators see both.
     private string WithForcedStatus(string detail) =>
         $"{(check.Status == CheckStatus.AlwaysFail ? "always-fail" : "always-success")}; {detail}".TrimEnd(' ', ';');
 

@@ -4,12 +4,13 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// A check whose probes run as tasks on the thread pool. A probe that outlasts its timeout has failed, and the next one starts only after
-/// it has ended.
+/// A check whose probes run as tasks on the thread pool. A probe that outlasts its timeout counts as failed, and the next probe starts only
+/// after the overdue one has ended.
 /// </summary>
 internal sealed class TaskCheck : ScheduledCheck
 {
-    // Probes enforce their own timeout. This covers one that overruns, such as a program that is slow to terminate.
+    // The extra time allowed after a probe's timeout. Probes enforce their own timeout, but may overrun it, for example if a program is
+    // slow to terminate.
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMilliseconds(250);
 
     private const long NotStarted = long.MaxValue;

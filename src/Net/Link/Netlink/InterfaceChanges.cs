@@ -30,8 +30,8 @@ internal sealed class InterfaceChanges : IDisposable
     }
 
     /// <summary>
-    /// Lists the interfaces except lo and those that this program created. Each has its first IPv4 address that is not one of our VIPs, or
-    /// an empty string.
+    /// Lists the interfaces except lo and those that this program created. Each entry includes the interface's first IPv4 address that is
+    /// not one of our VIPs, or an empty string if it has none.
     /// </summary>
     /// <exception cref="LinuxException">No file descriptor is available.</exception>
     public static IReadOnlyList<(string Interface, string Address)> ListInterfaces()
@@ -43,7 +43,8 @@ internal sealed class InterfaceChanges : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    // Names are inserted into scripts, and the kernel allows quotation marks and asterisks in them.
+    // Limits the characters in interface names. The names are inserted into scripts, and the kernel allows quotation marks and asterisks in
+    // them.
     private static bool IsSafeCharacter(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-' or '@';
 
     private static Dictionary<int, IPAddress> ReadOwnAddresses()

@@ -33,7 +33,7 @@ internal sealed class LinkWatcher : IDisposable
 
     public LinkWatcher() => _socket.FilterOutRenewals();
 
-    /// <summary>Readable when <see cref="TryReadNext"/> has something.</summary>
+    /// <summary>The descriptor to poll. It is readable when <see cref="TryReadNext"/> has a notice to return.</summary>
     public int Fd => _socket.Fd;
 
     /// <summary>The next notice; false if none is waiting.</summary>

@@ -8,10 +8,10 @@ namespace HaActors.Net.Link.Netlink;
 /// <summary>
 /// Implements <see cref="IAddressTable"/> with rtnetlink, one batch per write. Addresses have a lifetime, so the kernel removes them
 /// 1.0-1.25 s after the last renewal if the process stops for any reason (measured on Linux 6.18, HZ 250; a 2 s lifetime expired after
-/// 2.0-2.5 s). They are never chosen as the source of the node's own connections, even if its own address is lost. IPv4 addresses are added
-/// as /32 with host scope, which source selection skips (inet_select_addr in net/ipv4/devinet.c), and IPv6 addresses are never preferred.
-/// IPv6 addresses skip duplicate address detection, which would delay them by a second or more. They add no prefix route, because its
-/// expiry would also remove the same route of the node's own address.
+/// 2.0-2.5 s). They are never chosen as the source of the node's own connections, even if the node's own address is lost. IPv4 addresses
+/// are added as /32 with host scope, which source selection skips (inet_select_addr in net/ipv4/devinet.c), and IPv6 addresses are never
+/// preferred. IPv6 addresses skip duplicate address detection, which would delay them by a second or more. They add no prefix route,
+/// because when that route expired, the kernel would also remove the identical route of the node's own address.
 /// </summary>
 internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
 {
@@ -41,8 +41,8 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         Send(addresses, NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace);
 
     /// <summary>
-    /// Repeats until nothing is left. Each message removes one address, and another program may have left the same one with a different
-    /// prefix length (keepalived adds /32).
+    /// Repeats the removal until the addresses are gone. Each netlink message removes one entry, and another program may have added the
+    /// same address with a different prefix length (keepalived adds /32).
     /// </summary>
     public int Remove(ReadOnlySpan<InterfaceAddress> addresses)
     {
@@ -82,7 +82,10 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    /// <summary>A link-local address needs the route of its link, and a dedicated link has no other address that provides it.</summary>
+    /// <summary>
+    /// Returns the address flags. The prefix route is kept in two cases: a link-local address needs it, and a dedicated virtual MAC link
+    /// has no other address that provides it.
+    /// </summary>
     private static uint FlagsOf(in InterfaceAddress address) =>
         !address.Address.IsV6 ? 0 : NoDetection | (address.IsOnOwnLink && address.Address.IsLinkLocal ? 0 : NoPrefixRoute);
 
@@ -172,7 +175,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         return errno == 0 ? ReadReplies() : errno;
     }
 
-    /// <summary>Looks up an IPv6 address, which an interface has once at most.</summary>
+    /// <summary>Looks up an IPv6 address. An interface can have each IPv6 address only once.</summary>
     private bool TryFind(in InterfaceAddress address, out byte prefixLength, out uint flags)
     {
         Span<byte> request = stackalloc byte[MaxMessageLength];

@@ -5,8 +5,8 @@ namespace HaActors.Net.Link.Nftables;
 
 /// <summary>
 /// An nftables table that drops packets to virtual addresses for which the host should only reply to ARP (RFC 9568 section 6.1, Accept_Mode
-/// false). The rules cover all such addresses of open VIPs, held or not, so becoming Master never waits for them. Neighbour discovery is
-/// allowed (section 6.4.3, (655)). Not thread-safe; calls may block for a few milliseconds.
+/// false). The rules cover all such addresses of open VIPs, whether or not this node holds them, so becoming Master never waits for a rule
+/// update. Neighbour discovery is allowed (section 6.4.3, (655)). Not thread-safe; calls may block for a few milliseconds.
 /// </summary>
 internal static class AcceptScript
 {

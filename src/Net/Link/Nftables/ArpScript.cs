@@ -20,7 +20,7 @@ internal static class ArpScript
 
     /// <summary>
     /// Whether strict reverse path filtering applies to the interface (rp_filter = 1, globally or for it alone). Linux then replies to ARP
-    /// on only one of several NICs in a network. That must not be restricted further, or no NIC might reply.
+    /// on only one of several NICs in a network. ARP replies must then not be restricted further, or no NIC might reply.
     /// </summary>
     public static bool HasStrictRpFilter(string interfaceName)
     {

@@ -37,8 +37,8 @@ public sealed record CheckSettings(
     public int Port { get; init; }
 
     /// <summary>
-    /// The PROXY header of probes; null to use the server's setting if probes go to the same endpoint as traffic (HAProxy
-    /// <c>check-send-proxy</c>).
+    /// The PROXY header of probes; if null, probes use the server's own setting, provided that they go to the same endpoint as its traffic
+    /// (HAProxy <c>check-send-proxy</c>).
     /// </summary>
     public ProxyHeader? SendProxy { get; init; }
 
@@ -81,9 +81,9 @@ public enum CheckStatus
     /// <summary>The actual results are used.</summary>
     Enabled,
 
-    /// <summary>Every probe counts as a failure, so the server is down after the first.</summary>
+    /// <summary>Every probe counts as a failure, so the server is down after the first probe.</summary>
     AlwaysFail,
 
-    /// <summary>Every probe counts as a success, so the server is up after the first.</summary>
+    /// <summary>Every probe counts as a success, so the server is up after the first probe.</summary>
     AlwaysSuccess,
 }

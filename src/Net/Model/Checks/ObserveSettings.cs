@@ -14,7 +14,7 @@ public enum ObserveLayer
 }
 
 /// <summary>
-/// The action when the error limit is reached (HAProxy <c>on-error</c>). Each also schedules the next probe within fastinter.
+/// The action when the error limit is reached (HAProxy <c>on-error</c>). Every action also schedules the next probe within fastinter.
 /// </summary>
 public enum TrafficErrorAction
 {

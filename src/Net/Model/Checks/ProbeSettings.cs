@@ -1,6 +1,8 @@
 namespace HaActors.Net.Model.Checks;
 
-/// <summary>What one probe does; one record per <c>type</c> of a <c>check</c> block, with the keys of that type.</summary>
+/// <summary>
+/// Describes what a probe does. Each <c>type</c> of <c>check</c> block has its own derived record, which holds the keys of that type.
+/// </summary>
 public abstract record ProbeSettings
 {
     /// <summary>For database checks: the required replication state. Null if it is not queried.</summary>

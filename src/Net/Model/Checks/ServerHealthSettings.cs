@@ -5,7 +5,8 @@ namespace HaActors.Net.Model.Checks;
 /// <summary>A server's own health settings, in addition to its backend's check.</summary>
 /// <param name="Agent">Null for no agent check.</param>
 /// <param name="Track">
-/// The chain of servers that this one tracks, where the check of the last one decides (HAProxy <c>track</c>). Empty to use its own check.
+/// The server that this one tracks, followed by the server that it tracks in turn, and so on. The last server's check determines the health
+/// state (HAProxy <c>track</c>). Empty if this server uses its own check.
 /// </param>
 /// <param name="SlowStart">
 /// The time over which its weight ramps up after it comes up, 0-1 h; zero for full weight immediately (HAProxy <c>slowstart</c>).
@@ -31,18 +32,18 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
 public enum InitState
 {
     /// <summary>
-    /// Usable as a last resort after the node starts, while no other server is up. Acts like <c>Down</c> for a server with
-    /// <c>on-marked-down = shutdown-sessions</c>.
+    /// After the node starts, the unchecked server is used only while no other server is up. This value acts like <c>Down</c> for a server
+    /// with <c>on-marked-down = shutdown-sessions</c>.
     /// </summary>
     Auto,
 
-    /// <summary>Not usable; the first check decides.</summary>
+    /// <summary>The server is not usable until its first check succeeds.</summary>
     Down,
 
     /// <summary>Not usable until <c>rise</c> checks have succeeded.</summary>
     FullyDown,
 
-    /// <summary>Usable; the first check decides.</summary>
+    /// <summary>The server is usable unless its first check fails.</summary>
     Up,
 
     /// <summary>Usable until <c>fall</c> checks have failed.</summary>

@@ -19,7 +19,7 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
 
     public bool UsesRsa { get; init; }
 
-    /// <summary>The challenge type; empty to choose by the ports that the frontends listen on.</summary>
+    /// <summary>The challenge type; if empty, the type is chosen according to the ports that the frontends listen on.</summary>
     public string Challenge { get; init; } = "";
 
     /// <summary>External account binding (RFC 8555 section 7.3.4); empty for none.</summary>
