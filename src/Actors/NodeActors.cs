@@ -26,8 +26,9 @@ using HaActors.Net.Model;
 namespace HaActors.Actors;
 
 /// <summary>
-/// The wiring of a node: each child of the guardian with its dependencies, its lifetime and the messages it receives. A child publishes
-/// a message by sending it to its parent. Other nodes address children by name, so a released name must not change.
+/// The wiring of a node: each child of the guardian with its dependencies, its lifetime and the messages it receives. A child publishes a
+/// message by sending it to its parent. Other nodes address children by name, so a child's name must not change once it has shipped in a
+/// release.
 /// </summary>
 internal static class NodeActors
 {
@@ -225,8 +226,8 @@ internal static class NodeActors
     }
 
     /// <summary>
-    /// For a message that reports a current state, the subject of that state; otherwise null. The latest message of each type and subject
-    /// is replayed to a child that restarts after a fault.
+    /// If the message reports the current state of an object, returns a key for that object; otherwise returns null. The latest message of
+    /// each type and key is replayed to a child that restarts after a fault.
     /// </summary>
     public static string? GetReplayKey(object message) => message switch
     {
@@ -239,7 +240,8 @@ internal static class NodeActors
     };
 
     /// <summary>
-    /// True if a message is delivered even though a reload is stopping its sender, because the sender's successor will not repeat it.
+    /// True if a message must be delivered even while a reload is stopping its sender, because the actor that replaces the sender will not
+    /// send the message again.
     /// </summary>
     public static bool IsSentOnce(object message) => message is VipMessages.VipWarning or TrafficMessages.FrontendWarning;
 }

@@ -30,7 +30,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 
     public IStash Stash { get; set; } = null!;
 
-    /// <param name="settings">Outlive the actor system, as do the services.</param>
+    /// <param name="settings">The active settings. Like the services, they outlive the actor system.</param>
     public static Props Props(ActiveSettings settings, NodeServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new NodeGuardian(settings, services, timings));
 

@@ -73,16 +73,20 @@ public sealed record NodeServices(
     /// <summary>This node's state for spread VIPs.</summary>
     public SpreadState Spread { get; } = new();
 
-    /// <summary>Which address each template server has; the registry that <see cref="Names"/> uses.</summary>
+    /// <summary>
+    /// The address assigned to each server of a server template. This is the same registry that <see cref="Names"/> uses.
+    /// </summary>
     public TemplateRegistry Templates { get; init; } = new(Time);
 
     /// <summary>The last results of the discovery sources.</summary>
     public DiscoveredServers Discovered { get; init; } = new();
 
-    /// <summary>The tracks that VIPs depend on besides their interface.</summary>
+    /// <summary>Monitors the tracks (the conditions other than the VIP's own interface) that VIPs depend on.</summary>
     public ITrackMonitor Tracks { get; init; } = TrackMonitor.Empty;
 
-    /// <summary>Tracks the nodes that run outside the cluster and can be coordinated with only by adverts.</summary>
+    /// <summary>
+    /// Tracks the nodes that run outside the cluster. The only coordination with such nodes is through VRRP or CARP adverts.
+    /// </summary>
     public OutsideNodes Outside { get; } = new();
 
     /// <summary>The traffic totals of all nodes.</summary>
@@ -127,7 +131,7 @@ public sealed record NodeServices(
     /// <summary>Reports kernel state of this node that other programs have removed.</summary>
     public KernelDriftEvents DriftEvents { get; init; } = new();
 
-    /// <summary>Problems of this node that status shows.</summary>
+    /// <summary>This node's current problems, which are shown in the status.</summary>
     public NodeProblems Problems { get; init; } = new(Time);
 
     /// <summary>The network observations of the redundancy engine.</summary>

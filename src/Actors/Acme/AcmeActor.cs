@@ -7,12 +7,13 @@ using HaActors.Actors.Replication;
 namespace HaActors.Actors.Acme;
 
 /// <summary>
-/// Replicates the <see cref="AcmeTable"/> and keeps its view of the peers current. One per node, also where ACME is not configured yet.
-/// Unless the cluster connection is authenticated and encrypted, it neither sends entries nor accepts any.
+/// Replicates the <see cref="AcmeTable"/> and keeps the table's view of the peers up to date. One per node, even if ACME is not configured
+/// yet. Unless the cluster connection is authenticated and encrypted, the actor neither sends entries nor accepts any.
 /// </summary>
 internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
 {
-    // How long a node without a majority waits before it orders a certificate. A duplicate is better than an expired certificate.
+    // How long a node without a majority waits before it orders a certificate. The node orders eventually, because a duplicate certificate
+    // is better than an expired one.
     private static readonly TimeSpan HalfDelay = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MinorityDelay = TimeSpan.FromMinutes(5);
 
@@ -64,7 +65,7 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
 
     protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload the view is empty until the cluster state has been read again.
+        // After a reload the member list is empty until the cluster state has been read again.
         var members = snapshot.View.Nodes.Values;
         if (members.FirstOrDefault(node => node.Address.Equals(snapshot.View.Self)) is not { } own)
             return;

@@ -30,12 +30,12 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
         _ => null,
     };
 
-    /// <summary>True if this node has all entries of its peers, and they have applied all of its own.</summary>
+    /// <summary>True if this node has every ACME entry that its peers have, and the peers have applied every entry of this node.</summary>
     public bool AreInSyncWith(AcmeDigest own) => Digests.Values.All(digest => digest?.Hash == own.Hash);
 
     /// <summary>
-    /// Returns the node that orders a certificate: the one that has already started the order, otherwise the first by name. After failures
-    /// the next node tries, because one node may be unable to reach the CA.
+    /// Returns the node that orders a certificate: the one that has already started the order, otherwise the first by name. After failed
+    /// attempts, the next node takes over the order, because one node may be unable to reach the CA.
     /// </summary>
     public string SelectOrderingNode(string self, AcmeRenewal renewal)
     {

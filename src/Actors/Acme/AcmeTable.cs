@@ -12,7 +12,8 @@ namespace HaActors.Actors.Acme;
 public sealed class AcmeTable(TimeProvider time)
 {
     /// <summary>
-    /// A certificate has at most three entries. Above this limit the oldest entries are dropped; they belong to earlier configurations.
+    /// A certificate has at most three entries. If the table grows beyond this limit, the oldest entries are dropped, because they belong
+    /// to earlier configurations.
     /// </summary>
     public const int MaxEntries = 3000;
 
@@ -67,7 +68,7 @@ public sealed class AcmeTable(TimeProvider time)
         }
     }
 
-    /// <param name="isLocal">False for entries from a peer, which are not sent on.</param>
+    /// <param name="isLocal">False if the entries came from a peer. Such entries are not forwarded to other nodes.</param>
     public void Merge(IEnumerable<AcmeEntry> entries, bool isLocal = false)
     {
         lock (_lock)

@@ -80,7 +80,8 @@ internal sealed class AdminActor : ReceiveActor
 
     private ClusterObservation Observe(ClusterSnapshot snapshot) => new(_settings, snapshot, _status.Wire.Current, _time);
 
-    // Cluster snapshots arrive at least once a second, so this handler also serves as the retry timer for requests that got no reply.
+    // Cluster snapshots arrive at least once a second, so this handler also repeats this actor's unanswered requests, and no retry timer is
+    // needed.
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
         _snapshot = snapshot;

@@ -14,7 +14,7 @@ namespace HaActors.Actors.Admin;
 /// <summary>Builds the operator tables as pure functions of the node's state.</summary>
 internal static class ClusterTables
 {
-    /// <summary>Lists every configured VIP with its self-reported owner and this node's own state for it.</summary>
+    /// <summary>Lists every configured VIP with the node that reports owning it, and with this node's own state for the VIP.</summary>
     public static AdminMessages.VipTable BuildVipTable(
         ServiceSettings settings,
         ClusterSnapshot? snapshot,

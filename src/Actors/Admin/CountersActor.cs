@@ -10,8 +10,8 @@ namespace HaActors.Actors.Admin;
 
 /// <summary>
 /// Counts the lost messages and failed connections that Akka and the serializer publish on the event stream, and reports them with the
-/// counters of the redundancy thread. Unpublished events cannot be counted: Akka.NET only logs unauthenticated peers on its port. One per
-/// node, created by the guardian; the counts outlive the actor.
+/// counters of the redundancy thread. Unauthenticated peers on the cluster port cannot be counted, because Akka.NET only logs them and
+/// publishes no event. One per node, created by the guardian; the counts outlive the actor.
 /// </summary>
 public sealed class CountersActor : ReceiveActor
 {

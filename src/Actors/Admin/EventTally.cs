@@ -4,8 +4,8 @@ using System.Collections.Immutable;
 namespace HaActors.Actors.Admin;
 
 /// <summary>
-/// Counts events that have no dedicated counter, by area, kind and reason, since the process started. Unauthenticated peers control many of
-/// the reasons, so the number of counters is limited. Thread-safe.
+/// Counts events that have no dedicated counter, by area, kind and reason, since the process started. The number of counters is limited,
+/// because unauthenticated peers can influence many of the reason texts. Thread-safe.
 /// </summary>
 public sealed class EventTally
 {
@@ -15,7 +15,7 @@ public sealed class EventTally
     /// <summary>The reason used once the counter limit is reached.</summary>
     public const string Other = "other";
 
-    // Short enough for a table column in a terminal.
+    // Reasons are truncated to this length, so that they fit in a table column in a terminal.
     private const int MaxReasonLength = 80;
 
     private readonly ConcurrentDictionary<(string Area, string Kind, string Reason), long> _counts = new();

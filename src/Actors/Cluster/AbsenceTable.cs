@@ -4,12 +4,13 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// The former members, shared by all nodes. A failed node is shown as down until it returns or an operator forgets it. Immutable; the merge
-/// order does not matter. A node that has rejoined keeps its entry, which is harmless.
+/// The former members, shared by all nodes. A failed node is shown as down until it returns or an operator runs "node forget". Immutable;
+/// the merge order does not matter. A node that has rejoined keeps its entry, which is harmless.
 /// </summary>
 public sealed record AbsenceTable(ImmutableSortedDictionary<string, Absence> Entries)
 {
-    // Keeps reports small at sites that generate a new node name at each start. The oldest entries are dropped first.
+    // Limits the table, so that reports stay small at sites that generate a new node name at each start. The oldest entries are dropped
+    // first.
     internal const int MaxEntries = 64;
 
     public static readonly AbsenceTable Empty = new(ImmutableSortedDictionary.Create<string, Absence>(StringComparer.Ordinal));
@@ -36,7 +37,10 @@ public sealed record AbsenceTable(ImmutableSortedDictionary<string, Absence> Ent
         return merged.SequenceEqual(Entries) ? this : new AbsenceTable(merged);
     }
 
-    /// <summary>Like <see cref="With"/>, for a local entry. The entry supersedes the known one regardless of clock skew.</summary>
+    /// <summary>
+    /// Like <see cref="With"/>, but for an entry created on this node. The new entry replaces the node's existing entry even if the clocks
+    /// of the nodes differ.
+    /// </summary>
     public AbsenceTable WithLocalEntry(string node, string address, bool isExpected, DateTimeOffset now) => With(
         [
             new Absence(

@@ -8,7 +8,7 @@ internal static class AbsentNodes
 {
     /// <summary>
     /// Returns failed members and configured seeds that were never seen. Such seeds are named by their address and have no timestamp.
-    /// Returns nothing if this node is outside the cluster, because it cannot know.
+    /// Returns nothing if this node is outside the cluster, because it then cannot know which nodes are missing.
     /// </summary>
     public static IEnumerable<Absence> Find(ServiceSettings settings, ClusterSnapshot snapshot)
     {

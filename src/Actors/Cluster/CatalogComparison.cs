@@ -7,7 +7,7 @@ namespace HaActors.Actors.Cluster;
 
 /// <summary>
 /// Finds the nodes that lack a VIP, or an address, port or backend that other nodes serve on it. A pure function of the snapshot. A node
-/// that sends no catalog, such as one of an earlier version, is assumed to lack nothing.
+/// that sends no catalog (its list of VIPs and of what it serves on them), such as one of an earlier version, is assumed to lack nothing.
 /// </summary>
 /// <remarks>
 /// Placement reacts only to established items: those that at least half of the nodes have, or that the VIP's owner has. An item that a
@@ -38,7 +38,7 @@ internal sealed class CatalogComparison
         }
     }
 
-    /// <summary>The VIPs of all catalogs, in name order; empty: the catalogs are equal.</summary>
+    /// <summary>The VIPs that appear in any node's catalog, in name order. Empty if all nodes have the same catalog.</summary>
     public ImmutableArray<CatalogVip> Vips { get; }
 
     public static CatalogComparison From(ClusterSnapshot snapshot) => !CatalogsDiffer(snapshot) ? NoDifference : Cache.GetValue(
@@ -48,7 +48,7 @@ internal sealed class CatalogComparison
                 .Select(report => (report.Node, report.Catalog!))],
             snapshot.Owners()));
 
-    /// <summary>Whether the reports show more than one catalog.</summary>
+    /// <summary>Whether the nodes' reports show that the nodes differ in their catalogs (their VIPs and what they serve on them).</summary>
     public static bool CatalogsDiffer(ClusterSnapshot snapshot) =>
         snapshot.Reports.Values.Select(report => report.CatalogHash).OfType<string>().Distinct().Skip(1).Any();
 
@@ -67,7 +67,9 @@ internal sealed class CatalogComparison
     public ImmutableHashSet<string> MissingVips(string node) =>
         _vipsByNode.TryGetValue(node, out var own) ? [.. Vips.Select(vip => vip.Name).Where(vip => !own.ContainsKey(vip))] : [];
 
-    /// <summary>By VIP: the established items that the node lacks, as text.</summary>
+    /// <summary>
+    /// Returns, for each VIP, a description of the addresses, ports and backends that clients already rely on and that the node lacks.
+    /// </summary>
     public ImmutableDictionary<string, string> MissingItemsByVip(string node) =>
         _gaps.Where(pair => pair.Key.Node == node && pair.Value.IsEstablished)
             .ToImmutableDictionary(pair => pair.Key.Vip, pair => pair.Value.Text);
@@ -76,7 +78,8 @@ internal sealed class CatalogComparison
     public MissingItems? FindMissingItems(string node, string vip) => _gaps.GetValueOrDefault((node, vip));
 
     /// <summary>
-    /// Returns the items that a node serves on a VIP. The value is true if it has served the item for longer than a rollout takes.
+    /// Returns the addresses, ports and backends that a node serves on a VIP. Each maps to true if the node has served it for longer than a
+    /// configuration rollout takes.
     /// </summary>
     private static Dictionary<ServedItem, bool> ItemsServedBy(CatalogVip vip, ServiceCatalog catalog, HashSet<string> recent)
     {
@@ -106,7 +109,8 @@ internal sealed class CatalogComparison
         var established = missing.ToDictionary(pair => pair.Key, pair => pair.Value.Count(IsEstablished));
         foreach (var (node, items) in missing.Where(pair => pair.Value.Count > 0))
         {
-            // If every node lacks something, the nodes that lack the fewest established items (see IsEstablished) can still own the VIP.
+            // If every node lacks some address, port or backend of the VIP, the nodes that lack the fewest of those that clients rely on
+            // (see IsEstablished) can still own the VIP.
             _gaps[(node, vip)] =
                 new MissingItems(NameList.Format(items.Select(item => item.Text)), established[node] > established.Values.Min());
         }
@@ -115,14 +119,15 @@ internal sealed class CatalogComparison
             || (owner is not null && offers.TryGetValue(owner, out var served) && served.GetValueOrDefault(item));
     }
 
-    // Missing backends are ignored if the node has a backend that the other node lacks: this may be a rename, which clients cannot see.
+    // A node's missing backends are ignored if it also has a backend that the other node lacks. The backend may only have been renamed,
+    // which makes no difference to clients.
     private static IEnumerable<ServedItem> MissingFrom(Dictionary<ServedItem, bool> own, Dictionary<ServedItem, bool> other)
     {
         var mayBeRenamed = own.Keys.Any(item => item.IsBackend && !other.ContainsKey(item));
         return other.Keys.Where(item => !own.ContainsKey(item) && !(item.IsBackend && mayBeRenamed));
     }
 
-    /// <summary>The items that a node lacks on a VIP.</summary>
+    /// <summary>The addresses, ports and backends that other nodes serve on a VIP and that one node lacks.</summary>
     /// <param name="IsEstablished">Clients rely on the items, and another node serves the VIP more completely.</param>
     public sealed record MissingItems(string Text, bool IsEstablished);
 

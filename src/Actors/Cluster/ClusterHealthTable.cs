@@ -6,8 +6,8 @@ using HaActors.Net.Health;
 namespace HaActors.Actors.Cluster;
 
 /// <summary>
-/// The latest server health reported by each node, by node, backend and page. Immutable. With shared checks every node looks up every
-/// server in each snapshot, so each page has a lazily built index.
+/// The latest server health reported by each node, by node, backend and page. Immutable. Each page has a lazily built index, because nodes
+/// that share health checks look up every server in every snapshot.
 /// </summary>
 public sealed class ClusterHealthTable
 {
@@ -28,7 +28,7 @@ public sealed class ClusterHealthTable
     /// <summary>Returns the health that a node has reported for a server, or null.</summary>
     public ClusterMessages.ServerHealth? Find(string node, string backend, string server)
     {
-        // A server that moved to another page is in both until the second page arrives.
+        // A server that has moved from one page of the report to another appears in both pages until the update of the second page arrives.
         for (var number = 0; _pages.TryGetValue((node, backend, number), out var page); number++)
         {
             if (page.Servers.Value.TryGetValue(server, out var health))
@@ -48,7 +48,9 @@ public sealed class ClusterHealthTable
         && pages.TrueForAll(page => page.Servers.All(server => DisplayText.ParseHealthState(server.State)
             is HealthState.Down or HealthState.GoingUp or HealthState.Standby));
 
-    /// <summary>Stores a page, and removes trailing pages left over from a longer report.</summary>
+    /// <summary>
+    /// Stores one page of a health report. If the previous report had more pages than this one, removes the surplus pages.
+    /// </summary>
     public ClusterHealthTable With(ClusterMessages.HealthReport report) =>
         new(_pages.RemoveRange(ObsoletePages(report)).SetItem(KeyOf(report), new IndexedPage(report)));
 
@@ -56,7 +58,7 @@ public sealed class ClusterHealthTable
     public ClusterHealthTable Without(ImmutableHashSet<string> nodes) =>
         _pages.Keys.Where(key => nodes.Contains(key.Node)).ToList() is { Count: > 0 } gone ? new(_pages.RemoveRange(gone)) : this;
 
-    /// <summary>Removes the reports on all other backends.</summary>
+    /// <summary>Keeps the reports on the given backends and removes all others.</summary>
     public ClusterHealthTable RetainBackends(IReadOnlySet<string> backends) =>
         new(_pages.RemoveRange(_pages.Keys.Where(key => !backends.Contains(key.Backend))));
 

@@ -13,7 +13,10 @@ namespace HaActors.Actors.Cluster;
 /// current snapshot and its parent distributes it. Every method is a pure merge.
 /// </summary>
 /// <param name="Plan">The active plan; <see cref="Plan.None"/> before the first.</param>
-/// <param name="Reports">The latest report of each node, kept while the node is a member or not yet known as one.</param>
+/// <param name="Reports">
+/// The latest report of each node. A report is kept while its node is a member, and also if it arrives before the node is known as a
+/// member.
+/// </param>
 /// <param name="Health">The latest health reports of each node.</param>
 /// <param name="Stale">Nodes whose last report is too old to show which VIPs they own.</param>
 public sealed record ClusterSnapshot(
@@ -45,7 +48,7 @@ public sealed record ClusterSnapshot(
     /// <summary>The former members.</summary>
     public AbsenceTable Absent { get; init; } = AbsenceTable.Empty;
 
-    /// <summary>The last reports of former members, kept while they count as lost.</summary>
+    /// <summary>The last reports of former members. A report is kept for as long as its node counts as unexpectedly absent.</summary>
     public ImmutableDictionary<string, ClusterMessages.NodeReport> LastReports { get; init; } =
         ImmutableDictionary<string, ClusterMessages.NodeReport>.Empty;
 
@@ -106,8 +109,8 @@ public sealed record ClusterSnapshot(
     public ClusterSnapshot With(Plan plan) => plan.Supersedes(Plan) ? this with { Plan = plan } : this;
 
     /// <summary>
-    /// Returns the node that reports itself as Master, by VIP. If several do, as during a move, the best ranked wins. A stopping node wins
-    /// only if no other node claims the VIP.
+    /// Returns the owner of each VIP, which is the node that reports itself as Master. If several nodes do, as during a move, the
+    /// best-ranked one is returned. A stopping node is returned only if no other node claims the VIP.
     /// </summary>
     public ImmutableDictionary<string, string> Owners()
     {
@@ -154,7 +157,9 @@ public sealed record ClusterSnapshot(
     /// <summary>Whether the node should own no VIPs, because it is drained or stopping.</summary>
     public bool IsDrainedOrStopping(string node) => Drains.Contains(node) || IsStopping(node);
 
-    /// <summary>What a node has reported about the provider's route of a VIP. Null if the VIP has no provider there.</summary>
+    /// <summary>
+    /// Returns what a node has reported about the hosting provider's route for a VIP. Null if the VIP has no provider on that node.
+    /// </summary>
     public RouteStatus? RouteOf(string vip, string? node) =>
         node is null ? null : Reports.GetValueOrDefault(node)?.Routes?.FirstOrDefault(route => route.Vip == vip);
 

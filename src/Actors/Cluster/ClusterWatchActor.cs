@@ -14,9 +14,9 @@ namespace HaActors.Actors.Cluster;
 /// lives as long as it does.
 /// </summary>
 /// <remarks>
-/// Akka publishes one cluster change as one event per member, in address order. A membership built from these events would omit existing
-/// members when this node joins, and again when its partition shuts down. An event therefore only triggers a request for the full state.
-/// The request gets no reply once the local cluster has shut down.
+/// Akka publishes one cluster change as one event per member, in address order. A member list built event by event would be temporarily
+/// incomplete when this node joins, and again when its side of a partition shuts down. An event therefore only triggers a request for the
+/// full state. The request gets no reply once the local cluster has shut down.
 /// </remarks>
 internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
 {
@@ -95,7 +95,8 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
         }
     }
 
-    // When this node's partition shuts down, all members are removed with their last status, which is neither Down nor Exiting.
+    // When this node's side of a partition shuts down, Akka removes all members but leaves their status unchanged, so the status is neither
+    // Down nor Exiting.
     private void OnMemberRemoved(ClusterEvent.MemberRemoved removed)
     {
         if (removed.PreviousStatus is MemberStatus.Down or MemberStatus.Exiting && Membership.NameOf(removed.Member) is { } name)

@@ -7,7 +7,9 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>The cluster members as one node sees them, by node name. Members without a name role are not HaActors nodes.</summary>
+/// <summary>
+/// The cluster members as one node sees them, by node name. A member that has no Akka role carrying a node name is not a HaActors node.
+/// </summary>
 /// <param name="Leader">The leader's address, or null if there is no leader.</param>
 /// <param name="Self">This node's address.</param>
 /// <param name="Nodes">One entry per node name. If a restarted node is listed twice, the entry of its running actor system is used.</param>
@@ -37,8 +39,8 @@ public sealed record Membership(
     public bool SelfIsUp => Nodes.Values.Any(node => node.Address.Equals(Self) && node.IsUp);
 
     /// <summary>
-    /// Whether this node is the only full member. It then cannot know which other nodes are running: a missing node may be dead, or cut off
-    /// only on the cluster port.
+    /// Whether this node is the only full member. This node then cannot know which other nodes are running: a missing node may be dead, or
+    /// may be running with only its cluster port unreachable.
     /// </summary>
     public bool IsAlone => SelfIsUp && Nodes.Values.All(node => node.Address.Equals(Self) || !node.IsFullMember);
 
@@ -55,7 +57,7 @@ public sealed record Membership(
 
     /// <summary>
     /// Returns the names used by two or more hosts, with the "HOST:PORT" of each. A node that restarts at another address shares its name
-    /// with its old incarnation until that is downed.
+    /// with its previous cluster member entry until that entry is downed.
     /// </summary>
     public static ImmutableSortedDictionary<string, string> FindDuplicateNames(ClusterEvent.CurrentClusterState state) =>
         (from member in state.Members.Except(state.Unreachable)

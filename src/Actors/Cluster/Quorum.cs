@@ -4,7 +4,10 @@ using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Cluster;
 
-/// <summary>The majorities that decide who may plan, and which side of a partition keeps its addresses when the partition heals.</summary>
+/// <summary>
+/// Computes the majorities that decide which node may plan VIP placement, and which side of a partition keeps its VIPs when the partition
+/// heals.
+/// </summary>
 internal static class Quorum
 {
     /// <summary>
@@ -20,7 +23,7 @@ internal static class Quorum
         var members = snapshot.View.Nodes.Values.Where(node => node.IsFullMember).ToList();
         return members.Count(Follows) * 2 > members.Count ? leader : null;
 
-        // Release 0.1 does not report its leader.
+        // A node of release 0.1 does not report which node it regards as the leader.
         bool Follows(NodeMember node) => node.Address.Equals(snapshot.View.Self)
             || (snapshot.HasCurrentReport(node.Name) && snapshot.HasReported(node) && (snapshot.Reports[node.Name].Leader ?? name) == name);
     }
@@ -37,7 +40,8 @@ internal static class Quorum
 
     /// <summary>
     /// Returns the share of the site that this node can reach. The site consists of the members, the seeds and the failed nodes. A node
-    /// that left gracefully or was forgotten is not counted, except that a full <see cref="ReachableShare.Majority"/> counts all seeds.
+    /// that left gracefully or was removed with "node forget" is not counted. However, the result is <see cref="ReachableShare.Majority"/>
+    /// only if the reachable nodes are a majority even when all seeds are counted.
     /// </summary>
     public static ReachableShare GetReachableShare(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
     {
@@ -63,7 +67,8 @@ internal enum ReachableShare
     Half,
 
     /// <summary>
-    /// A majority only if the seeds that have left are not counted. They may be running again on the other side of a partition.
+    /// The reachable nodes are a majority only if the seed nodes that have left are not counted. Those seed nodes may be running again on
+    /// the other side of a partition.
     /// </summary>
     MajorityOfRemaining,
 

@@ -65,7 +65,9 @@ public sealed class RetainedClusterState
         set => _backends = value;
     }
 
-    /// <summary>The number of traffic readings that showed new client data since the last peer fell silent.</summary>
+    /// <summary>
+    /// How many readings of the traffic counters have shown new client data since the heartbeats of the last remaining peer stopped.
+    /// </summary>
     internal int ActiveReadingsInSilence
     {
         get => Volatile.Read(ref field);

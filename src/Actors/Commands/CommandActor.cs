@@ -8,8 +8,9 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Commands;
 
 /// <summary>
-/// Executes the commands that change the operator intent. It replies when the change is stored and replicated and, for a drain or a pin,
-/// when this node has a plan that follows it. One per node, created by the guardian. It outlives reloads, as the commands may.
+/// Executes the operator commands that change replicated state, such as drains, pins and server weights. It replies once the change is
+/// stored and replicated. For a drain or a pin, it also waits until this node has a placement plan that reflects the command. One per node,
+/// created by the guardian. It survives reloads, because a command may still be in progress during a reload.
 /// </summary>
 internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
@@ -103,7 +104,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     /// </summary>
     private void SendUnsent()
     {
-        // Drains and pins wait until the last plan of release 0.1 has been imported, because the import would overwrite them.
+        // Drain and pin commands wait until the drains and pins in the last plan of release 0.1 have been imported, because the import
+        // would overwrite the effect of these commands.
         var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _snapshot.Plan);
         foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == CommandProgress.Unsent).ToList())
         {
@@ -131,7 +133,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first snapshots after a reload are empty.
+        // Ignore the first cluster snapshots after a reload, which list no members yet.
         if (snapshot.View.Nodes.IsEmpty)
             return;
 

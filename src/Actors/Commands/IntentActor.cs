@@ -12,13 +12,14 @@ namespace HaActors.Actors.Commands;
 
 /// <summary>
 /// Owns this node's <see cref="OperatorIntent"/>: replicates it through Akka.DistributedData, stores it, and publishes each change. One per
-/// node, created by the guardian. The replicator ends with the actor system, so it is filled from <see cref="IntentHolder"/> at each start.
+/// node, created by the guardian. Akka's replicator loses its data when the actor system ends, so this actor refills it from
+/// <see cref="IntentHolder"/> at each start.
 /// </summary>
 public sealed class IntentActor : ReceiveActor, IWithTimers
 {
     /// <summary>
-    /// The replicator's part of the actor system's configuration. A gossip message carries two shards, which stay below Akka's maximum
-    /// frame size of 128 kB when they are full.
+    /// The settings of Akka's replicator in the actor system's configuration. A gossip message carries two shards, so it stays below Akka's
+    /// maximum frame size of 128 kB even if both shards are full.
     /// </summary>
     public const string ReplicatorSettings =
         $"distributed-data {{ role = {Membership.IntentRole}, gossip-interval = 1s, notify-subscribers-interval = 1s, "
@@ -80,7 +81,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Save(write.Id);
     }
 
-    // Changes are batched: applying one rebuilds the whole intent and all pools, and a command for a large backend changes every shard.
+    // Shard changes are applied in batches, because each application rebuilds the whole operator state and all server pools, and one
+    // command for a large backend changes every shard.
     private void OnShardChanged(Changed changed)
     {
         _received[changed.Key.Id] = (IntentShard)changed.Data;
@@ -116,7 +118,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         var known = Replicas.Select(node => node.Incarnation).ToHashSet();
         _view = snapshot.View;
 
-        // Writes the intent to a new member immediately instead of waiting for gossip, because it must know the drains before it plans.
+        // Send the operator state to a new member immediately instead of waiting for gossip, because the member must know which nodes are
+        // drained before it makes a placement plan.
         if (Replicas.Any(node => !known.Contains(node.Incarnation)))
             Replicate(Intent.Entries.Values);
 
@@ -177,7 +180,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             _log.Info("Operator commands changed {0} more settings", changes.Count - MaxLoggedEntries);
     }
 
-    // Every node that had the discarded value logs the conflict. Only the node that wrote that value raises the event, unless it has left.
+    // Every node that held the losing value logs the conflict. The event is raised only by the node that wrote the losing value, unless
+    // that node has left the cluster.
     private void ReportConflict(IntentEntry winner, IntentEntry loser)
     {
         var text = $"Conflicting commands for {winner.Key}: {Describe(loser)} from {loser.Node} was discarded, because"

@@ -9,8 +9,8 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Commands;
 
-/// <summary>An operator's command, validated and translated into values.</summary>
-/// <param name="Describe">The reply, given the intent after the change.</param>
+/// <summary>An operator's command, validated and translated into the key-value pairs to write to the replicated operator state.</summary>
+/// <param name="Describe">Builds the reply text from the operator state as it is after the change.</param>
 internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<OperatorIntent, string> Describe)
 {
     /// <summary>Why the command is rejected, or null.</summary>
@@ -30,7 +30,7 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
     public static IntentCommand Refused(string reason) => new([], _ => reason) { Refusal = reason };
 }
 
-/// <summary>Translates the commands that change the operator intent. Pure.</summary>
+/// <summary>Translates operator commands into changes to the replicated operator state. Has no side effects.</summary>
 internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot snapshot)
 {
     public IntentCommand Pin(string vip, string node) => PlanningPolicy.ValidateMove(snapshot, settings, vip, node) is { } refusal

@@ -7,8 +7,8 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Commands;
 
 /// <summary>
-/// Exchanges operator intent with members of release 0.1 (<see cref="LegacyIntent"/>). It has the path of that release's actor for
-/// servers and frontends, and is idle when all members are upgraded. One per node, created by the guardian.
+/// Exchanges the state set by operator commands with members of release 0.1 (<see cref="LegacyIntent"/>). It uses the actor path at which
+/// release 0.1 exchanges server and frontend overrides. It is idle once all members are upgraded. One per node, created by the guardian.
 /// </summary>
 internal sealed class LegacyIntentActor : ReceiveActor
 {

@@ -3,7 +3,10 @@ using HaActors.Actors.Intent;
 
 namespace HaActors.Actors.Commands;
 
-/// <summary>Writes that wait for the local store and for the other nodes before they are acknowledged. Owned by the intent actor.</summary>
+/// <summary>
+/// Tracks writes of operator state that are acknowledged only after they have been saved locally and confirmed by the other nodes. Owned by
+/// the intent actor.
+/// </summary>
 internal sealed class PendingWrites
 {
     private const string Unconfirmed = "Not all nodes have confirmed the change. They apply it as soon as they can be reached.";
@@ -11,7 +14,9 @@ internal sealed class PendingWrites
     private readonly Dictionary<long, PendingWrite> _writes = [];
 
     /// <param name="shards">The number of confirmations to wait for.</param>
-    /// <param name="isMember">False if this node is outside the cluster, so the replicator confirms for this node alone.</param>
+    /// <param name="isMember">
+    /// False if this node is outside the cluster. A confirmation from the replicator then covers only this node.
+    /// </param>
     public void Add(long id, IActorRef requester, int shards, bool isMember) =>
         _writes[id] = new PendingWrite(requester, shards, IsSaved: false, isMember ? [] : [Unconfirmed]);
 

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Commands;
 
 /// <summary>Translates the commands that add and remove servers or change their addresses. Pure.</summary>
 /// <param name="configured">The settings without discovered and added servers.</param>
-/// <param name="effective">The settings with them.</param>
+/// <param name="effective">The settings including discovered and added servers.</param>
 internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings effective, OperatorIntent intent)
 {
     public IntentCommand Add(ServerMessages.AddServer command)
@@ -21,7 +21,7 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         if (RuntimeServerValidator.Validate(configured, settings, command.Server.ToSettings(settings.ServerDefaults)) is { } error)
             return IntentCommand.Refused(error);
 
-        // A new server must not inherit the state and weight of an earlier one with its name.
+        // A new server must not inherit the state and weight of an earlier server of the same name.
         var stale = IsAdded(backend, name) ? [] : BuildUnsetValues(backend, name, IntentKey.ServerState, IntentKey.ServerWeight);
         IntentValue[] values =
         [

@@ -5,8 +5,8 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Common;
 
 /// <summary>
-/// Tracks a supervisor's children by backend. A reload stops the children of some backends. The supervisor's parent is notified once they
-/// have sent their last messages and their names can be reused.
+/// Tracks a supervisor's children by backend. A reload stops the children of some backends. The supervisor's parent is notified once those
+/// children have sent their last messages and their actor names can be reused.
 /// </summary>
 internal sealed class BackendChildren(IActorContext context)
 {
@@ -20,7 +20,7 @@ internal sealed class BackendChildren(IActorContext context)
         return child;
     }
 
-    /// <summary>Stops one child outside a reload. Its name must not be reused.</summary>
+    /// <summary>Stops one child at a time when no reload is stopping it. The caller must not reuse the child's actor name.</summary>
     public void Remove(IActorRef child)
     {
         _backends.Remove(child);

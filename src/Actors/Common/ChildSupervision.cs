@@ -12,7 +12,9 @@ internal static class ChildSupervision
 
     private static readonly TimeSpan RestartWindow = TimeSpan.FromMinutes(1);
 
-    /// <summary>Restarts a failed child. A child over the limit is stopped, and the watching supervisor then fails.</summary>
+    /// <summary>
+    /// Restarts a failed child. A child that exceeds the restart limit is stopped, which makes the supervisor that watches it fail.
+    /// </summary>
     public static SupervisorStrategy RestartWithLimit() =>
         new OneForOneStrategy(MaxRestarts, RestartWindow, _ => Directive.Restart);
 

@@ -63,7 +63,9 @@ public static class DisplayText
         _ => null,
     };
 
-    /// <summary>Returns the code and detail, or only the detail if the result is not from a local probe.</summary>
+    /// <summary>
+    /// Formats a probe result as its check code and detail text, or as the detail text alone if the result is not from a local probe.
+    /// </summary>
     public static string Format(ProbeResult result) =>
         result.Code == ProbeCode.Unknown ? result.Detail : $"{result.Code} {result.Detail}".TrimEnd();
 

@@ -9,7 +9,8 @@ public sealed record NodeTimings
     public TimeSpan ReportInterval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long two hosts must share a node name before a warning. A node that restarts at another address looks like two at first.
+    /// How long two hosts must share a node name before a warning is logged. The delay is needed because a node that restarts at another
+    /// address briefly looks like two hosts.
     /// </summary>
     public TimeSpan DuplicateNameDelay { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -19,12 +20,15 @@ public sealed record NodeTimings
     /// <summary>The age at which a report is stale and no longer shows which VIPs its node owns.</summary>
     public TimeSpan ReportTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a node without a plan waits before it joins the election with its fallback ranking.</summary>
+    /// <summary>
+    /// How long a node waits for a placement plan before it joins the VIP elections with priorities derived from its own configuration (the
+    /// fallback ranking).
+    /// </summary>
     public TimeSpan FallbackAfter { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// How long a node may be cut off from the majority and still get its VIPs back. After that, the clients are on the nodes that took
-    /// over.
+    /// How long a node may be cut off from the majority and still get its VIPs back. After a longer time, the clients are connected to the
+    /// nodes that took over, so those nodes keep the VIPs.
     /// </summary>
     public TimeSpan CutOffAfter { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -32,8 +36,9 @@ public sealed record NodeTimings
     public TimeSpan HandoverTimeout { get; init; } = TimeSpan.FromSeconds(4);
 
     /// <summary>
-    /// How long a command may take to appear in a plan before it is reported as failed. A pair that has lost a node can plan again after
-    /// <c>acceptable-pause</c> and <c>down-after</c>, by default 5.5 s including a heartbeat. The operator's client waits for 10 s.
+    /// How long a drain or pin command may take to appear in a placement plan before it is reported as failed. The value must allow for a
+    /// two-node cluster that has lost a node: it can plan again only after <c>acceptable-pause</c> and <c>down-after</c>, by default 5.5 s
+    /// including a heartbeat. The operator's client waits for 10 s.
     /// </summary>
     public TimeSpan MoveTimeout { get; init; } = TimeSpan.FromSeconds(9);
 
@@ -55,7 +60,10 @@ public sealed record NodeTimings
     /// <summary>How long an open frontend waits for the first check results of a backend that a reload adds to it.</summary>
     public TimeSpan FirstCheckTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long most first probes wait for the VIPs to have owners when a large site starts.</summary>
+    /// <summary>
+    /// When a node with many servers starts, most of its first health checks are deferred until every VIP has an owner. This is the maximum
+    /// time for which they are deferred.
+    /// </summary>
     public TimeSpan DeferredChecksTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
     /// <summary>The timeout for releasing all addresses in a graceful stop.</summary>
@@ -90,19 +98,22 @@ public sealed record NodeTimings
     public TimeSpan SpreadCountInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long after a spread VIP's hash slots are reassigned all nodes are assumed to have applied the change, whatever they report.
+    /// The time after a reassignment of a spread VIP's hash slots at which all nodes are assumed to have applied the change, even if their
+    /// reports do not confirm it.
     /// </summary>
     public TimeSpan SlotSettleTime { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How long packets of a spread VIP are still forwarded to a node that has fallen silent. This covers the node's connections, and its
-    /// hash slots until their next holder knows that it has them. There are two reasons: a node on a busy machine can appear dead briefly,
-    /// and a dead node's slots may contain connections of other nodes, which an uninformed new holder would reset.
+    /// How long packets of a spread VIP are still forwarded to a node whose heartbeats have stopped. This applies to the node's existing
+    /// connections, and to each of its hash slots until the slot's next holder has learned of the reassignment. There are two reasons. A
+    /// node on a busy machine can briefly appear dead. Also, a dead node's slots may contain connections of other nodes, which a new holder
+    /// would reset if it did not know of the reassignment yet.
     /// </summary>
     public TimeSpan SuspicionGrace { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long a node's process may stall before new clients of spread VIPs go to other nodes. It keeps its connections.
+    /// How long a node's process may stall before new clients of spread VIPs go to other nodes. The stalled node keeps its existing
+    /// connections.
     /// </summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromMilliseconds(300);
 
@@ -115,7 +126,10 @@ public sealed record NodeTimings
     /// <summary>The delay from releasing the addresses to closing the listeners, so that handshakes in progress can complete.</summary>
     public TimeSpan AcceptGrace { get; init; } = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>Returns these timings with unused features polled only at the report interval, to save wake-ups on an idle node.</summary>
+    /// <summary>
+    /// Returns a copy of these timings in which features that the settings do not use are polled only once per report interval. This saves
+    /// wake-ups on an idle node.
+    /// </summary>
     public NodeTimings WithIdleIntervals(ServiceSettings settings) => this with
     {
         StickInterval = settings.Backends.Any(backend => backend.Balancing.Stick is not null) ? StickInterval : ReportInterval,

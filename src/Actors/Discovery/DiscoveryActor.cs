@@ -12,14 +12,14 @@ namespace HaActors.Actors.Discovery;
 
 /// <summary>
 /// Polls the discovery source of each backend and stores the results in <see cref="DiscoveredServers"/>. Lists from Docker are replicated,
-/// because each node sees only its own engine. One per node and revision, created by the guardian.
+/// because each node sees only its own Docker engine. One per node, created by the guardian and replaced on each reload.
 /// </summary>
 internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 {
     private const string FailedKind = "discovery";
     private const string EmptyKind = "discovery-empty";
 
-    // An unchanged list is published and stored this often.
+    // The interval at which a discovered server list is published and stored again even if it has not changed.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
     // A peer's list is kept this long, because containers usually keep running while their node restarts. Health checks detect the

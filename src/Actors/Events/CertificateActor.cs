@@ -19,7 +19,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
 {
     private const string ProblemKind = "certificate";
 
-    // The wall clock may be set at any time.
+    // Limits the delay until the next expiry check, because the wall clock may be changed at any time.
     private static readonly TimeSpan MaxExpiryCheckDelay = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();

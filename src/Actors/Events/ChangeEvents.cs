@@ -30,7 +30,9 @@ internal static class ChangeEvents
             now.GapMs);
     }
 
-    /// <summary>Returns the event for a track whose effect changed. A track that passes from the start has none.</summary>
+    /// <summary>
+    /// Returns the event for a track whose effect on this node has changed. There is no event if the track's first result is a pass.
+    /// </summary>
     public static Change? Detect(TrackState? before, TrackState now) =>
         now.IsPending || before?.Effect == now.Effect && !before.IsPending || (before is null or { IsPending: true } && now.IsGood)
             ? null

@@ -3,15 +3,16 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// The newest events of the cluster, each once. Eviction is by the time of the event, not of its arrival, so a peer's full copy cannot
-/// push out newer events. The most frequent kind is evicted first, so many flapping servers cannot push out moves and commands.
+/// Holds the most recent events of the cluster, without duplicates. Events are evicted by the time when they occurred, not when they
+/// arrived, so the old events in a peer's full history cannot push out newer ones. The most frequent kind is evicted first, so many
+/// flapping servers cannot push out VIP moves and operator commands.
 /// </summary>
 internal sealed class EventBuffer(int capacity)
 {
     private readonly Dictionary<Key, (long Number, EventMessages.NodeEvent Event)> _events = [];
     private readonly Dictionary<string, PriorityQueue<Key, (long UnixMs, long Sequence)>> _byKindAndAge = [];
 
-    /// <summary>Number of the event that arrived last, from 1; 0 if there is none.</summary>
+    /// <summary>The arrival number of the event that was added last. Numbering starts at 1; 0 means that no event has been added.</summary>
     public long Last { get; private set; }
 
     /// <param name="nowUnixMs">
@@ -37,8 +38,10 @@ internal sealed class EventBuffer(int capacity)
             _byKindAndAge.Remove(kind);
     }
 
-    /// <summary>The newest matching events, oldest first by the clocks of their nodes.</summary>
-    /// <param name="after">Only events with a higher number.</param>
+    /// <summary>
+    /// Returns the most recent matching events, in chronological order according to the clocks of the nodes that recorded them.
+    /// </summary>
+    /// <param name="after">Only events with an arrival number above this value are returned.</param>
     public IEnumerable<EventMessages.NodeEvent> GetNewest(int count, long after, Func<EventMessages.NodeEvent, bool> predicate) =>
         _events.Values
             .Where(entry => entry.Number > after && predicate(entry.Event))

@@ -37,7 +37,8 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         : base("events", context)
     {
         (_driftEvents, _buffer) = (driftEvents, new EventBuffer(context.Settings.MaxEvents));
-        // Starts from the process clock, so that a log restarted within an incarnation does not reuse sequence numbers.
+        // The sequence number starts from the process clock, so that this actor does not reuse numbers if it restarts within the same actor
+        // system.
         (_node, _time, _sequence) = (context.Node, context.Time, context.Time.GetTimestamp());
         _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
 

@@ -1,12 +1,13 @@
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Keeps repeated events from flushing the history. Each kind and subject has a token bucket. Once it is empty, repeats are held back
-/// and summarized at doubling intervals, so the latest state always reaches the history. Pure; the caller supplies a monotonic time.
+/// Keeps repeated events from pushing other events out of the history. Each combination of kind and subject has a token bucket. Once the
+/// bucket is empty, repeats are held back and summarized at doubling intervals, so the latest state always reaches the history. Pure; the
+/// caller supplies a monotonic time.
 /// </summary>
 internal sealed class EventRateLimiter
 {
-    /// <summary>Events of one kind and subject that pass without delay.</summary>
+    /// <summary>How many events of the same kind and subject are recorded immediately before rate limiting begins.</summary>
     public const int Burst = 30;
 
     /// <summary>Limit on the tracked subjects. Further subjects share one bucket per kind.</summary>
@@ -75,7 +76,7 @@ internal sealed class EventRateLimiter
                 _buckets.Remove(idle);
         }
 
-        // Plan epochs and session ids are subjects that never recur.
+        // Events whose subject is a number (a plan epoch or a session ID) share one bucket per kind, because such a subject never recurs.
         var key = (change.Kind, Subject: HasNumberedSubject(change) ? "" : change.Subject);
         if (_buckets.Count >= MaxSubjects && !_buckets.ContainsKey(key))
             key.Subject = "";

@@ -16,7 +16,8 @@ internal sealed class NotifyActor : ReceiveActor
 {
     private const string ProblemKind = "notify";
 
-    // The problem expires automatically, because the next run of the program, which could clear it, may be months away.
+    // How long a failed notify program is shown as a problem in the status. The problem must expire by itself, because the program's next
+    // run, which could clear it, may be months away.
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromHours(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();

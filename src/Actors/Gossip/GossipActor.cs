@@ -16,9 +16,9 @@ namespace HaActors.Actors.Gossip;
 /// </summary>
 internal sealed class GossipActor : ReceiveActor, IWithTimers
 {
-    // Each snapshot makes its consumers scan all servers and VIPs, and some rely on snapshots to notice elapsed time. So the snapshot is
-    // published every round until nothing has changed for a while, and less often after that. Only the operator views get every counter
-    // update.
+    // Publishing a snapshot is expensive, because its consumers scan all servers and VIPs. However, some consumers rely on snapshots to
+    // notice that time has passed. The snapshot is therefore published in every report round for this many rounds after a change, and less
+    // often afterwards. Only the operator views receive every counter update.
     private const int RoundsAfterChange = 10;
     private const int RoundsPerRepublish = 5;
 
@@ -62,7 +62,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
             UpdateLocalState(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
         Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
         Receive<GossipMessages.NodeStopping>(_ => UpdateLocalState(_facts with { Drained = true }));
-        // Reported immediately, because clients wait until the peers know.
+        // Report this change immediately, because clients of spread VIPs are delayed until the peers know about it.
         Receive<SpreadMessages.SpreadMembersChanged>(_ => ReportToPeers());
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<StatusChanged>(_ => ScheduleReport());
@@ -99,7 +99,8 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         foreach (var node in view.Nodes.Values.Where(node => node.IsUp && !node.Address.Equals(view.Self)))
         {
             var isNew = !known.TryGetValue(node.Name, out var before) || !before.IsUp || before.Incarnation != node.Incarnation;
-            // A new member waits for this state before it acts. A member that was unreachable has missed updates.
+            // Send the current state to a new member, which waits for it before acting, and to a member that is reachable again, which has
+            // missed updates.
             if (isNew || (node.Reachable && !before!.Reachable))
                 SendFullState(Context.SelectOnNode(node.Address));
             if (isNew && wasIn)
@@ -129,11 +130,13 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         else
             _snapshot = merged;
 
-        // Ignores a second host with the same name, whose reports would alternate with those of the member.
+        // Ignore a report from a second host that uses a member's node name. Otherwise the reports of the two hosts would keep replacing
+        // each other.
         if (merged.Reports[report.Node].Incarnation == report.Incarnation)
             RecordSender(report.Node, isSameProcess: before?.Incarnation == report.Incarnation);
 
-        // The peer may need this node's catalog now.
+        // The peer's catalog (its VIPs and what it serves on them) has changed, so the peer may now need this node's catalog for
+        // comparison.
         if (report.CatalogHash != before?.CatalogHash)
             ScheduleReport();
 
@@ -153,7 +156,8 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Resends all health reports to a peer whose actor has restarted, for example after a reload. A new process gets them when it joins.
+    /// Resends all health reports to a peer whose actor has restarted, for example after a reload. A peer whose whole process has restarted
+    /// receives them when it joins the cluster.
     /// </summary>
     private void RecordSender(string node, bool isSameProcess)
     {
@@ -190,7 +194,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
 
     private void OnHealthReport(ClusterMessages.HealthReport report)
     {
-        // A node reports all its backends together, so one snapshot covers them.
+        // A node sends the health reports of all its backends together, so one snapshot is published for all of them.
         var hasChanged = _snapshot.Health.FindPreviousReport(report) is not { } before || !report.IsEquivalentTo(before);
         var merged = _snapshot.With(report);
         if (hasChanged && !ReferenceEquals(merged, _snapshot) && !Timers.IsTimerActive(nameof(PublishSnapshot)))
@@ -234,7 +238,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     {
         var before = _facts.Backends.GetValueOrDefault(changed.Backend);
         _facts = _facts with { Backends = _facts.Backends.SetItem(changed.Backend, changed) };
-        // The duration changes with every probe. Only a change of health state triggers a report.
+        // The probe duration changes with every probe, so it is ignored here. Only a change of health state triggers a report.
         if (before is null || before.Failed != changed.Failed
             || !before.Servers.Select(HealthKeyOf).SequenceEqual(changed.Servers.Select(HealthKeyOf)))
         {

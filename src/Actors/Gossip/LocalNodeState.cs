@@ -22,8 +22,9 @@ public sealed record LocalNodeState(
     ImmutableSortedDictionary<string, TrackState> Tracks,
     bool Drained)
 {
-    // A server entry is about 150 bytes. With the longest names and a detail full of quotes, which JSON escapes as six bytes each, it is
-    // 1.3 kB. Akka does not send messages over its maximum-frame-size of 128000 bytes.
+    // Limits a health report to what fits in one message; Akka does not send messages over its maximum-frame-size of 128000 bytes. A server
+    // entry is typically about 150 bytes. It reaches 1.3 kB with the longest names and a detail text full of quotes, which JSON escapes as
+    // six bytes each.
     private const int ServersPerMessage = 80;
 
     /// <summary>The last reading of the frontends' counters.</summary>
@@ -68,7 +69,8 @@ public sealed record LocalNodeState(
 
     /// <summary>Returns the VIPs owned by a router outside the cluster, or null if there are none.</summary>
     /// <param name="vacant">
-    /// See <see cref="OutsideNodes.VacantSeeds"/>. Any other seed may run a node that sends no heartbeats, or none yet.
+    /// The seed hosts known to run no HaActors node; see <see cref="OutsideNodes.VacantSeeds"/>. Any other seed host may run a node, even
+    /// if no heartbeats have arrived from it.
     /// </param>
     public ImmutableArray<ClusterMessages.ForeignVip>? ExternalMasters(ImmutableHashSet<string> vacant)
     {

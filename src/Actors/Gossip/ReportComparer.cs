@@ -5,8 +5,8 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Gossip;
 
 /// <summary>
-/// Compares successive reports, ignoring counters and durations, which trigger no action. A field that the comparison does not know counts
-/// as a change.
+/// Compares successive reports, ignoring counters and durations, which trigger no action. A difference in any field that is not explicitly
+/// ignored counts as a change.
 /// </summary>
 internal static class ReportComparer
 {

@@ -10,7 +10,8 @@ namespace HaActors.Actors.Guardian;
 /// </summary>
 internal sealed class ChildRecovery(ChildRouter children, Func<ITimerScheduler> timers, TimeProvider time) : OneForOneStrategy
 {
-    // A replayed message may be the cause of the fault, so a child that keeps failing must not recover in a tight loop.
+    // The minimum time between two recoveries of a child. A message that is replayed during recovery may be the cause of the fault, so
+    // without this limit the child could fail and recover in a tight loop.
     private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, long> _lastRecovery = [];

@@ -14,7 +14,7 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
     private readonly Dictionary<(Type Type, string Subject), object> _states = [];
     private ReloadMessages.BackendsReplaced? _backendsReplaced;
 
-    /// <summary>Starts the children that are not running and do not wait for a trigger.</summary>
+    /// <summary>Starts the children that are not running, except those that are started by a trigger message.</summary>
     public void StartMissing()
     {
         foreach (var child in _children.Where(child => child.Ref is null && child.Spec.Trigger is null))
@@ -62,7 +62,7 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
         return stopping;
     }
 
-    /// <summary>Completes a reload: informs the children that survived it and starts the others.</summary>
+    /// <summary>Completes a reload: notifies the children that kept running during the reload, and starts the others.</summary>
     public void StartRevision(ServiceSettings next, ImmutableHashSet<string>? changedBackends)
     {
         _backendsReplaced = changedBackends is null ? null : new ReloadMessages.BackendsReplaced(next, changedBackends);

@@ -11,8 +11,8 @@ internal enum Lifetime
     Revision,
 
     /// <summary>
-    /// The child survives a reload that changes only backends, and then receives <see cref="ReloadMessages.BackendsReplaced"/>.
-    /// For actors with state per server or VIP, which is expensive to rebuild.
+    /// The child survives a reload that changes only backends, and then receives <see cref="ReloadMessages.BackendsReplaced"/>. Use this
+    /// for actors with state per server or VIP, which is expensive to rebuild.
     /// </summary>
     Topology,
 
@@ -40,17 +40,23 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
 
     public Props Props(ServiceSettings settings) => props(settings);
 
-    /// <summary>Subscribes to published messages. Their sender is the guardian, so a reply is published in turn.</summary>
+    /// <summary>
+    /// Subscribes the child to a message type that other children publish. The child sees the guardian as the sender, so any reply goes to
+    /// the guardian and is published too.
+    /// </summary>
     /// <param name="convert">Converts the published message to the message that the child receives.</param>
     public ChildSpec Receives<T>(Func<T, object>? convert = null) =>
         Add(new Subscription(typeof(T), KeepsSender: false, convert is null ? null : message => convert((T)message)));
 
-    /// <summary>Subscribes to requests, which keep their sender. A request type must have only one such child.</summary>
+    /// <summary>
+    /// Subscribes the child to a request type. Requests are forwarded with their original sender. Only one child may handle each request
+    /// type.
+    /// </summary>
     public ChildSpec Handles<T>() => Add(new Subscription(typeof(T), KeepsSender: true, null));
 
     /// <summary>
-    /// Makes a fault of this child restart all children, because they hold state that only this child can correct. By default, only the
-    /// failed child restarts.
+    /// Makes a fault of this child restart all children, because the other children hold state that only this child can correct. By
+    /// default, only the failed child restarts.
     /// </summary>
     public ChildSpec AsCritical()
     {

@@ -8,8 +8,8 @@ namespace HaActors.Actors.Guardian;
 
 /// <summary>
 /// Runs the start and the reloads of the guardian's children, in the guardian's context. A reload stops the children that it affects,
-/// activates the new settings, starts those children again and replies when every listener has been tried. The redundancy engine and the
-/// data plane keep serving throughout.
+/// activates the new settings, starts those children again and replies once every listener has tried to open its port. The redundancy
+/// engine and the data plane keep serving throughout.
 /// </summary>
 internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, RevisionSwitch revisions)
 {
@@ -52,7 +52,10 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
             StartRevision();
     }
 
-    /// <summary>Handles a child that has stopped, or has stopped the actors of the changed backends. False if it was not awaited.</summary>
+    /// <summary>
+    /// Handles the confirmation that a child has stopped, or that it has stopped its actors for the changed backends. Returns false if the
+    /// reload was not waiting for this child.
+    /// </summary>
     public bool OnStopped(IActorRef child)
     {
         if (!_awaited.Remove(child))
@@ -63,7 +66,8 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     }
 
     /// <summary>
-    /// True if a message describes the previous revision. It may refer to removed objects, and the new actors will report again.
+    /// True if a message was produced under the settings from before the reload. Such a message can be dropped: it may refer to removed
+    /// objects, and the new actors will report the state again.
     /// </summary>
     public bool IsOutdated(object message, IActorRef sender) =>
         _stopping.Contains(sender)

@@ -38,7 +38,10 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
     public void UpdateServers() =>
         settings.Effective = EffectiveServers.Compute(settings.Pending ?? settings.Current, services.Intent.Current, services.Discovered);
 
-    /// <summary>Returns the update for actors that still have earlier settings, and discards the health of removed servers.</summary>
+    /// <summary>
+    /// Returns the message that brings actors with earlier settings up to date with the current server lists. Also discards the health
+    /// state of removed servers.
+    /// </summary>
     /// <param name="restarted">Backends whose actors already have the effective settings.</param>
     public ServerMessages.ServersReplaced ServerChangesSince(ServiceSettings before, ImmutableHashSet<string> restarted)
     {
@@ -51,8 +54,8 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
     }
 
     /// <summary>
-    /// Closes the listeners that the current revision does not have. Runs after its frontends have opened, so that a port that passes
-    /// from one frontend to another is never closed.
+    /// Closes the listeners that the current revision does not have. Runs after the frontends of the current revision have opened, so that
+    /// a port that passes from one frontend to another is never closed.
     /// </summary>
     public void Complete()
     {

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Health;
 
 /// <summary>
 /// Polls a server's agent and reports changes of the requested state to its parent. Created by the health supervisor, one per server with
-/// an agent. An unreachable agent changes nothing and is logged once.
+/// an agent. If the agent is unreachable, the server's state stays unchanged and the failure is logged once.
 /// </summary>
 internal sealed class AgentActor : ReceiveActor
 {

@@ -62,7 +62,9 @@ internal sealed class HealthCheckActor : ReceiveActor
             check.Dispose();
     }
 
-    /// <summary>The checks of the remaining servers continue, so frequent changes do not reset their rise and fall counts.</summary>
+    /// <summary>
+    /// Servers that stay in the list keep their running checks, so frequent list changes do not reset their rise and fall counts.
+    /// </summary>
     private void OnSetServers(SetServers next)
     {
         var remaining = next.Servers.Select(each => each.Server.Identity()).ToHashSet();

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Health;
 
 /// <summary>
 /// The last known state of each server. Survives reloads and restarts of the actor system, so a server that was up, down or disabled by its
-/// agent does not become unknown again, and changes in between are detected. Thread-safe.
+/// agent does not become unknown again, and a state change during the reload or restart is detected. Thread-safe.
 /// </summary>
 public sealed class HealthStateStore
 {
@@ -17,7 +17,10 @@ public sealed class HealthStateStore
     /// <summary>The states requested by agents.</summary>
     internal PerServerStore<AgentState> Agents { get; } = new();
 
-    /// <summary>The state of each server when its backend last evaluated it. Changes are detected against it.</summary>
+    /// <summary>
+    /// The state of each server when its backend actor last evaluated it. The next evaluation compares against this state to detect
+    /// changes.
+    /// </summary>
     internal PerServerStore<LastServerState> LastStates { get; } = new();
 
     /// <summary>When each server entered its state.</summary>
@@ -36,8 +39,8 @@ public sealed class HealthStateStore
     public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server.Name);
 
     /// <summary>
-    /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. If such a server returned in a
-    /// later revision, its state could be days old.
+    /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. Otherwise, a server that a
+    /// later reload restores would start with a state that could be days old.
     /// </summary>
     /// <param name="changed">The backends that differ, or null if any may.</param>
     public void Prune(ServiceSettings settings, IReadOnlySet<string>? changed)

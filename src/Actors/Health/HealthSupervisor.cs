@@ -16,8 +16,8 @@ namespace HaActors.Actors.Health;
 /// </summary>
 internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 {
-    // First probes are spread over this short period, because the servers' state is unknown until then. Second probes are spread over a
-    // whole interval.
+    // The first probes are staggered over this short period only, because a server's state is unknown until its first probe. The second
+    // probes are staggered over a whole check interval.
     private static readonly TimeSpan MinSpread = TimeSpan.FromMilliseconds(200);
 
     // A generous estimate of the cost of a probe, so that many first probes do not queue up.
@@ -97,8 +97,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         foreach (var (i, (backend, server)) in agents.Index())
         {
             var props = AgentActor.Props(backend, server, _services, GetStaggeredStart(i, agents.Count, server.Health.Agent!.Inter));
-            // Backend names contain no dots, so the actor name is unambiguous. The counter keeps it unique while the actor for the server's
-            // previous address is still stopping.
+            // Backend names contain no dots, so the actor name is unambiguous. The counter keeps the actor name unique while the actor for
+            // the server's previous address is still stopping.
             _agents[(backend, server.Identity())] = _children.Start(props, $"{backend}.agent-{server.Name}.{++_agentsStarted}", backend);
         }
     }
@@ -178,7 +178,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     {
         if (Timers.IsTimerActive(nameof(CheckAll)))
         {
-            // Until all VIPs have owners, check results from peers are deferred like local checks, because they cost as much to process.
+            // Until all VIPs have owners, check results from peers are deferred like local checks, because processing a peer's result costs
+            // as much as processing a local one.
             if (snapshot.Owners().Count + snapshot.ExternalMasters().Count < _settings.Vips.Length)
                 return;
             CheckAll();

@@ -3,15 +3,16 @@ using HaActors.Net.Health;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Handles large numbers of first check results. Thousands of passing checks at startup would flush the cluster's event history and take
-/// CPU time from VIP failover.
+/// Handles large numbers of first check results. Thousands of passing checks at startup would push all other events out of the cluster's
+/// event history and take CPU time from VIP failover.
 /// </summary>
 internal static class InitialCheckPolicy
 {
-    // About one terminal screen, at one line per server.
+    // The maximum number of servers that are reported individually. At one line per server, they fill about one terminal screen.
     private const int MaxListedServers = 20;
 
-    // A node needs about 0.1 s to process this many first check results.
+    // Above this number of checks, a starting node defers most checks until the VIPs have owners. Processing this many first results takes
+    // about 0.1 s.
     private const int MaxChecksBeforeVips = 1000;
 
     /// <summary>

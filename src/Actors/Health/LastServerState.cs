@@ -3,8 +3,8 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// A server's state when its backend last evaluated it. Kept across reloads, so that changes in between are detected and slow starts
-/// continue.
+/// A server's state when its backend last evaluated it. Kept across reloads, so that a state change during a reload is detected and slow
+/// starts continue.
 /// </summary>
 /// <param name="IsUp">According to its check and its agent.</param>
 /// <param name="Serves">Up and not in maintenance.</param>

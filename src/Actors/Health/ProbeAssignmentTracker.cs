@@ -58,7 +58,7 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
     /// <summary>Returns the assignments that changed, by server.</summary>
     public IEnumerable<(ServerName Server, ProbeAssignment Duty)> Changes(ClusterSnapshot snapshot)
     {
-        // An unreachable node is assigned no probes on behalf of others.
+        // Probes are shared only among reachable nodes, because the results of an unreachable node would not reach the others.
         ImmutableArray<string> nodes = [.. snapshot.View.Nodes.Values.Where(node => node.IsUp && node.Reachable).Select(node => node.Name)];
         if (!nodes.SequenceEqual(_nodes))
         {

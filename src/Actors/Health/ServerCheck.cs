@@ -15,9 +15,9 @@ namespace HaActors.Actors.Health;
 /// and sent to the parent. Owned by the backend's <see cref="HealthCheckActor"/>, whose context and log it uses.
 /// </summary>
 /// <remarks>
-/// A node always probes while it is assigned. Otherwise it probes until it has reached the server once, when its own traffic to the server
-/// fails, and when no assigned node reports. While it probes, its own result overrides that of its peers. The peers' result applies before
-/// the first local result and while the node does not probe.
+/// A node always probes the server while it is one of the nodes assigned to do so. An unassigned node probes in three cases: until it has
+/// reached the server once, when its own traffic to the server fails, and when no assigned node reports a result. While a node probes, its
+/// own result overrides the result of its peers. The peers' result applies before the first local result and while the node does not probe.
 /// </remarks>
 /// <param name="start">When probing starts.</param>
 internal sealed class ServerCheck(
@@ -100,7 +100,8 @@ internal sealed class ServerCheck(
 
     private void StartProbing(CheckStart checkStart)
     {
-        // Increases across restarts of the actor and the check, so that reports of an earlier run can be recognized.
+        // The generation number increases even across restarts of the actor or the check, so that late reports from an earlier run can be
+        // recognized.
         var generation = _generation = Math.Max(_generation + 1, services.Time.GetTimestamp());
         var self = context.Self;
         _failedBefore = services.HealthStates.Get(backend.Name, server)?.Failed ?? 0;

@@ -8,7 +8,9 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
-/// <summary>Selects the nodes that probe a server, and the result that the other nodes take from their reports. Pure.</summary>
+/// <summary>
+/// Selects the nodes that probe a server, and derives from their reports the result that the remaining nodes use. Has no side effects.
+/// </summary>
 internal static class SharedProbing
 {
     /// <summary>
@@ -21,12 +23,13 @@ internal static class SharedProbing
         : [.. nodes.OrderByDescending(node => Score(node, server)).ThenBy(node => node, StringComparer.Ordinal).Take(count)];
 
     /// <summary>
-    /// Returns the probers' result for a server, or null if none has a current result of its own. One successful prober is enough: a node
-    /// that relies on it verifies separately that it can reach the server.
+    /// Returns the result that the probing nodes report for a server, or null if none of them has a current result from its own probe. One
+    /// successful probe is enough to count the server as up, because a node that uses this result verifies separately that it can reach the
+    /// server.
     /// </summary>
     /// <param name="address">
-    /// The server's address in this node's settings. Results for another address, from a node that is a reload behind or ahead, are
-    /// ignored.
+    /// The server's address in this node's settings. Results for another address are ignored; they come from a node with an older or newer
+    /// configuration.
     /// </param>
     /// <param name="probers">The nodes whose results count. This node is skipped.</param>
     public static PeerCheckResult? PeerHealthOf(

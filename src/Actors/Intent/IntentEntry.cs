@@ -12,8 +12,8 @@ namespace HaActors.Actors.Intent;
 /// <param name="Stamp">Milliseconds since 1970, and always greater than the stamp of the value that the writer replaced.</param>
 /// <param name="Node">The node that received the command.</param>
 /// <param name="Seen">
-/// For each node, the latest write to this key that the writer had seen. It shows whether this entry deliberately replaces another value or
-/// conflicts with it.
+/// For each node, the latest write to this key that the writer had seen. This information shows whether this entry deliberately replaces
+/// another value or conflicts with it.
 /// </param>
 public sealed record IntentEntry(string Kind, string Subject, string Value, long Stamp, string Node, ImmutableArray<IntentWrite> Seen)
 {
@@ -34,7 +34,7 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
         && Seen.All(write => write?.Node is not null)
         && Stamp >= 0 && Stamp < DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>False if the kind is known and the value is not one that it can have.</summary>
+    /// <summary>False if this release knows the entry's kind and the value is not valid for that kind.</summary>
     [JsonIgnore]
     public bool HasValidValue => Value.Length == 0 || Kind switch
     {
@@ -58,7 +58,9 @@ public sealed record IntentEntry(string Kind, string Subject, string Value, long
     public bool Supersedes(IntentEntry other) =>
         Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(ToCanonicalString(), other.ToCanonicalString()) > 0;
 
-    /// <summary>True if this entry changes the value of <paramref name="loser"/>, and its writer did not know of that entry.</summary>
+    /// <summary>
+    /// True if this entry has a different value from <paramref name="loser"/> and was written by a node that had not seen that entry.
+    /// </summary>
     public bool ConflictsWith(IntentEntry loser) =>
         Value != loser.Value && Node != loser.Node && !Seen.Any(write => write.Node == loser.Node && write.Stamp >= loser.Stamp);
 

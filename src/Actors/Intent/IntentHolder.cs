@@ -1,6 +1,9 @@
 namespace HaActors.Actors.Intent;
 
-/// <summary>The operator intent of this process. It outlives actor systems. One actor writes it; any thread may read it.</summary>
+/// <summary>
+/// Holds the state set by operator commands, such as drains, pins and server weights. One per process, so it outlives actor systems. One
+/// actor writes it; any thread may read it.
+/// </summary>
 public sealed class IntentHolder
 {
     private volatile OperatorIntent _current = OperatorIntent.Empty;

@@ -1,7 +1,10 @@
 namespace HaActors.Actors.Intent;
 
-/// <summary>One setting that operators change at run time. Keys are stored and sent to other nodes, so a kind is never renamed.</summary>
-/// <param name="Kind">A node stores and replicates kinds that it does not know.</param>
+/// <summary>
+/// Identifies one setting that operators can change at run time. Keys are saved to disk and sent to other nodes, so the name of a kind must
+/// never change.
+/// </summary>
+/// <param name="Kind">The type of setting. A node also stores and replicates keys whose kind it does not know.</param>
 /// <param name="Subject">The name of a node, VIP or frontend, or <c>BACKEND/SERVER</c>.</param>
 public readonly record struct IntentKey(string Kind, string Subject) : IComparable<IntentKey>
 {

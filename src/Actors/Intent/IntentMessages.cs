@@ -9,7 +9,10 @@ internal static class IntentMessages
     /// <summary>Sets values on all nodes. The reply is <see cref="Written"/>.</summary>
     public sealed record Write(long Id, ImmutableArray<IntentValue> Values) : INodeMessage;
 
-    /// <summary>The values are applied, stored here and confirmed by the reachable nodes, except as noted in the warning.</summary>
+    /// <summary>
+    /// Confirms that the values have been applied, saved on this node and confirmed by the reachable nodes. The warning describes any of
+    /// these steps that did not succeed.
+    /// </summary>
     /// <param name="Warning">Empty, or sentences for the operator.</param>
     public sealed record Written(long Id, string Warning) : INodeMessage;
 

@@ -6,7 +6,7 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Intent;
 
 /// <summary>
-/// One shard of the state set by operator commands, as a CRDT for Akka.DistributedData, which always sends a value whole. Akka's own map
+/// One shard of the state set by operator commands, as a CRDT for Akka.DistributedData, which always sends a value in full. Akka's own map
 /// types are not used: their version vectors identify actor systems, which do not survive a restart, and they cannot report a conflict.
 /// </summary>
 internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEntry> Entries)

@@ -10,8 +10,8 @@ namespace HaActors.Actors.Intent;
 /// </summary>
 internal static class LegacyIntent
 {
-    // The key that records the last plan imported from release 0.1. Without it, that plan would be imported again while it is active, and
-    // would undo later commands.
+    // The key that records the last plan imported from release 0.1. Without this key, the plan would be imported repeatedly for as long as
+    // it is active, which would undo later commands.
     private static readonly IntentKey Marker = new(IntentKey.ImportedPlan, "");
 
     public static bool NeedsImport(OperatorIntent intent, Plan plan) =>
@@ -38,7 +38,10 @@ internal static class LegacyIntent
         return [.. CreateChangedEntries(intent, drains.Concat(pins).Append(marker), now.ToUnixTimeMilliseconds(), node)];
     }
 
-    /// <summary>Converts the override records that are newer than the intent to intent entries.</summary>
+    /// <summary>
+    /// Converts the server and frontend overrides of release 0.1 to entries of the operator state. Only overrides that are newer than the
+    /// existing entries are converted.
+    /// </summary>
     public static ImmutableArray<IntentEntry> FromOverrides(OperatorIntent intent, IEnumerable<TrafficOverride> records) =>
     [
         .. from record in records

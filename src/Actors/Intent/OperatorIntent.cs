@@ -50,7 +50,7 @@ public sealed class OperatorIntent : INodeMessage
     /// <summary>The states and weights of servers and frontends.</summary>
     public OverrideTable Overrides { get; }
 
-    /// <summary>Equal on nodes that have the same entries.</summary>
+    /// <summary>A hash of the entries. It is equal on nodes that have the same entries.</summary>
     public long Digest { get; }
 
     /// <param name="state">Null leaves the state unchanged.</param>

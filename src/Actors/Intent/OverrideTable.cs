@@ -8,7 +8,7 @@ namespace HaActors.Actors.Intent;
 /// <summary>The states and weights that operators have given to servers and frontends: a view of the operator intent. Immutable.</summary>
 public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, string Name), TrafficOverride> Entries) : INodeMessage
 {
-    // More than any cluster has servers. Keeps a peer from exhausting memory.
+    // Limits the table so that a peer cannot exhaust memory. The limit exceeds the number of servers in any cluster.
     private const int MaxEntries = 100_000;
 
     // An entry has three names of at most 63 characters and takes under 300 bytes in JSON. A message thus stays well below Akka's
@@ -35,12 +35,12 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
         return changed ? new OverrideTable(merged.ToImmutable()) : this;
     }
 
-    /// <summary>Entries as messages for nodes of release 0.1.</summary>
+    /// <summary>Packs the entries into messages for nodes of release 0.1.</summary>
     public static IEnumerable<ClusterMessages.Overrides> ToBatches(IEnumerable<TrafficOverride> entries) =>
         entries.Chunk(MaxPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
 
     /// <summary>Returns the effective admin state.</summary>
-    /// <param name="isDisabled">Disabled in the configuration, which applies until an operator sets a state.</param>
+    /// <param name="isDisabled">True if the configuration disables the server. That setting applies until an operator sets a state.</param>
     public AdminState StateOf(string backend, string name, bool isDisabled = false) =>
         AdminStates.Parse(Entries.GetValueOrDefault((backend, name))?.State) ?? (isDisabled ? AdminState.Maint : AdminState.Ready);
 

@@ -6,7 +6,7 @@ namespace HaActors.Actors.Logging;
 
 /// <summary>
 /// Makes the process log available in an actor system. Actors use it directly for debug messages: Akka's logging adapter fixes its level
-/// when the actor starts, so a reload could not turn them on.
+/// when the actor starts, so with the adapter a reload could not turn debug messages on.
 /// </summary>
 public sealed class LoggingSetup(ILoggerFactory logs) : Akka.Actor.Setup.Setup
 {

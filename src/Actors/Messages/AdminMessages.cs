@@ -43,7 +43,9 @@ public static class AdminMessages
     /// <summary>The reply to every operator command: accepted, or rejected with the reason.</summary>
     public sealed record ChangeResult(bool Accepted, string Text) : INodeMessage
     {
-        /// <summary>True if the requested state already applied, whether or not the command was accepted.</summary>
+        /// <summary>
+        /// True if the requested state was already in effect before the command. This is independent of whether the command was accepted.
+        /// </summary>
         public bool IsRedundant { get; init; }
     }
 
@@ -65,8 +67,8 @@ public static class AdminMessages
 
     /// <summary>One line of an explanation.</summary>
     /// <param name="Kind">
-    /// rule: the deciding reason. node: a candidate, and why it does or does not own the VIP. slots: a node that may serve a spread VIP.
-    /// provider: the provider's route. event: an event of the VIP.
+    /// The type of the line. "rule": the deciding reason. "node": a candidate, and why it does or does not own the VIP. "slots": a node
+    /// that may serve a spread VIP. "provider": the hosting provider's route. "event": an event of the VIP.
     /// </param>
     /// <param name="Time">The time of an event; otherwise empty.</param>
     /// <param name="Rank">The zero-based rank in the plan, or null.</param>
@@ -106,8 +108,8 @@ public static class AdminMessages
     public sealed record GetFrontendAdminState(string Frontend) : IIntentQuery;
 
     /// <summary>
-    /// The reply to <see cref="GetFrontendAdminState"/>. The state is "ready" if none was set. It is more current than the traffic
-    /// counters, which show a change only later.
+    /// The reply to <see cref="GetFrontendAdminState"/>. The state is "ready" if none was set. This reply reflects a command immediately,
+    /// whereas the traffic counters show the change only later.
     /// </summary>
     public sealed record FrontendAdminState(AdminState State) : INodeMessage;
 
@@ -117,7 +119,9 @@ public static class AdminMessages
     /// <summary>Kills sessions of this node with RST to both sides. The reply is <see cref="ChangeResult"/>.</summary>
     public sealed record KillSessions(SessionFilter Which) : ISessionQuery;
 
-    /// <summary>Resets this node's maximum values; the counters continue. The reply is <see cref="ChangeResult"/>.</summary>
+    /// <summary>
+    /// Resets this node's peak values without resetting its cumulative counters. The reply is <see cref="ChangeResult"/>.
+    /// </summary>
     public sealed record ResetPeaks : ISessionQuery
     {
         public static readonly ResetPeaks Instance = new();
@@ -162,7 +166,7 @@ public static class AdminMessages
     /// <param name="Counters">The source of the lines.</param>
     public sealed record TrafficCsv(ImmutableArray<ImmutableArray<string>> Lines, DataPlaneCounters Counters) : INodeMessage
     {
-        /// <summary>Has an entry for every server in <see cref="Lines"/>.</summary>
+        /// <summary>Additional details for each server, with an entry for every server in <see cref="Lines"/>.</summary>
         public ImmutableDictionary<ServerName, HaproxyServerDetails> Servers { get; init; } = [];
     }
 
@@ -181,7 +185,7 @@ public static class AdminMessages
     /// <summary>The reply to <see cref="GetVips"/>, in name order.</summary>
     public sealed record VipTable(ImmutableArray<VipRow> Rows) : INodeMessage
     {
-        /// <summary>The failover gaps of this node's takeovers.</summary>
+        /// <summary>A histogram of how long VIPs had no owner before this node took them over.</summary>
         public FailoverGapHistogram Gaps { get; init; } = FailoverGapHistogram.None;
     }
 
@@ -198,21 +202,29 @@ public static class AdminMessages
     public sealed record VipRow(
         string Name, string Addresses, string Owner, string State, int Priority, string Ranking, string Since, string Cause)
     {
-        /// <summary>The VIP's interface on this node. With a virtual MAC, the name and hardware address of that link.</summary>
+        /// <summary>
+        /// The VIP's interface on this node. If the VIP uses a virtual MAC, this is the name and hardware address of the virtual interface.
+        /// </summary>
         public string Link { get; init; } = "";
 
         /// <summary>The node that an operator has pinned the VIP to, or empty.</summary>
         public string Pin { get; init; } = "";
 
-        /// <summary>With <c>spread</c>: NODE:SLOTS of every node that serves it, space-separated; else empty.</summary>
+        /// <summary>
+        /// For a VIP with <c>spread</c>, the number of hash slots of every node that serves it, as space-separated NODE:SLOTS pairs. Empty
+        /// for other VIPs.
+        /// </summary>
         public string Slots { get; init; } = "";
 
         /// <summary>
-        /// With <c>spread</c>: NODE:NUMBER of every node that serves the VIP or still has open connections to it. Otherwise empty.
+        /// For a VIP with <c>spread</c>, the number of open connections on every node that serves the VIP or still has connections to it,
+        /// as NODE:NUMBER pairs. Empty for other VIPs.
         /// </summary>
         public string Connections { get; init; } = "";
 
-        /// <summary>The provider's route to the owner: confirmed or unconfirmed. Empty without a provider.</summary>
+        /// <summary>
+        /// Whether the hosting provider routes the VIP to its owner: "confirmed" or "unconfirmed". Empty if the VIP has no provider.
+        /// </summary>
         public string Route { get; init; } = "";
     }
 
@@ -298,12 +310,14 @@ public static class AdminMessages
 
     /// <summary>
     /// The reply to <see cref="GetTraffic"/>: each node's traffic in configuration order, first the frontends, then each backend preceded
-    /// by its servers. A failed node stays in the table without sessions, so sums never decrease.
+    /// by its servers. A failed node stays in the table with zero open sessions, so that the sums of the cumulative counters never
+    /// decrease.
     /// </summary>
     public sealed record TrafficTable(ImmutableArray<TrafficRow> Rows) : INodeMessage;
 
     /// <summary>
-    /// The traffic of one frontend, backend or server on one node. Counts run from the node's first report, across its restarts.
+    /// The traffic of one frontend, backend or server on one node. The counters accumulate from the node's first report and are not reset
+    /// when that node restarts.
     /// </summary>
     /// <param name="Type">frontend, backend or server.</param>
     /// <param name="Backend">Empty for a frontend.</param>
@@ -331,7 +345,10 @@ public static class AdminMessages
         /// <summary>Requests in mode http.</summary>
         public long Requests { get; init; }
 
-        /// <summary>Responses by status class. The "other" class has no status, or one that HTTP does not define.</summary>
+        /// <summary>
+        /// The number of responses in each status class. The "other" class counts responses with no status or with a status that HTTP does
+        /// not define.
+        /// </summary>
         public long Answers1xx { get; init; }
         public long Answers2xx { get; init; }
         public long Answers3xx { get; init; }
@@ -354,7 +371,7 @@ public static class AdminMessages
         /// <summary>Connection attempts after the first.</summary>
         public long Retries { get; init; }
 
-        /// <summary>Sessions that went to another server instead.</summary>
+        /// <summary>Sessions that were redispatched to another server.</summary>
         public long Redispatches { get; init; }
 
         /// <summary>The sum of the response times, in milliseconds.</summary>
@@ -445,11 +462,11 @@ public static class AdminMessages
 
     /// <summary>One counter of this node since its process started.</summary>
     /// <param name="Area">
-    /// adverts: VRRP and CARP. connections: the cluster port. messages: between nodes and actors. log: Akka's warnings and errors, and lost
-    /// log lines.
+    /// The subsystem. "adverts": VRRP and CARP. "connections": the cluster port. "messages": messages between nodes and between actors.
+    /// "log": Akka's warnings and errors, and lost log lines.
     /// </param>
     /// <param name="Kind">The outcome, such as sent or dropped.</param>
-    /// <param name="Reason">The rule or cause; empty if there is only one.</param>
+    /// <param name="Reason">The rule or cause; empty if this kind of counter has only one possible reason.</param>
     public sealed record CounterRow(string Area, string Kind, string Reason, long Count);
 
     /// <summary>The reply to <see cref="GetHealth"/>: each node's health state for every checked server.</summary>

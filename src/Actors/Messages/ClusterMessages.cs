@@ -22,7 +22,8 @@ public static class ClusterMessages
     /// <param name="Owned">The VIPs that the node is Master for, in name order.</param>
     /// <param name="Load">Null from a node of an earlier version.</param>
     /// <param name="FailedTracks">
-    /// Failed tracks of weight 0, which keep VIPs off the node; sorted. Null from a node of an earlier version.
+    /// The failed tracks of weight 0, sorted. Such a failure prevents the node from owning the VIPs that use the track. Null from a node of
+    /// an earlier version.
     /// </param>
     public sealed record NodeReport(
         string Node,
@@ -42,10 +43,13 @@ public static class ClusterMessages
         /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows; 0 from a node of an earlier version.</summary>
         public long PlanOrigin { get; init; }
 
-        /// <summary>Cluster address of the leader in the node's own view. Empty: it has none. Null: release 0.1.</summary>
+        /// <summary>
+        /// The cluster address of the node that the sender regards as leader. Empty if the sender has no leader; null if the sender runs
+        /// release 0.1.
+        /// </summary>
         public string? Leader { get; init; }
 
-        /// <summary>Digest of the operator intent that the node has. Null: release 0.1.</summary>
+        /// <summary>A hash of the sender's copy of the state set by operator commands. Null if the sender runs release 0.1.</summary>
         public long? IntentDigest { get; init; }
 
         /// <summary>The former members, so that new nodes learn of them. Null if there are none.</summary>
@@ -54,19 +58,19 @@ public static class ClusterMessages
         /// <summary>VIPs that the node sees owned by a router outside the cluster. Null if there are none.</summary>
         public ImmutableArray<ForeignVip>? Foreign { get; init; }
 
-        /// <summary>Where the node receives packets for spread VIPs. Null if it receives none.</summary>
+        /// <summary>The addresses at which the node receives forwarded packets for spread VIPs. Null if it receives none.</summary>
         public ImmutableArray<SpreadMember>? Seats { get; init; }
 
         /// <summary>
-        /// The VIPs whose existing connections the node still serves, or is about to, after a planned move to another node. Null from a
-        /// node of an earlier version.
+        /// The VIPs whose existing connections the node still serves after a planned move to another node, or will serve after a move that
+        /// is being prepared. Null from a node of an earlier version.
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
         /// <summary>The node's view of each VIP that has a provider. Null if there is none.</summary>
         public ImmutableArray<RouteStatus>? Routes { get; init; }
 
-        /// <summary>Problems that components of the node have raised. Null: none, or the node is of an earlier version.</summary>
+        /// <summary>Problems that components of the node have raised. Null if there are none or the node runs an earlier version.</summary>
         public ImmutableArray<StatusMessages.ReportedProblem>? Problems { get; init; }
 
         /// <summary>
@@ -78,7 +82,7 @@ public static class ClusterMessages
         /// <summary><see cref="Net.Model.ConfigFingerprint.Hash"/> of its configuration.</summary>
         public string? ConfigHash { get; init; }
 
-        /// <summary>Identifies its <see cref="Catalog"/>.</summary>
+        /// <summary>A hash that identifies the node's <see cref="Catalog"/>.</summary>
         public string? CatalogHash { get; init; }
 
         /// <summary>
@@ -113,12 +117,13 @@ public static class ClusterMessages
     /// <param name="Mac">The MAC address of the node's interface for the VIP, as a number.</param>
     public sealed record SpreadMember(string Vip, NodeRoute Route, long Mac)
     {
-        /// <summary>The stamp of the slot table that the node uses.</summary>
+        /// <summary>The hash that identifies the slot table (the mapping of hash slots to nodes) that the node uses.</summary>
         public long Table { get; init; }
 
         /// <summary>
-        /// The slot tables under which the node's open connections were assigned, each as weights by node, with the current one last. A
-        /// node that joins later needs all of them to find those connections. Null or empty if there are none yet.
+        /// The slot tables that were in effect when the node's open connections began, with the current table last. Each table is given as
+        /// the node weights from which it is computed. A node that joins later needs all of these tables to find out which node has a
+        /// connection. Null or empty if there are none yet.
         /// </summary>
         public ImmutableArray<ImmutableDictionary<string, int>>? Tables { get; init; }
 
@@ -164,7 +169,8 @@ public static class ClusterMessages
     /// <param name="Rest">The number of pages that follow.</param>
     public readonly record struct Piece(int Number, int Rest)
     {
-        // The page limit keeps a peer from exhausting memory. Even with the smallest pages, it allows more servers than any backend has.
+        // The page limit keeps a peer from exhausting memory. Even if every page has the smallest size, this many pages hold more servers
+        // than any backend has.
         private const int MaxPages = 1000;
 
         /// <summary>Whether the values are in range.</summary>
@@ -219,7 +225,10 @@ public static class ClusterMessages
 
     /// <summary>Requests one page of a node's stick tables. The reply is <see cref="StickPiece"/>.</summary>
     /// <param name="Attempt">Echoed in the reply.</param>
-    /// <param name="Backend">The table to resume at; earlier tables have been received. Empty to start at the first.</param>
+    /// <param name="Backend">
+    /// The backend whose stick table the reply should continue with; the earlier tables have already been received. Empty to start with the
+    /// first table.
+    /// </param>
     /// <param name="Place">The position in the table of <paramref name="Backend"/>.</param>
     public sealed record AskStick(long Attempt, string Backend, int Place) : IClusterMessage;
 
@@ -299,12 +308,12 @@ public static class ClusterMessages
     public sealed record AskCluster(string Asker) : IClusterMessage;
 
     /// <summary>The cluster that a node is a member of.</summary>
-    /// <param name="Members">"HOST:PORT" of every member that is up, in order; empty: the node has no cluster.</param>
+    /// <param name="Members">"HOST:PORT" of every member that is up, sorted. Empty if the node is not in a cluster.</param>
     public sealed record ClusterHere(ImmutableArray<string> Members) : IClusterMessage;
 
     /// <summary>
-    /// Replaces a message that this node cannot deserialize: an unknown manifest or version, or an excessive size. Receivers ignore it. It
-    /// is published on the event stream to be counted.
+    /// Stands in for a message that this node cannot deserialize because of an unknown manifest or version, or an excessive size. Receivers
+    /// ignore this placeholder. It is published on the event stream so that it can be counted.
     /// </summary>
     public sealed record UnreadableMessage(string Manifest) : INodeMessage;
 }

@@ -13,7 +13,7 @@ public static class GuardianMessages
     }
 
     /// <summary>Whether the node is serving.</summary>
-    /// <param name="Failure">Null on success. Otherwise one sentence for the operator, and the host should exit.</param>
+    /// <param name="Failure">Null on success. On failure, one sentence for the operator; the host should then exit.</param>
     public sealed record StartResult(string? Failure) : INodeMessage;
 
     /// <summary>

@@ -11,15 +11,17 @@ namespace HaActors.Actors.Messages;
 public static class HandoverMessages
 {
     /// <summary>
-    /// From the owner to the next node in the ranking: prepare to take the VIP, which is about to be released. The reply is
-    /// <see cref="OfferTaken"/>.
+    /// Sent by a VIP's owner to the next node in the ranking, to ask that node to prepare to take the VIP, which the owner is about to
+    /// release. The reply is <see cref="OfferTaken"/>.
     /// </summary>
     public sealed record OfferVip(string Vip, string Owner) : IClusterMessage;
 
     /// <summary>Tells the owner that it can release the VIP: the new owner is ready, or needs no preparation.</summary>
     public sealed record OfferTaken(string Vip, string Taker) : IClusterMessage
     {
-        /// <summary>True if the node declines because it is stopping too. Nodes of an earlier version neither send nor read it.</summary>
+        /// <summary>
+        /// True if the node declines the offer because it is also stopping. Nodes of an earlier version neither send nor read this field.
+        /// </summary>
         public bool Declined { get; init; }
     }
 
@@ -32,16 +34,18 @@ public static class HandoverMessages
     /// packets.
     /// </summary>
     /// <param name="Attempt">
-    /// <see cref="Unsolicited"/> if the owner is outside the cluster and notifies the new owner without a request. The reply is then
-    /// <see cref="OfferTaken"/>.
+    /// The attempt number of the request, or <see cref="Unsolicited"/> if the owner is outside the cluster and sends this message without a
+    /// request. The new owner answers an unsolicited message with <see cref="OfferTaken"/>.
     /// </param>
     /// <param name="Route">Null for a plain move, which keeps no connections.</param>
     public sealed record HandOverReady(string Vip, long Attempt, NodeRoute? Route) : IClusterMessage
     {
-        /// <summary>Requests are numbered from 1.</summary>
+        /// <summary>
+        /// Marks a message that does not answer a request. No request has this number, because requests are numbered from 1.
+        /// </summary>
         public const long Unsolicited = 0;
 
-        /// <summary>True if the sender does not own the VIP. Release 0.1 neither sends nor reads it.</summary>
+        /// <summary>True if the sender does not own the VIP. Release 0.1 neither sends nor reads this field.</summary>
         public bool IsNotOwner { get; init; }
     }
 
@@ -57,15 +61,18 @@ public static class HandoverMessages
 
     /// <summary>
     /// Sent by the VIP actor when the plan ranks this node first, to request permission to take the VIP. The reply is
-    /// <see cref="TakeoverPrepared"/>. It arrives within seconds, unless this node must first wait to learn the current owner.
+    /// <see cref="TakeoverPrepared"/>. The reply arrives within seconds, unless this node must first wait to learn the current owner.
     /// </summary>
     /// <param name="AwaitOwner">
     /// True if the node was off the network and may not know the current owner yet, so an unknown owner does not mean that there is none.
     /// </param>
     public sealed record PrepareTakeover(string Vip, bool AwaitOwner) : INodeMessage;
 
-    /// <summary>The handover with the current owner is prepared or has been given up, so the VIP actor may proceed.</summary>
-    /// <param name="IsAgreed">False if no owner has agreed, so this node must not preempt one.</param>
+    /// <summary>
+    /// Notifies the VIP actor that it may proceed, because the handover with the current owner has been prepared or the attempt has been
+    /// abandoned.
+    /// </summary>
+    /// <param name="IsAgreed">False if no owner has agreed to the handover. This node must then not preempt the current owner.</param>
     public sealed record TakeoverPrepared(string Vip, bool IsAgreed = true) : INodeMessage;
 
     /// <summary>
@@ -85,8 +92,8 @@ public static class HandoverMessages
     }
 
     /// <summary>
-    /// Waits for all kept connections to close, kills those that remain at the timeout, then replies with
-    /// <see cref="KeptConnectionsDrained"/>.
+    /// Waits until the connections that this node still serves for moved VIPs have closed, kills those that remain at the timeout, then
+    /// replies with <see cref="KeptConnectionsDrained"/>.
     /// </summary>
     public sealed record DrainKeptConnections(TimeSpan Limit) : INodeMessage;
 

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Messages;
 /// <param name="AdminFlags">The bits of srv_admin_state.</param>
 public sealed record HaproxyServerDetails(int InitialWeight, int AdminFlags)
 {
-    // enum srv_admin in include/haproxy/server-t.h.
+    // The flag values come from enum srv_admin in HAProxy's include/haproxy/server-t.h.
     private const int ForcedMaintenance = 0x01;
     private const int InheritedMaintenance = 0x02;
     private const int ConfiguredMaintenance = 0x04;

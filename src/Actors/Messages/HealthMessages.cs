@@ -20,7 +20,9 @@ public static class HealthMessages
         public bool IsSample { get; init; }
     }
 
-    /// <summary>Consecutive traffic errors to a server have reached the limit of its check.</summary>
+    /// <summary>
+    /// Reports that the consecutive errors in client traffic to a server have reached the error limit of the server's health check.
+    /// </summary>
     public sealed record TrafficErrors(string Backend, string Server, long Count) : IBackendMessage;
 
     /// <summary>The state requested by a server's agent has changed.</summary>
@@ -28,7 +30,8 @@ public static class HealthMessages
 
     /// <summary>The server states of a backend, sent to the parent when one changes.</summary>
     /// <param name="Failed">
-    /// No server is usable and none still awaits its first result, so a node that has just started does not count as unhealthy.
+    /// True if no server is usable and no server is still waiting for its first check result. The second condition keeps a node that has
+    /// just started from counting as unhealthy.
     /// </param>
     public sealed record BackendChanged(
         string Backend, bool Failed, ImmutableArray<BackendServer> Servers) : IBackendMessage
@@ -39,7 +42,7 @@ public static class HealthMessages
         /// <inheritdoc cref="BackendSettings.IsDiscoveryPending"/>
         public bool IsDiscoveryPending { get; init; }
 
-        /// <summary>Whether both are equal, ignoring check durations.</summary>
+        /// <summary>Whether this message equals the other one, ignoring check durations.</summary>
         public bool IsEquivalentTo(BackendChanged other) => ReferenceEquals(this, other)
             || (Failed == other.Failed
                 && Servers.Length == other.Servers.Length

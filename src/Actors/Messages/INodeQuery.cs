@@ -3,21 +3,21 @@ using HaActors.Actors.Model;
 namespace HaActors.Actors.Messages;
 
 /// <summary>
-/// A node-local query or command for the guardian. Each implements one of the interfaces below, which identifies its handler. The guardian
-/// routes by that interface alone, so a new query needs no change there.
+/// A node-local query or command for the guardian. Each query implements one of the interfaces below, which identifies its handler. The
+/// guardian routes by that interface alone, so a new query needs no change in the guardian.
 /// </summary>
 public interface INodeQuery : INodeMessage;
 
 /// <summary>Handled by the admin actor, from the cluster tables.</summary>
 public interface ITableQuery : INodeQuery;
 
-/// <summary>Handled by the planner: current and future VIP owners.</summary>
+/// <summary>A query about current or future VIP owners, handled by the planner.</summary>
 public interface IPlannerQuery : INodeQuery;
 
-/// <summary>Handled by this node's traffic supervisor: its open sessions.</summary>
+/// <summary>A query or command for this node's open sessions, handled by the traffic supervisor.</summary>
 public interface ISessionQuery : INodeQuery;
 
-/// <summary>Changes or reads the operator intent. Handled by the command actor.</summary>
+/// <summary>Changes or reads the state set by operator commands, such as drains and pins. Handled by the command actor.</summary>
 public interface IIntentQuery : INodeQuery;
 
 /// <summary>Handled by the stick table actor.</summary>

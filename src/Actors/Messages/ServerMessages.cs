@@ -16,7 +16,7 @@ public static class ServerMessages
     public sealed record RemoveServer(string Backend, string Server) : IIntentQuery;
 
     /// <summary>Changes the address of a configured or added server on all nodes.</summary>
-    /// <param name="Target">Has the new address; null restores the configured one.</param>
+    /// <param name="Target">The server entry with the new address, or null to restore the configured address.</param>
     public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery;
 
     /// <summary>Asks for <see cref="ServerStatus"/>.</summary>
@@ -32,16 +32,18 @@ public static class ServerMessages
     /// <summary>The servers of some backends have changed without a reload. The actors of these backends keep running.</summary>
     public sealed record ServersReplaced(ServiceSettings Next, ImmutableArray<BackendSettings> Changed) : INodeMessage;
 
-    /// <summary>The part of <see cref="ServersReplaced"/> for an actor of one backend.</summary>
+    /// <summary>Carries one backend's part of <see cref="ServersReplaced"/> to an actor of that backend.</summary>
     public sealed record UpdateServers(BackendSettings Backend) : INodeMessage;
 
     /// <summary>Asks for <see cref="SourceTable"/>.</summary>
     public sealed record GetDiscoverySources : IDiscoveryQuery;
 
-    /// <summary>The sources of servers other than the configuration.</summary>
+    /// <summary>
+    /// Lists where servers come from when they are not in the configuration file: discovery sources and operator commands.
+    /// </summary>
     public sealed record SourceTable(ImmutableArray<SourceRow> Rows) : INodeMessage;
 
-    /// <summary>One source of a backend.</summary>
+    /// <summary>One source that supplies servers to a backend.</summary>
     /// <param name="Type">file, srv or docker; or command for a server that an operator has added or given another address.</param>
     /// <param name="Node">The node that read the source or received the command.</param>
     /// <param name="Age">Seconds since <paramref name="Updated"/>; null if no lookup has succeeded.</param>

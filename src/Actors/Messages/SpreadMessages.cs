@@ -16,7 +16,7 @@ internal static class SpreadMessages
     /// <param name="Shares">In name order.</param>
     public sealed record SlotsAssigned(string Vip, ImmutableArray<SlotShare> Shares) : INodeMessage;
 
-    /// <summary>One node's share of the slots.</summary>
+    /// <summary>One node's share of the hash slots of a spread VIP.</summary>
     /// <param name="Fault">Why the node has no slots, as text to follow its name. Null if it participates.</param>
     public sealed record SlotShare(string Node, int Slots, string? Fault)
     {

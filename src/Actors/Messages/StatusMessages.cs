@@ -8,7 +8,7 @@ namespace HaActors.Actors.Messages;
 /// <summary>The inputs and the result of the status computation.</summary>
 public static class StatusMessages
 {
-    /// <summary>A <see cref="Problem"/> in the report of the node that has it.</summary>
+    /// <summary>A <see cref="Problem"/> as the affected node sends it to its peers in its node report.</summary>
     /// <param name="IsBad">Some clients are not served.</param>
     /// <param name="SinceUnixMs">Milliseconds since 1970 by that node's clock; for display only.</param>
     public sealed record ReportedProblem(string Kind, string Subject, bool IsBad, string Text, long SinceUnixMs);
@@ -48,7 +48,7 @@ public static class StatusMessages
         public static readonly GetProblems Instance = new();
     }
 
-    /// <summary>Reply to <see cref="GetProblems"/>: the problems of the whole cluster that the other tables do not show.</summary>
+    /// <summary>Reply to <see cref="GetProblems"/>: the problems on all nodes, except those that the other tables already show.</summary>
     public sealed record ProblemTable(ImmutableArray<ProblemRow> Rows) : INodeMessage;
 
     /// <summary>One problem, on one or more nodes.</summary>
@@ -59,7 +59,7 @@ public static class StatusMessages
         /// <summary>The affected nodes.</summary>
         public ImmutableArray<string> Nodes { get; init; } = [];
 
-        /// <summary>The VIPs that do not count as served because of the problem.</summary>
+        /// <summary>The VIPs that the status counts as not served because of this problem.</summary>
         public ImmutableArray<string> Vips { get; init; } = [];
     }
 }

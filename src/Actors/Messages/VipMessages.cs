@@ -6,11 +6,11 @@ namespace HaActors.Actors.Messages;
 /// <summary>Messages between the VIP supervisor, the VIP actors and the guardian of one node.</summary>
 public static class VipMessages
 {
-    /// <summary>This node's rank for a VIP, as a priority.</summary>
+    /// <summary>Sets this node's election priority for a VIP, derived from the node's position in the VIP's ranking.</summary>
     /// <param name="Priority">Null if the node should stay out of the election.</param>
     /// <param name="WhileMaster">
-    /// The priority while this node is Master. For a healthy owner it is an <see cref="OwnerPriority"/>, so that only a prepared handover
-    /// takes the VIP from it.
+    /// The priority while this node is Master. A healthy owner uses one of the high values defined in <see cref="OwnerPriority"/>, so that
+    /// another node can take the VIP only through a prepared handover.
     /// </param>
     /// <param name="Cause">The placement plan or fallback ranking that the priority is derived from, as text.</param>
     public sealed record SetPreference(byte? Priority, byte? WhileMaster, string Cause) : INodeMessage
@@ -26,7 +26,9 @@ public static class VipMessages
         /// </summary>
         public bool IsRelief { get; init; }
 
-        /// <summary>Whether the first-ranked node leaves the VIP with its owner for now, because the owner serves it better.</summary>
+        /// <summary>
+        /// Whether the first-ranked node leaves the VIP with its owner for now, because the owner can currently serve the VIP better.
+        /// </summary>
         public bool MustWait { get; init; }
 
         /// <summary>
@@ -37,7 +39,7 @@ public static class VipMessages
         /// <summary>True if this node, as Master, falls back to <see cref="Priority"/> when no handover happens in time.</summary>
         public bool YieldsOnTimeout { get; init; }
 
-        /// <summary>Whether both are equal, ignoring the cause.</summary>
+        /// <summary>Whether this preference equals the other one, ignoring the cause.</summary>
         public bool IsEquivalentTo(SetPreference? other) => other is not null && other with { Cause = Cause } == this;
     }
 
@@ -60,7 +62,7 @@ public static class VipMessages
     /// <param name="Since">When it entered the state, by this node's clock; for display only.</param>
     public sealed record VipStateChanged(string Vip, VipState State, byte Priority, DateTimeOffset Since, string Cause) : INodeMessage
     {
-        /// <summary>The value that <c>Cause</c> describes.</summary>
+        /// <summary>The cause of the transition as an enum value; <c>Cause</c> is its text form.</summary>
         public TransitionCause Trigger { get; init; }
 
         /// <summary>
@@ -85,7 +87,9 @@ public static class VipMessages
     public sealed record VipWarning(string Vip, string Text) : INodeMessage;
 
     /// <summary>The connection to a node has closed. Its process, its actor system or the network may have failed.</summary>
-    /// <param name="IsSudden">True if it closed abruptly, which rules out a configuration reload.</param>
+    /// <param name="IsSudden">
+    /// True if the connection closed abruptly, which means that the cause was not a configuration reload on that node.
+    /// </param>
     public sealed record NodeDisconnected(string Node, bool IsSudden = false) : INodeMessage;
 
     /// <summary>

@@ -1,6 +1,8 @@
 namespace HaActors.Actors.Model;
 
-/// <summary>A former cluster member. Of two entries for a node the later one wins, so all nodes converge.</summary>
+/// <summary>
+/// A former cluster member. If there are two entries for the same node, the later one wins, so all nodes end up with the same entry.
+/// </summary>
 /// <param name="Address">The node's cluster host and port.</param>
 /// <param name="UnixMs">When the node was removed or an operator ran "node forget", in Unix milliseconds.</param>
 /// <param name="IsExpected">True if the node left gracefully or was forgotten, so it is not reported as down.</param>

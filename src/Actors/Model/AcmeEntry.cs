@@ -34,7 +34,7 @@ public sealed record AcmeAccount(string Id, string Key, string? Url) : AcmeEntry
 /// <summary>An issued certificate.</summary>
 public sealed record AcmeCertificate(string Id, PemPair Pem, DateTimeOffset NotBefore, DateTimeOffset NotAfter) : AcmeEntry(Id);
 
-/// <summary>The progress towards the next certificate. It has everything that another node needs to finish an order.</summary>
+/// <summary>The state of a certificate order or renewal. It contains everything that another node needs to finish the order.</summary>
 /// <param name="Replaces">
 /// The timestamp of the certificate being renewed, or 0 if there is none. This entry is ignored once another certificate is current.
 /// </param>
@@ -68,7 +68,10 @@ public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challe
     public DateTimeOffset NextSuggestionAt { get; init; }
 }
 
-/// <summary>A node's summary of its table. It is not stored, and its stamp is a sequence number.</summary>
+/// <summary>
+/// A summary of one node's ACME table, which peers compare with their own. It is not saved to disk, and its stamp is a sequence number
+/// instead of a time.
+/// </summary>
 /// <param name="Id">The node's name and incarnation.</param>
 /// <param name="Hash">Equal on nodes with equal entries.</param>
 /// <param name="Wanted">The certificates in the node's configuration.</param>

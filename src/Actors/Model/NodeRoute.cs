@@ -12,7 +12,10 @@ namespace HaActors.Actors.Model;
 /// <param name="LinkLocal">Its IPv6 link-local address, or empty.</param>
 public sealed record NodeRoute(string Node, string Address, string LinkLocal)
 {
-    /// <summary>The still earlier owner to which this node forwards unknown connections. It replaces this node if this one fails.</summary>
+    /// <summary>
+    /// The owner before this node, to which this node forwards packets of connections that it does not know. If this node fails, packets
+    /// are forwarded directly to that earlier owner.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeRoute? Onward { get; init; }
 

@@ -9,14 +9,14 @@ namespace HaActors.Actors.Model;
 /// <param name="Epoch">The plan's sequence number in the cluster, from 1.</param>
 /// <param name="Leader">The cluster address of the node that made the plan.</param>
 /// <param name="Rankings">By VIP name.</param>
-/// <param name="Pins">The pins that the plan follows, by VIP name. A copy of the operator intent.</param>
+/// <param name="Pins">The VIP pins that the plan was made with, by VIP name. Copied from the state set by operator commands.</param>
 public sealed record Plan(
     long Epoch,
     string Leader,
     ImmutableSortedDictionary<string, VipRanking> Rankings,
     ImmutableSortedDictionary<string, string> Pins) : IClusterMessage
 {
-    /// <summary>The drains that the plan follows. A copy of the operator intent.</summary>
+    /// <summary>The drained nodes that the plan was made with. Copied from the state set by operator commands.</summary>
     public ImmutableSortedSet<string> Drains { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>The nodes that the planner considered. Null in a plan of release 0.1.</summary>
@@ -59,11 +59,15 @@ public sealed record Plan(
 /// <param name="Reason">Why the first node was chosen, for operators.</param>
 public sealed record VipRanking(ImmutableArray<string> Nodes, string Reason)
 {
-    /// <summary>Whether the first node takes the VIP from a live owner that must release it, despite <c>preempt = false</c>.</summary>
+    /// <summary>
+    /// Whether the first-ranked node preempts the current owner despite <c>preempt = false</c>, because that owner is alive but must
+    /// release the VIP.
+    /// </summary>
     public bool IsRelief { get; init; }
 
     /// <summary>
-    /// True if the only cluster member is unfit to own the VIP. It then leaves the VIP to any other router in the election.
+    /// True if the cluster has only one member and that member is unfit to own the VIP. The member then lets any other router in the
+    /// election take the VIP.
     /// </summary>
     public bool IsSpared { get; init; }
 

@@ -6,12 +6,14 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Actors.Model;
 
 /// <summary>
-/// The VIPs of a node's configuration and what the node serves on them. Nodes exchange catalogs only while these differ. Frontends appear
-/// by endpoint, not by name, so renaming one makes no difference.
+/// The VIPs of a node's configuration and what the node serves on them. Nodes exchange catalogs only while their catalogs differ. Frontends
+/// appear by endpoint, not by name, so renaming a frontend does not change the catalog.
 /// </summary>
 public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableArray<CatalogListener> Listeners)
 {
-    /// <summary>The <see cref="Keys"/> that a recent reload has added: their rollout may still be under way.</summary>
+    /// <summary>
+    /// The <see cref="Keys"/> that a recent reload has added. Other nodes may not have been reloaded with these additions yet.
+    /// </summary>
     public ImmutableArray<string>? Recent { get; init; }
 
     /// <summary>Whether a catalog from a peer is usable.</summary>
@@ -23,7 +25,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
         && Listeners.All(listener => HasNoNulls(listener.Backends));
 
     /// <summary>The catalog of a configuration, independent of the order in the file.</summary>
-    /// <param name="isListening">False for the name of a frontend whose port could not be opened.</param>
+    /// <param name="isListening">Given a frontend's name, returns false if the frontend's port could not be opened.</param>
     public static ServiceCatalog From(ServiceSettings settings, Func<string, bool> isListening) => new(
         [.. settings.Vips.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select(CatalogVip.From)],
         [

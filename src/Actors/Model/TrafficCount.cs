@@ -4,8 +4,8 @@ namespace HaActors.Actors.Model;
 
 /// <summary>
 /// The traffic counters that nodes exchange for a frontend, backend or server, as indices into
-/// <c>ClusterMessages.ServerSessions.Counts</c>. All are monotonic. Add new ones at the end, because other versions read
-/// them too.
+/// <c>ClusterMessages.ServerSessions.Counts</c>. All are monotonic. Add new ones at the end, because nodes of other versions rely on the
+/// existing indices.
 /// </summary>
 public enum TrafficCount
 {
@@ -18,7 +18,10 @@ public enum TrafficCount
     /// <summary>Requests in mode http.</summary>
     Requests,
 
-    /// <summary>Responses by status class. The "other" class has no status, or one that HTTP does not define.</summary>
+    /// <summary>
+    /// The number of responses in each status class. The "other" class counts responses with no status or with a status that HTTP does not
+    /// define.
+    /// </summary>
     Responses1xx,
     Responses2xx,
     Responses3xx,
@@ -41,12 +44,14 @@ public enum TrafficCount
     /// <summary>Connection attempts after the first.</summary>
     Retries,
 
-    /// <summary>Sessions that went to another server instead.</summary>
+    /// <summary>Sessions that were redispatched to another server.</summary>
     Redispatches,
 
     /// <summary>The sum of the response times, in milliseconds.</summary>
     LatencyTotal,
 
-    /// <summary>The first of <see cref="ExchangeCounters.Latencies"/>; the others follow.</summary>
+    /// <summary>
+    /// The index of the first bucket of <see cref="ExchangeCounters.Latencies"/>. The other buckets use the following indices.
+    /// </summary>
     Latency,
 }

@@ -7,13 +7,20 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>Computes this node's catalog, and remembers what reloads have added to it. One per process; thread-safe.</summary>
+/// <summary>
+/// Computes this node's catalog (its VIPs and what it serves on them), and remembers which entries reloads have added to the catalog. One
+/// per process; thread-safe.
+/// </summary>
 public sealed class CatalogHistory(TimeProvider time)
 {
-    /// <summary>How long an operator has to roll a new frontend, backend or address out before the nodes without it lose VIPs.</summary>
+    /// <summary>
+    /// The time that an operator has to add a new frontend, backend or address to all nodes. After this time, the nodes that still lack it
+    /// lose the affected VIPs.
+    /// </summary>
     public static readonly TimeSpan RolloutTime = TimeSpan.FromMinutes(5);
 
-    // A report with the catalog and its recent keys must stay below ClusterMessageSerializer.MaxBodyBytes. 1000 VIPs need about 200 kB.
+    // The maximum size of a catalog. A node report that contains the catalog and the list of its recent additions must stay below
+    // ClusterMessageSerializer.MaxBodyBytes. A catalog of 1000 VIPs needs about 200 kB.
     private const int MaxBytes = 300_000;
 
     private readonly Lock _lock = new();

@@ -28,7 +28,9 @@ internal sealed record ClusterObservation(ServiceSettings Settings, ClusterSnaps
     public string? NameOf(HeartbeatPeer peer) => peer.Addresses.Select(FindNodeByAddress).FirstOrDefault(name => name is not null)
         ?? peer.Addresses.FirstOrDefault(address => Settings.Seeds.Any(seed => HostText.IsOnHost(seed, address)));
 
-    /// <summary>The node of this site that sends from an address; null: the address belongs to another router.</summary>
+    /// <summary>
+    /// Returns the node of this site that sends from the given address, or null if the address belongs to another router.
+    /// </summary>
     public string? FindSendingNode(string address) => Wire.Peers.FirstOrDefault(peer => peer.Addresses.Contains(address)) is { } peer
         ? NameOf(peer)
         : FindNodeByAddress(address) is { } node && Snapshot.View.Nodes.ContainsKey(node) ? node : null;

@@ -8,14 +8,15 @@ namespace HaActors.Actors.Monitoring;
 
 /// <summary>
 /// Names the keys in which other nodes' configurations differ from this node's. Reports carry only a hash; the digests of the keys are
-/// fetched in pages, once for each different hash. Belongs to one actor.
+/// fetched in pages, once for each different hash. Used by a single actor.
 /// </summary>
 internal sealed class ConfigComparison
 {
-    // With paths of 250 characters that JSON escapes sixfold, a page stays below Akka's frame size of 128 kB.
+    // A page of this many keys stays below Akka's frame size of 128 kB, even if each key path has 250 characters and JSON escapes every
+    // character as six bytes.
     private const int KeysPerPage = 64;
 
-    // A configuration has at most 4 MB.
+    // Limits the number of keys accepted from a peer. The value follows from the maximum configuration size of 4 MB.
     private const int MaxKeys = 500_000;
 
     // The number of path elements in an entry such as "ha.frontends.www". An entry that one side lacks is reported once, not key by key.
@@ -49,7 +50,10 @@ internal sealed class ConfigComparison
         }
     }
 
-    /// <summary>Forgets configurations that no node has any more, and returns the requests for those that are incomplete.</summary>
+    /// <summary>
+    /// Forgets configurations that no node has any more, and returns page requests for the configurations whose keys have not all been
+    /// fetched yet.
+    /// </summary>
     public List<(string Node, StatusMessages.GetConfigKeys Request)> Update(ClusterObservation observation)
     {
         var others = GroupDifferingNodes(observation).ToList();
@@ -94,7 +98,7 @@ internal sealed class ConfigComparison
             Nodes = [.. same],
         };
 
-    /// <summary>The nodes with another configuration, by its hash.</summary>
+    /// <summary>Groups the nodes whose configuration differs from this node's by their configuration hash.</summary>
     private static IEnumerable<IGrouping<string, string>> GroupDifferingNodes(ClusterObservation observation) =>
         from report in observation.CurrentReports
         where report.Node != observation.Self

@@ -11,7 +11,7 @@ namespace HaActors.Actors.Monitoring;
 public sealed record LocalStatus(
     NodeProblems Problems, SegmentMonitor Wire, CatalogHistory Catalog, MembershipClock Membership, ProviderRoutes Routes)
 {
-    /// <summary>The kind of problem whose subject is a frontend that cannot listen.</summary>
+    /// <summary>The problem kind for a frontend that cannot listen. The subject of such a problem is the frontend's name.</summary>
     public const string ListenProblem = "listen";
 
     /// <summary>Raised on any thread when the next report will differ.</summary>

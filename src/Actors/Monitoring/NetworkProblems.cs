@@ -76,8 +76,8 @@ internal static class NetworkProblems
         where node is not null && IsExpectedToSend(node, address, observation)
         select (node, report.Node);
 
-    // A node sends no heartbeats while it takes part in no VIP election. Nodes of an earlier version do not report whether they send any,
-    // so for them the plan's rankings decide.
+    // A node sends no heartbeats while it takes part in no VIP election. A node of an earlier version does not report whether it sends
+    // heartbeats, so this is inferred from whether the plan ranks that node for a VIP.
     private static bool IsExpectedToSend(string node, string address, ClusterObservation observation) =>
         observation.Snapshot.View.Nodes.ContainsKey(node) && !observation.Snapshot.IsStopping(node)
         && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)

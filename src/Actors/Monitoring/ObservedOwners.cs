@@ -29,7 +29,10 @@ internal static class ObservedOwners
         ];
     }
 
-    /// <summary>The address of the router outside the cluster whose advertisements this node follows; null: there is none.</summary>
+    /// <summary>
+    /// Returns the address of the router outside the cluster whose advertisements this node accepts as the Master's, or null if there is
+    /// none.
+    /// </summary>
     public static string? ForeignOwnerOf(string vip, ClusterObservation observation) =>
         observation.Wire.Owners.TryGetValue(vip, out var owner)
         && observation.Time.GetElapsedTime(owner.Since) >= ForeignAfter

@@ -11,10 +11,12 @@ namespace HaActors.Actors.Monitoring;
 /// </summary>
 internal sealed class OwnerConflicts
 {
-    // A planned move has two owners for a moment, and their reports do not arrive together.
+    // How long a VIP may have two owners before that is reported as a conflict. During a planned move both nodes briefly claim the VIP, and
+    // their reports do not arrive at the same time.
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(600);
 
-    // Reports come once a second. An older one may be from a node that has lost its VIPs since.
+    // Reports older than this are ignored, because the node may have lost its VIPs since it sent the report. Reports normally arrive once a
+    // second.
     private static readonly TimeSpan MaxReportAge = TimeSpan.FromMilliseconds(1900);
 
     private Dictionary<string, long> _since = [];

@@ -50,7 +50,8 @@ internal static class OwnerProblems
                    $"lacks {owned.Key.Gap.Text}, which other nodes have. Give all nodes the same configuration.");
     }
 
-    // Finds owners that cannot use a backend that another node can. A backend that no node can use is reported from the server table.
+    // Finds VIP owners that have no usable server in a backend although another node has one. A backend that no node can use is not
+    // reported here, because the server table already shows it.
     private static IEnumerable<StatusMessages.ProblemRow> FindOwnersWithoutServers(ClusterObservation observation)
     {
         var (health, nodes) = (observation.Snapshot.Health, observation.CurrentReports.Select(report => report.Node).ToList());

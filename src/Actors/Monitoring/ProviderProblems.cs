@@ -18,7 +18,7 @@ internal static class ProviderProblems
 
     private static StatusMessages.ProblemRow UnroutedVipRow(ClusterObservation observation, string owner, RouteStatus route)
     {
-        // In a planned move the previous owner still serves the clients.
+        // During a planned move, the previous owner still serves the clients until the provider has switched the route.
         var isMoving = observation.CurrentReports.Any(report => report.Node != owner && report.Kept?.Contains(route.Vip) == true);
         var text = $"{owner} owns {route.Vip}, but {route.Describe()}";
         return new("provider-route", isMoving ? ProblemSeverity.Warning : ProblemSeverity.Bad, text, "") { Vips = [route.Vip] };

@@ -6,7 +6,9 @@ using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
 
-/// <summary>Carries the problems that components raise into the node's report, and from all reports into status.</summary>
+/// <summary>
+/// Adds the problems that this node's components raise to the node report, and turns the problems in all nodes' reports into status rows.
+/// </summary>
 internal static class ReportedProblems
 {
     /// <summary>Converts problems for the node report. Returns null if there are none.</summary>

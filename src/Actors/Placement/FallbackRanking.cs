@@ -4,8 +4,9 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Placement;
 
 /// <summary>
-/// Rankings for a node that has no plan. They depend only on the settings, so nodes with equal settings agree. A VIP's home ranks first;
-/// the other VIPs are distributed evenly in name order.
+/// Computes the order in which nodes should own each VIP while this node has no placement plan. The rankings depend only on the settings,
+/// so nodes with equal settings agree. A VIP's home node ranks first; VIPs without a home node are distributed evenly over the nodes in
+/// name order.
 /// </summary>
 internal static class FallbackRanking
 {

@@ -6,12 +6,13 @@ namespace HaActors.Actors.Placement;
 
 /// <summary>
 /// Detects flapping nodes and VIPs, following RFC 2439. Each unplanned change adds 1 to a score that decays with the half-life. A node or
-/// VIP is flapping from about the threshold until its score drops below half of the threshold. Every node keeps its own scores, so a new
-/// leader does not start from zero. Owned by the planner actor.
+/// VIP counts as flapping from when its score is close to the threshold until the score drops below half of the threshold. Every node keeps
+/// its own scores, so a new leader does not start from zero. Owned by the planner actor.
 /// </summary>
 internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
 {
-    // Lets changes in quick succession reach the threshold, although the first has decayed slightly by the time of the last.
+    // A score this far below the threshold already counts as reaching it. Otherwise a quick series of changes would just miss the
+    // threshold, because the score decays slightly between them.
     private const double Tolerance = 0.5;
 
     // A score below this value has no effect and is removed.

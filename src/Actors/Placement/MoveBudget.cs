@@ -2,7 +2,9 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
-/// <summary>Counts the moves of the last interval, to determine how many the next plan may make. Owned by the planner actor.</summary>
+/// <summary>
+/// Counts the VIP moves made in the last interval, to determine how many moves the next plan may make. Owned by the planner actor.
+/// </summary>
 internal sealed class MoveBudget(PlacementSettings settings, TimeProvider time)
 {
     private readonly Queue<(long At, int Moves)> _spent = new();

@@ -5,7 +5,8 @@ namespace HaActors.Actors.Admin.Haproxy;
 
 /// <summary>A column of HAProxy's statistics.</summary>
 /// <param name="Tag">
-/// Origin, nature and scope, a letter each (HAProxy management.txt, section 9.2): <c>MCP</c> is a counter, <c>MMP</c> a maximum.
+/// Three letters that give the origin, nature and scope of the value (HAProxy management.txt, section 9.2). For example, <c>MCP</c> is a
+/// counter and <c>MMP</c> is a maximum.
 /// </param>
 /// <param name="Type">str, u32, s32 or u64.</param>
 public sealed record HaproxyColumn(string Name, string Tag, string Type);
@@ -16,7 +17,7 @@ public sealed record HaproxyColumn(string Name, string Tag, string Type);
 /// </summary>
 public static class HaproxyColumns
 {
-    // A column without a tag and type is a counter.
+    // In this list, a column name that is not followed by a tag and a type denotes a counter.
     private const string Text =
         "pxname:KNS:str svname:KNS:str qcur:MGP:u32 qmax:MMP:u32 scur:MGP:u32 smax:MMP:u32 slim:CLP:u32 stot bin bout dreq dresp ereq econ "
         + "eresp wretr "
@@ -58,6 +59,8 @@ public static class HaproxyColumns
     /// <summary>Returns the position of a column in a line.</summary>
     public static int IndexOf(string column) => IndexByName[column];
 
-    /// <summary>Returns the value of a column in a line. It is empty where HAProxy has no value either.</summary>
+    /// <summary>
+    /// Returns the value of a column in a line. The value is empty in the cases where HAProxy also leaves the column empty.
+    /// </summary>
     public static string GetValue(this ImmutableArray<string> line, string column) => line[IndexOf(column)];
 }

@@ -29,7 +29,7 @@ public static class HaproxyLines
         .Add(BalanceAlgorithm.Uri, "uri")
         .Add(BalanceAlgorithm.Header, "hdr");
 
-    // management.txt: 0 frontend, 1 backend, 2 server.
+    // The values of the "type" column, from HAProxy's management.txt: 0 frontend, 1 backend, 2 server.
     private const int FrontendType = 0;
     private const int BackendType = 1;
     private const int ServerType = 2;
@@ -171,7 +171,8 @@ public static class HaproxyLines
         var open = states.Where(AcceptsNewSessions).ToDictionary(state => state.Server, state => state.Weight);
         var usable =
             backend.Servers.Where(server => open.ContainsKey(server.Name)).ToLookup(server => server.Backup, server => open[server.Name]);
-        // Backups count only while they serve: when no active server is usable, and then only the first unless all-backups is set.
+        // Backup servers count towards the backend's weight only while they serve, that is, while no active server is usable. Even then,
+        // only the first backup counts unless all-backups is set.
         var weight = usable[false].Any()
             ? usable[false].Sum()
             : backend.Balancing.AllBackups ? usable[true].Sum() : usable[true].FirstOrDefault();
