@@ -14,7 +14,7 @@ public sealed class HoconConfigTests
     [InlineData("\"3 s\"", 3000)]
     [InlineData("4 seconds", 4000)]
     [InlineData("1h", 3_600_000)]
-    public void Duration_is_read_in_its_unit(string text, int milliseconds) =>
+    public void Duration_is_parsed_according_to_its_unit_suffix(string text, int milliseconds) =>
         Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), HoconConfigurationFactory.ParseString($"a = {text}").GetTimeSpan("a"));
 
     [Theory]
@@ -24,7 +24,7 @@ public sealed class HoconConfigTests
     [InlineData("1KiB", 1024)]
     [InlineData("1k", 1024)]
     [InlineData("\"10 MiB\"", 10 * 1024 * 1024)]
-    public void Byte_size_is_read_in_its_unit(string text, long bytes) =>
+    public void Byte_size_is_parsed_according_to_its_unit_suffix(string text, long bytes) =>
         Assert.Equal(bytes, HoconConfigurationFactory.ParseString($"a = {text}").GetByteSize("a"));
 
     [Theory]
@@ -34,11 +34,11 @@ public sealed class HoconConfigTests
     [InlineData("false", false)]
     [InlineData("no", false)]
     [InlineData("off", false)]
-    public void Boolean_words_are_read(string text, bool expected) =>
+    public void Boolean_literals_are_parsed(string text, bool expected) =>
         Assert.Equal(expected, HoconConfigurationFactory.ParseString($"a = {text}").GetBoolean("a"));
 
     [Fact]
-    public void Number_forms_are_read()
+    public void Hexadecimal_negative_exponential_quoted_and_64_bit_numbers_are_parsed()
     {
         var config = HoconConfigurationFactory.ParseString("a = 0x10, b = -5, c = 1e3, d = \"15\", e = 99999999999");
         Assert.Equal(16, config.GetInt("a"));
@@ -68,14 +68,14 @@ public sealed class HoconConfigTests
 
     [Theory]
     [MemberData(nameof(Malformed))]
-    public void Getter_without_default_names_the_path_of_a_missing_or_malformed_value(string text, Action<Config> read)
+    public void Getter_without_a_default_reports_the_path_of_a_missing_or_malformed_value(string text, Action<Config> read)
     {
         var error = Assert.Throws<HoconValueException>(() => read(HoconConfigurationFactory.ParseString(text)));
         Assert.Equal("a", error.FailPath);
     }
 
     [Fact]
-    public void Getter_with_default_returns_it_for_a_missing_value()
+    public void Getter_returns_the_given_default_for_a_missing_value()
     {
         var config = HoconConfigurationFactory.ParseString("a = 1");
         Assert.Equal(7, config.GetInt("b", 7));
@@ -114,7 +114,7 @@ public sealed class HoconConfigTests
     }
 
     [Fact]
-    public void Object_list_gives_its_elements()
+    public void GetObjectList_returns_the_objects_of_a_list()
     {
         var servers = HoconConfigurationFactory.ParseString("s = [{ name = a, weight = 1 }\n{ name = b, weight = 2 }]").GetObjectList("s");
         Assert.Equal(["a", "b"], servers.Select(server => server.GetField("name").GetString()));
@@ -147,7 +147,7 @@ public sealed class HoconConfigTests
     }
 
     [Fact]
-    public void PrettyPrint_parses_to_the_same_values()
+    public void PrettyPrint_output_parses_back_to_the_same_values()
     {
         const string text = "a { b = \"x y\", c = [1, 2], d = [{ e = 1 }, { e = 2 }], f = 5s, g = {}, h = [], i = two words, j = \"1\", "
             + "k = null, l = \"10.0.0.1:80\" }";

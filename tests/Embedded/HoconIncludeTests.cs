@@ -52,7 +52,7 @@ public sealed class HoconIncludeTests
     }
 
     [Fact]
-    public void Exception_of_the_callback_reaches_the_caller() =>
+    public void Exception_thrown_by_the_include_callback_reaches_the_caller() =>
         Assert.Throws<FileNotFoundException>(() =>
             HoconConfigurationFactory.ParseString("include \"x\"", (_, _) => throw new FileNotFoundException("x")));
 

@@ -24,7 +24,7 @@ public sealed class HoconStandInTests
     [InlineData("a = ${b", 1, 5, "'${' is not closed")]
     [InlineData("x = 1\ny = ${nope}", 2, 5, "${nope}")]
     [InlineData("a = {b = 1} 5", 1, 5, "can't be joined")]
-    public void Error_has_the_position_and_the_cause(string text, int line, int column, string cause)
+    public void Parse_error_reports_the_position_and_the_cause(string text, int line, int column, string cause)
     {
         var error = Fails(text);
         Assert.Equal((line, column), (error.LineNumber, error.LinePosition));
@@ -78,7 +78,7 @@ public sealed class HoconStandInTests
     }
 
     [Fact]
-    public void Later_key_overrides_the_included_one()
+    public void Key_after_an_include_overrides_the_included_value()
     {
         var config = HoconConfigurationFactory.ParseString("include \"x\"\na = 2", (_, _) => Task.FromResult("a = 1"));
         Assert.Equal(2, config.GetInt("a"));

@@ -44,7 +44,7 @@ public sealed class HoconSyntaxTests
         Assert.Equal([1, 2, 3], HoconConfigurationFactory.ParseString(text).GetIntList("a"));
 
     [Fact]
-    public void Substitution_sees_a_later_value() =>
+    public void Substitution_resolves_to_the_final_value_of_a_key_defined_later() =>
         Assert.Equal(5, HoconConfigurationFactory.ParseString("a = ${b.c}\nb { c = 4 }\nb.c = 5").GetInt("a"));
 
     [Fact]
@@ -56,11 +56,11 @@ public sealed class HoconSyntaxTests
     }
 
     [Fact]
-    public void Substitution_may_refer_to_a_sibling() =>
+    public void Substitution_can_refer_to_another_key_of_the_same_object() =>
         Assert.Equal(1, HoconConfigurationFactory.ParseString("a { b = 1, c = ${a.b} }").GetInt("a.c"));
 
     [Fact]
-    public void Optional_substitution_without_a_value_leaves_the_earlier_one()
+    public void Undefined_optional_substitution_keeps_the_earlier_value_of_the_key()
     {
         var config = HoconConfigurationFactory.ParseString("a = 1\na = ${?HAACTORS_TEST_UNSET}\nb = ${?HAACTORS_TEST_UNSET}");
         Assert.Equal(1, config.GetInt("a"));

@@ -31,7 +31,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
-    public async Task Restarted_first_seed_node_joins_the_cluster_that_exists()
+    public async Task Restarted_first_seed_node_joins_the_existing_cluster()
     {
         var port = TestPorts.Next();
         var first = ClusterNode.Start($"akka.remote.dot-netty.tcp.port = {port}");
@@ -63,7 +63,7 @@ public sealed class ClusterTests
 
     /// <summary>The member is Exiting, not Down, so its peers need not wait for missed heartbeats.</summary>
     [Fact]
-    public async Task Coordinated_shutdown_leaves_the_cluster_first()
+    public async Task Coordinated_shutdown_makes_the_node_leave_the_cluster_gracefully()
     {
         // A leader's last message may be lost when its connections close, so the other node leaves.
         var nodes = (await ClusterNode.StartCluster(2)).OrderBy(node => node.Address, Member.AddressOrdering).ToArray();

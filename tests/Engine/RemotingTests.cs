@@ -8,7 +8,7 @@ public sealed class RemotingTests
 {
     /// <summary>The product compresses plans and reports of 100 kB or more, and sends tables in chunks below that size.</summary>
     [Fact]
-    public async Task Message_of_120_kB_arrives_and_an_oversized_one_does_not_affect_later_ones()
+    public async Task Message_of_120_kB_is_delivered_and_an_oversized_message_does_not_block_later_messages()
     {
         await using var pair = new RemotePair();
         var receiver = new Probe(pair.B, "receiver");
@@ -27,7 +27,7 @@ public sealed class RemotingTests
     [InlineData("ffffffffffffffffffffffffffffffff")]       // a length of 4 GiB, or of -1
     [InlineData("00000000")]                               // a frame without content
     [InlineData("")]
-    public async Task Invalid_clients_on_the_port_do_not_disturb_the_peers(string hex)
+    public async Task Invalid_clients_on_the_remoting_port_do_not_disturb_the_peers(string hex)
     {
         await using var pair = new RemotePair();
         var clients = new List<TcpClient>();

@@ -13,7 +13,7 @@ public sealed class TimerTests() : TestKit("""
     [Theory]
     [InlineData(true, "end")]
     [InlineData(false, "tick")]
-    public void Queued_tick_is_dropped_only_if_its_timer_is_cancelled(bool cancels, string first)
+    public void Timer_message_already_in_the_mailbox_is_dropped_only_if_the_timer_is_cancelled(bool cancels, string first)
     {
         Sys.ActorOf(Props.Create(() => new TimerActor(TestActor))).Tell(new QueueTick(cancels));
 

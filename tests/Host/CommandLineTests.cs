@@ -9,7 +9,7 @@ namespace HaActors.Host.Tests;
 public sealed class CommandLineTests : CommandTest
 {
     [Fact]
-    public void Check_reports_five_errors_in_five_lines_and_exits_with_1()
+    public void Check_command_prints_each_configuration_error_on_its_own_line_and_exits_with_1()
     {
         var file = Files.Write("node.conf", TestConfig.Node + """
             ha {
@@ -136,7 +136,7 @@ public sealed class CommandLineTests : CommandTest
         Assert.Equal(ExitStatus.OutputFailed, HostCommands.Run(["check", "--config", "/there/is/no/such/file"], Output, new FullDisk()));
 
     [Fact]
-    public void Node_with_an_invalid_file_exits_with_1()
+    public void Node_started_with_an_invalid_configuration_file_exits_with_1()
     {
         Assert.Equal(
             ExitStatus.BadConfiguration, NodeCommand.Run(ConfigSource.FromFile(Files.Write("node.conf", "ha.node.weight = x")), Errors));

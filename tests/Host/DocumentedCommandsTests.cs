@@ -20,7 +20,7 @@ public sealed class DocumentedCommandsTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Commands))]
-    public void Mail_command_keeps_untrusted_text_literal_and_on_one_line(string command)
+    public void Documented_mail_command_passes_untrusted_text_literally_and_on_one_line(string command)
     {
         var mail = Path.Combine(_folder.FullName, "mail");
         File.WriteAllText(mail, "#!/bin/sh\ncat >body\nfor word; do printf '%s\\n' \"$word\"; done >words\n");

@@ -16,7 +16,7 @@ public sealed class AcmeStorageTests : AcmeTest
     [InlineData("\"format\": 1", "\"format\": 2")]
     [InlineData("BEGIN CERTIFICATE", "BEGIN")]
     [InlineData("{", "[")]
-    public async Task Unreadable_state_file_is_reported_and_set_aside_with_owner_only_permissions(string original, string damaged)
+    public async Task Unreadable_state_file_is_reported_and_renamed_with_owner_only_permissions(string original, string damaged)
     {
         await RenewAsync();
         File.WriteAllText(StateFile, File.ReadAllText(StateFile).Replace(original, damaged));
@@ -56,7 +56,7 @@ public sealed class AcmeStorageTests : AcmeTest
     }
 
     [Fact]
-    public async Task Challenge_handling_stays_enabled_on_a_node_without_a_majority()
+    public async Task Acme_challenges_are_still_served_on_a_node_without_a_cluster_majority()
     {
         await RenewAsync();
         Node.Table.Peers = AcmePeers.None;
@@ -65,7 +65,7 @@ public sealed class AcmeStorageTests : AcmeTest
     }
 
     [Fact]
-    public async Task Notify_program_runs_until_it_succeeds_even_across_restarts()
+    public async Task Failed_notify_program_is_retried_until_it_succeeds_even_across_restarts()
     {
         var script = Files.Write("notify", "cd $RENEWED_LINEAGE && echo $RENEWED_DOMAINS >> runs && test -e works");
         Settings = Configure($"export = \"{Files.Folder}\", notify = [/bin/sh, \"{script}\"]");

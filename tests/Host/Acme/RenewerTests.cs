@@ -36,7 +36,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Past_renewal_window_causes_only_one_new_order_even_if_the_ca_reports_already_replaced()
+    public async Task Renewal_window_in_the_past_causes_only_one_new_order_even_if_the_ca_returns_alreadyReplaced()
     {
         Ca.Window = (Clock.GetUtcNow().AddDays(-2), Clock.GetUtcNow().AddDays(-1));
         Ca.Intercept = (_, payload) => payload?["replaces"] is null ? null : FakeCa.Error(409, "alreadyReplaced");
@@ -47,7 +47,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Retry_after_is_honoured_across_a_restart()
+    public async Task Retry_After_header_from_the_ca_is_honoured_across_a_restart()
     {
         Ca.Intercept = (path, _) => path == "/order" ? FakeCa.Error(429, "rateLimited", FromHours(3)) : null;
         await RenewAsync();
@@ -80,7 +80,7 @@ public sealed class RenewerTests : AcmeTest
     [InlineData("/challenge/http-01")]
     [InlineData("/finalize")]
     [InlineData("/chain")]
-    public async Task Another_node_finishes_the_order_of_a_node_that_died(string lastRequest)
+    public async Task Another_node_completes_the_certificate_order_of_a_node_that_died(string lastRequest)
     {
         using var death = new CancellationTokenSource();
         Ca.Intercept = (path, _) =>
@@ -113,7 +113,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Validation_is_requested_only_after_the_peers_have_the_challenge()
+    public async Task Acme_validation_is_requested_only_after_the_peers_have_received_the_challenge()
     {
         var isLagging = true;
         SetPeer(Node.Table.Digest);
@@ -129,7 +129,7 @@ public sealed class RenewerTests : AcmeTest
     }
 
     [Fact]
-    public async Task Node_does_not_contact_the_ca_if_a_peer_wins_the_race_to_order()
+    public async Task Node_does_not_contact_the_ca_if_a_peer_claims_the_same_renewal_concurrently()
     {
         SetPeer(Node.Table.Digest);
         var pass = RenewAsync();
@@ -167,7 +167,7 @@ public sealed class RenewerTests : AcmeTest
     [Theory]
     [InlineData(503, "serverInternal", 1, 1)]
     [InlineData(400, "accountDoesNotExist", 2, 2)]
-    public async Task Retry_reuses_the_account_and_the_order_unless_the_error_invalidated_them(
+    public async Task Retry_reuses_the_acme_account_and_order_unless_the_error_invalidated_them(
         int status, string type, int orders, int registrations)
     {
         Ca.Intercept = (path, _) => path == "/finalize" ? FakeCa.Error(status, type) : null;
@@ -184,7 +184,7 @@ public sealed class RenewerTests : AcmeTest
     [InlineData("/directory", """{"newNonce":"http://ca.invalid/n","newAccount":"","newOrder":""}""", "not https")]
     [InlineData("/authz", """{"status":"pending","identifier":{"value":"other.test"}}""", "was not ordered")]
     [InlineData("/chain", "nothing", "PEM")]
-    public async Task Invalid_response_is_recorded_as_a_failure(string path, string body, string error)
+    public async Task Invalid_response_from_the_ca_is_recorded_as_a_renewal_failure(string path, string body, string error)
     {
         Ca.Intercept = (requested, _) => requested == path ? new() { Content = new StringContent(body) } : null;
         await RenewAsync();

@@ -15,7 +15,7 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
-    public async Task New_login_protects_the_pages_and_ends_open_live_streams()
+    public async Task Adding_a_login_by_reload_protects_the_status_pages_and_closes_open_live_update_streams()
     {
         using var live = await _node.SendAsync("GET /live", token: null);
         live.EnsureSuccessStatusCode();
@@ -53,7 +53,7 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Listener_that_cannot_open_restores_all_previous_settings()
+    public async Task Reload_keeps_all_previous_admin_settings_if_a_new_listener_cannot_bind()
     {
         var stats = Path.Combine(_node.Files.Folder, "stats.sock");
         var socket = $"ha.admin.haproxy-socket.bind = \"{stats}\"";
@@ -68,7 +68,7 @@ public sealed class AdminEndpointsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reload_that_the_actors_refuse_keeps_the_previous_tokens()
+    public async Task Rejected_reload_leaves_the_previous_api_tokens_in_effect()
     {
         _node.Reloader.Apply = _ => Task.FromResult(GuardianMessages.Reconfigured.Refused("busy"));
 

@@ -39,7 +39,7 @@ public sealed class CertificateWatcherTests : IDisposable
         Assert.Equal(names, string.Join(' ', TlsCertificate.ListFileBased(Read(keys).Settings!.Services).SelectMany(each => each.Names)));
 
     [Fact]
-    public void Key_for_several_certificates_is_rejected() =>
+    public void Single_key_file_configured_for_several_certificates_is_rejected() =>
         Assert.Equal("ha.frontends.www.tls.key", Assert.Single(Read("certificates = \"LIVE\", key = \"LIVE/../1.private\"").Errors).Path);
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class CertificateWatcherTests : IDisposable
     }
 
     [Fact]
-    public void Chain_without_its_key_is_reported_and_the_previous_one_stays()
+    public void New_certificate_that_does_not_match_its_key_is_reported_and_the_previous_certificate_is_still_served()
     {
         var settings = Read().Settings!.Services;
         var before = Served(settings);
@@ -88,7 +88,7 @@ public sealed class CertificateWatcherTests : IDisposable
     }
 
     [Fact]
-    public void Renewed_certificate_counts_as_a_reload_change_but_not_as_a_mismatch_between_nodes()
+    public void Renewed_certificate_counts_as_a_change_on_reload_but_not_as_a_configuration_mismatch_between_nodes()
     {
         var before = Read();
         Renew("b.test");

@@ -18,7 +18,7 @@ public sealed class ConfigChangesTests
     [InlineData("ha.frontends.www.bind = [\"*:8080\", \"*:8081\"]", "ha.frontends.www.bind")]
     [InlineData("ha.frontends.www.bind = [\"*:8081\"], ha.frontends.www.maxconn = 7", "ha.frontends.www.bind ha.frontends.www.maxconn")]
     [InlineData("ha.node.weight = 7, ha.node.name = h2", "ha.node.name ha.node.weight")]
-    public void Changes_are_the_paths_whose_values_differ(string more, string paths)
+    public void Diff_lists_the_configuration_paths_whose_values_differ(string more, string paths)
     {
         var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(paths, string.Join(' ', changes.Paths));
@@ -36,7 +36,7 @@ public sealed class ConfigChangesTests
     [Theory]
     [InlineData("ha.backends.app.servers.s1.weight = 7, ha.backends.web.servers.s1.address = \"10.77.0.14:80\"", "app web")]
     [InlineData("ha.backends.app.servers.s1.weight = 7, ha.check-defaults.rise = 3", null)]
-    public void Backend_only_changes_are_detected(string more, string? backends)
+    public void Diff_lists_the_changed_backends_if_nothing_else_changed(string more, string? backends)
     {
         var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(backends, changes.BackendsOnly is { } only ? string.Join(' ', only.Order()) : null);
@@ -50,7 +50,7 @@ public sealed class ConfigChangesTests
         "ha.admin.pbm.port = 9111, ha.admin.petabridge.level = admin, ha.log.level = debug, ha.log.format = json",
         "ha.admin.petabridge.level")]
     [InlineData("akka.loglevel = DEBUG", "akka.loglevel")]
-    public void Startup_only_keys_need_a_restart(string more, string paths)
+    public void Changing_a_key_that_is_read_only_at_startup_requires_a_restart(string more, string paths)
     {
         var changes = ConfigChanges.Between(TestConfig.Text(Base).Written, TestConfig.Text(Base + more).Written);
         Assert.Equal(paths, string.Join(' ', changes.NeedRestart));

@@ -10,7 +10,7 @@ public sealed class ConfigLoaderTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public void Keys_after_an_include_override_it()
+    public void Keys_after_an_include_override_the_included_values()
     {
         _files.Write("cluster.conf", "ha.node { weight = 7, name = shared }");
         var node = _files.Write("node.conf", "include \"cluster.conf\"\n" + TestConfig.Node);
@@ -20,7 +20,7 @@ public sealed class ConfigLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Keys_before_an_include_are_overridden_by_it()
+    public void Included_values_override_keys_set_before_the_include()
     {
         _files.Write("cluster.conf", "ha.node.name = shared");
         var node = _files.Write("node.conf", TestConfig.Node + "include \"cluster.conf\"\n");
@@ -37,7 +37,7 @@ public sealed class ConfigLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Missing_include_is_an_error_of_the_including_line()
+    public void Missing_include_file_is_reported_at_the_line_of_the_include()
     {
         var node = _files.Write("node.conf", TestConfig.Node + "include \"gone.conf\"\n");
         var error = Assert.Single(TestConfig.File(node).Errors);
@@ -121,7 +121,7 @@ public sealed class ConfigLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Environment_variables_are_filled_in()
+    public void Environment_variables_are_substituted()
     {
         Environment.SetEnvironmentVariable("HA_TEST_NODE", "h7");
         Assert.Equal("h7", TestConfig.ReadValid(TestConfig.Node + "ha.node.name = ${HA_TEST_NODE}").Services.Node.Name);

@@ -19,13 +19,13 @@ public sealed class ExampleConfTests
 
     [Theory]
     [MemberData(nameof(Examples))]
-    public void Example_loads(string name)
+    public void Example_configuration_loads(string name)
     {
         Assert.Empty(TestConfig.File(Path.Combine(Folder(), name)).Errors);
     }
 
     [Fact]
-    public void Two_node_example_is_one_file_for_both_machines()
+    public void Two_node_example_also_loads_unchanged_on_the_second_machine()
     {
         var other = new Interfaces(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty
             .Add("eth0", [new IpPrefix(IPAddress.Parse("10.77.0.12"), 24)]));

@@ -43,7 +43,7 @@ public sealed class HaConfigReaderTests
     }
 
     [Fact]
-    public void Host_name_and_first_address_of_the_interface_are_the_defaults_of_the_node()
+    public void Node_name_defaults_to_the_host_name_and_node_address_to_the_first_interface_address()
     {
         var node = TestConfig.ReadValid("ha.node.interface = eth0").Services.Node;
         Assert.Equal(("host-name", "10.77.0.11"), (node.Name, node.Address.ToString()));
@@ -70,7 +70,7 @@ public sealed class HaConfigReaderTests
     [InlineData("ha.backends.app.check.interval = 1s", "ha.backends.app.check.interval", "did you mean inter")]
     [InlineData("ha.backends.app.servers.s1.wait = 1", "ha.backends.app.servers.s1.wait", "valid keys")]
     [InlineData("ha.admin.http.port = 9000", "ha.admin.http.port", "valid keys: aliases, auth, bind")]
-    public void Rejects_unknown_keys_and_names_the_nearest(string line, string path, string rule)
+    public void Unknown_key_is_rejected_with_the_closest_valid_key_as_a_suggestion(string line, string path, string rule)
     {
         var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + line);
         Assert.Equal(path, error.Path);
@@ -88,7 +88,7 @@ public sealed class HaConfigReaderTests
     }
 
     [Fact]
-    public void Control_characters_of_a_value_do_not_reach_the_terminal()
+    public void Control_characters_in_an_invalid_value_do_not_reach_the_terminal()
     {
         Assert.Contains("= h?[31m1?x: ", TestConfig.ReadSingleError(TestConfig.Node + "ha.node.name = \"h\\u001b[31m1\\nx\"").ToString());
     }
@@ -111,7 +111,7 @@ public sealed class HaConfigReaderTests
     }
 
     [Fact]
-    public void Interface_of_the_node_must_be_given()
+    public void Node_interface_setting_is_required()
     {
         Assert.Equal("ha.node.interface", Assert.Single(TestConfig.Text("ha.node.address = 10.77.0.11").Errors).Path);
     }

@@ -158,7 +158,7 @@ public sealed class KeyLimitsTests
 
     [Theory]
     [MemberData(nameof(Limits))]
-    public void Accepts_valid_values(string path, string good, string bad)
+    public void Values_within_the_allowed_range_of_each_key_are_accepted(string path, string good, string bad)
     {
         Assert.NotEqual(good, bad);
         foreach (var value in good.Split('|'))
@@ -167,7 +167,7 @@ public sealed class KeyLimitsTests
 
     [Theory]
     [MemberData(nameof(Limits))]
-    public void Rejects_invalid_values_with_path_and_source(string path, string good, string bad)
+    public void Invalid_value_is_rejected_with_its_key_path_and_source_line(string path, string good, string bad)
     {
         Assert.NotEqual(good, bad);
         foreach (var value in bad.Split('|'))

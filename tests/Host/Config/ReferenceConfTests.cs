@@ -15,7 +15,7 @@ public sealed partial class ReferenceConfTests
         """);
 
     [Fact]
-    public void Every_default_is_read()
+    public void Every_key_in_reference_conf_is_used_by_the_configuration_reader()
     {
         Assert.Empty(Leaves(ReferenceConf.Tree).Except(Everything.Keys));
     }

@@ -66,7 +66,7 @@ public sealed class SecretsTests
         "hdr(Authorization) (hidden)")]
     [InlineData("ha.backends.app.acls.a = [\"path /\", \"hdr-sub(Cookie) -i id=hunter2 other\"]", "hdr-sub(Cookie) -i (hidden)")]
     [InlineData("ha.backends.app.rules = [\"add-header X-Friend hunter2\"]", "add-header X-Friend (hidden)")]
-    public void Config_table_hides_only_the_secret(string line, string shown)
+    public void Config_show_output_redacts_secrets_and_keeps_other_values(string line, string shown)
     {
         var result = TestConfig.Text(TestConfig.Node + TestConfig.App + line);
         Assert.Empty(result.Errors);
@@ -100,6 +100,6 @@ public sealed class SecretsTests
     [Theory]
     [InlineData("set-header X-Environment production", false)]
     [InlineData("set-header X-Shared-Key hunter2", true)]
-    public void Only_known_secret_headers_count_as_secrets_for_the_file_permission_warning(string line, bool isSecret) =>
+    public void File_permission_warning_treats_only_well_known_credential_headers_as_secrets(string line, bool isSecret) =>
         Assert.Equal(isSecret, line != Secrets.Redact("ha.frontends.www.rules[0]", line, onlyKnownSecrets: true));
 }

@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests.Config;
 public sealed class UnusualValueTests
 {
     [Fact]
-    public void Duration_below_a_microsecond_is_formatted()
+    public void Duration_below_a_microsecond_can_be_formatted()
     {
         Assert.True(Durations.TryParse("10.0000001s", out var duration));
         Assert.Equal("10000000.1us", Durations.Format(duration));
@@ -19,7 +19,7 @@ public sealed class UnusualValueTests
         TestConfig.ReadSingleError(TestConfig.Node + $"ha.log.sessions.to = \"syslog:/{new string('a', 200)}\"").Path);
 
     [Fact]
-    public void Duplicate_server_name_is_rejected_when_both_servers_track_another() => Assert.Equal(
+    public void Server_name_duplicated_by_a_template_is_rejected_even_if_both_servers_use_track() => Assert.Equal(
         "ha.backends.b.servers.web.template",
         TestConfig.ReadSingleError(TestConfig.Node + """
             ha.backends.a { check.type = tcp, servers.s.address = "h:1" }

@@ -26,7 +26,7 @@ public sealed class ClusterKeyTests : CommandTest
     /// P-256.
     /// </summary>
     [Fact]
-    public void Derived_certificate_key_is_the_same_in_every_version() => Assert.Equal(
+    public void Certificate_key_derived_from_a_known_cluster_key_matches_a_fixed_test_vector() => Assert.Equal(
         "3E3D7BED09880C50C4E624FFB3F5E5927E63CF4747C06170FA22689AD51DBAD3",
         Convert.ToHexString(SHA256.HashData(Open(Known).Certificate.PublicKey.ExportSubjectPublicKeyInfo())));
 
@@ -38,7 +38,7 @@ public sealed class ClusterKeyTests : CommandTest
     public void Malformed_key_is_rejected(string text) => Assert.Null(ClusterKey.Parse("x", text));
 
     [Fact]
-    public void Command_creates_an_owner_only_file_and_never_overwrites_it()
+    public void Key_generation_command_creates_an_owner_only_file_and_never_overwrites_it()
     {
         var file = Path.Combine(Path.GetDirectoryName(Files.Write("node.conf", TestConfig.Node))!, "cluster.key");
         Assert.Equal(ExitStatus.Success, HostCommands.Run(["cluster-key", file], Output, Errors));
@@ -52,7 +52,7 @@ public sealed class ClusterKeyTests : CommandTest
     }
 
     [Fact]
-    public void Key_next_to_the_configuration_is_used_automatically()
+    public void Key_file_next_to_the_configuration_file_is_used_automatically()
     {
         var config = Files.Write("node.conf", TestConfig.Node);
         Assert.True(Read(config).Settings!.Cluster.IsUnauthenticated);
@@ -61,7 +61,7 @@ public sealed class ClusterKeyTests : CommandTest
     }
 
     [Fact]
-    public void Corrupt_key_next_to_the_configuration_is_an_error()
+    public void Corrupt_key_file_next_to_the_configuration_file_is_an_error()
     {
         Files.Write("cluster.key", "half a ke");
         var error = Assert.Single(Read(Files.Write("node.conf", TestConfig.Node)).Errors);
@@ -70,7 +70,7 @@ public sealed class ClusterKeyTests : CommandTest
     }
 
     [Fact]
-    public void Key_that_is_named_and_missing_is_refused()
+    public void Configured_key_file_that_does_not_exist_is_an_error()
     {
         var error = TestConfig.ReadSingleError(TestConfig.Node + "ha.cluster.key = /nonexistent/cluster.key");
         Assert.Equal("ha.cluster.key", error.Path);

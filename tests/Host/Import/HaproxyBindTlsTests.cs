@@ -11,7 +11,7 @@ public sealed class HaproxyBindTlsTests : IDisposable
     public void Dispose() => _ca.Dispose();
 
     [Fact]
-    public void Options_of_global_and_bind_are_imported()
+    public void Tls_options_from_the_global_section_and_bind_lines_are_imported()
     {
         var import = Import($"crt {Bundle("a.test")} curves X25519:P-256 strict-sni ca-file ca.pem verify required crl-file ca.crl", """
                 ssl-default-bind-ciphers ECDHE-RSA-AES256-GCM-SHA384:NO-SUCH-CIPHER:!aNULL
@@ -30,7 +30,7 @@ public sealed class HaproxyBindTlsTests : IDisposable
     }
 
     [Fact]
-    public void List_without_a_supported_cipher_is_reported()
+    public void Cipher_list_without_a_supported_cipher_produces_a_warning()
     {
         var import = Import($"crt {Bundle("a.test")} ciphers NO-SUCH-CIPHER:!aNULL");
         Assert.Equal(TlsAlgorithms.Modern, Assert.Single(import.AssertValid().Frontends).Tls!.Algorithms);
@@ -50,7 +50,8 @@ public sealed class HaproxyBindTlsTests : IDisposable
     [InlineData("ca-file ca.pem verify required", "A\nB [verify none]", "required; b.test none")]
     [InlineData("ca-file ca.pem", "A [verify required]\nB", "required; b.test none")]
     [InlineData("ca-file ca.pem", "A\nB [verify required] *.test", "none; a.test none; *.test required")]
-    public void Client_authentication_in_a_crt_list_applies_to_its_names(string options, string list, string expected)
+    public void Client_authentication_in_a_crt_list_entry_applies_to_the_sni_names_of_that_entry(
+        string options, string list, string expected)
     {
         static string Verify(ClientAuthSettings auth) => auth.CaFile is null ? "none" : auth.IsRequired ? "required" : "optional";
 
@@ -62,7 +63,7 @@ public sealed class HaproxyBindTlsTests : IDisposable
     }
 
     [Fact]
-    public void Untranslatable_client_authentication_in_a_crt_list_binds_the_frontend_to_loopback()
+    public void Frontend_is_restricted_to_loopback_if_client_authentication_in_its_crt_list_cannot_be_imported()
     {
         var import = Import($"crt-list {CertificateList("A\nB [ca-file ca.pem verify required] *.test !a.test")}");
         Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).Address));
@@ -70,7 +71,7 @@ public sealed class HaproxyBindTlsTests : IDisposable
     }
 
     [Fact]
-    public void Options_of_servers_are_imported()
+    public void Tls_options_on_server_lines_are_imported()
     {
         var import = ImportRun.Of(haproxy: $"""
             global

@@ -40,7 +40,7 @@ public sealed class HaproxyFidelityTests
     [InlineData(
         "", "global\nstats socket /run/haactors/a mode 660 level admin", "{ bind = \"/run/haactors/a\", mode = 660, level = admin }")]
     [InlineData("", "listen stats\nbind *:81\nstats uri /lb", "{ bind = \"*:81\", aliases = [\"/lb\"] }")]
-    public void Setting_is_translated_without_a_warning(string frontend, string backend, string output)
+    public void Fully_supported_setting_is_imported_without_a_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);
 
@@ -57,7 +57,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "stick on dst", "balance = first")]
     [InlineData("", "resolvers r\nnameserver a 10.0.0.2:8600\nbackend b\nserver-template s 5 _a._tcp.test resolvers r check maxconn 9",
         "{ srv = \"_a._tcp.test\", name-servers = [\"10.0.0.2:8600\"] }")]
-    public void Setting_is_translated_with_one_warning_about_its_limits(string frontend, string backend, string output)
+    public void Partly_supported_setting_is_imported_with_one_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);
 
@@ -84,7 +84,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("timeout tunnel 7d", "imported as 24h")]
     [InlineData("http-request normalize-uri path-merge-slashes", "servers receive the original")]
     [InlineData("option tcp-check\ntcp-check connect\ntcp-check connect port 81", "connect port 81")]
-    public void Difference_is_reported_as_a_change_of_behaviour(string backend, string subject)
+    public void Setting_that_behaves_differently_from_haproxy_produces_a_behaviour_change_warning(string backend, string subject)
     {
         var warning = Assert.Single(Import("", backend).Warnings);
 
@@ -126,7 +126,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("stats uri /\nstats auth a:b\nmonitor-uri /health", "", "/health", "HTTP/1.1 200")]
     [InlineData("", "stats uri /lb", "/lb", "stats-backend-web: GET /tables")]
     [InlineData("http-request use-service prometheus-exporter if { path /m }\nhttp-request deny", "", "/m", "status-metrics: GET /metrics")]
-    public void Request_takes_the_expected_route(string frontend, string backend, string path, string outcome)
+    public void Imported_configuration_routes_requests_as_expected(string frontend, string backend, string path, string outcome)
     {
         using var proxy = new ImportedProxy(Import(frontend, backend).AssertValid());
 
@@ -148,7 +148,8 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-response deny if { status 500 }", true)]
     [InlineData("redirect location /login unless { cook(id) -m found }", true)]
     [InlineData("http-request set-header X-A 1", false)]
-    public void Http_rule_of_a_tcp_frontend_with_mixed_backends_is_reported_and_closes_it_if_it_is_a_guard(string rule, bool isClosed)
+    public void Http_rule_in_a_tcp_frontend_produces_a_warning_and_blocks_all_connections_if_it_is_an_access_rule(
+        string rule, bool isClosed)
     {
         var import = Import($"mode tcp\nuse_backend raw if {{ src 10.0.0.1 }}\n{rule}", "backend raw\nmode tcp\nserver b 10.0.10.5:22");
 
@@ -171,7 +172,7 @@ public sealed class HaproxyFidelityTests
     }
 
     [Fact]
-    public void Guard_of_a_tcp_backend_that_shares_its_name_with_the_frontend_is_imported()
+    public void Reject_rule_of_a_tcp_backend_is_imported_when_backend_and_frontend_have_the_same_name()
     {
         var import = ImportRun.Of(haproxy: """
             frontend db
@@ -187,11 +188,11 @@ public sealed class HaproxyFidelityTests
     }
 
     [Fact]
-    public void Server_without_a_port_ignores_the_port_of_an_unrelated_frontend_with_the_name_of_its_backend() =>
+    public void Server_without_a_port_does_not_inherit_the_port_of_an_unrelated_frontend_named_like_its_backend() =>
         Assert.Contains("\"10.0.10.5:80\"", Import("", "server b 10.0.10.5\nfrontend web\nbind *:81").Text);
 
     [Fact]
-    public void Silent_drop_of_a_connection_is_reported_as_a_reset() =>
+    public void Import_warns_that_silent_drop_becomes_a_connection_reset() =>
         Assert.Contains("is reset", Assert.Single(Import("tcp-request connection silent-drop if { src 10.0.0.1 }", "").Warnings));
 
     [Fact]

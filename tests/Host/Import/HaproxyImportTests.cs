@@ -39,7 +39,7 @@ public sealed class HaproxyImportTests
         """;
 
     [Fact]
-    public void Mail_relay_is_imported()
+    public void Mail_relay_configuration_is_imported()
     {
         var import = ImportRun.Of(haproxy: Mail);
         var settings = import.AssertValid();
@@ -62,10 +62,10 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Mail_relay_is_imported_without_warnings() => Assert.Empty(ImportRun.Of(haproxy: Mail).Warnings);
+    public void Mail_relay_configuration_is_imported_without_warnings() => Assert.Empty(ImportRun.Of(haproxy: Mail).Warnings);
 
     [Fact]
-    public void Logins_without_stats_admin_become_viewers() =>
+    public void Stats_logins_are_imported_as_read_only_if_stats_admin_is_absent() =>
         Assert.Contains(
             "viewers = [\"admin:secret\"]", ImportRun.Of(haproxy: Mail.Replace("stats admin if TRUE", "", StringComparison.Ordinal)).Text);
 
@@ -109,7 +109,7 @@ public sealed class HaproxyImportTests
     [InlineData(
         "http-request reject if { sc0_bytes_out_rate gt 5000000 }",
         "bytes-out-rate { over = \"src/32/128 bytes-out-rate 5000000/1m\", then = reject }")]
-    public void Rate_conditions_that_rules_cannot_express_become_limits(string line, string limit)
+    public void Deny_rules_with_stick_table_rate_conditions_are_imported_as_rate_limits(string line, string limit)
     {
         var import = ImportRun.Of(haproxy: $"""
             defaults
@@ -134,7 +134,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Rules_keep_their_order_and_acls_their_meaning()
+    public void Import_preserves_rule_order_and_acl_semantics()
     {
         var import = ImportRun.Of(haproxy: """
             defaults
@@ -196,7 +196,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Frontend_with_plain_and_tls_binds_is_split_in_two_and_ssl_fc_is_resolved_in_each()
+    public void Frontend_with_plain_and_tls_binds_is_split_in_two_and_ssl_fc_conditions_are_resolved_for_each()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www
@@ -246,7 +246,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Sni_routing_in_mode_tcp_becomes_server_names()
+    public void Sni_routing_in_mode_tcp_is_imported_as_the_server_names_setting()
     {
         var import = ImportRun.Of(haproxy: """
             frontend tls
@@ -303,7 +303,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Log_format_is_imported_without_unknown_variables()
+    public void Unknown_variables_are_dropped_from_an_imported_log_format()
     {
         var import = ImportRun.Of(haproxy: """
             defaults
@@ -379,7 +379,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Disable_on_404_is_imported()
+    public void Http_check_option_disable_on_404_is_imported()
     {
         var import = ImportRun.Of(
             haproxy: "backend b\n    option httpchk GET /alive\n    http-check disable-on-404\n    server s1 10.0.10.4:80 check\n");

@@ -51,7 +51,7 @@ public sealed class HaproxyParserTests
     [InlineData("http-request deny if { path -m }")]
     [InlineData("http-request deny if { path -u }")]
     [InlineData("acl a\n http-request deny if a")]
-    public void Truncated_deny_rule_binds_its_frontend_to_loopback(string rule)
+    public void Frontend_with_a_truncated_deny_rule_is_restricted_to_loopback(string rule)
     {
         using var files = new TempFiles();
         var file = files.Write("haproxy.cfg", $"listen a\n mode http\n bind *:80\n {rule}\n server s1 10.0.10.4:80\n");

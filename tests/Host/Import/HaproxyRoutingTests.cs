@@ -34,7 +34,7 @@ public sealed class HaproxyRoutingTests
     [InlineData(
         "use_backend api if { path_beg /api }\n use_backend sorry if { path_beg /a }\n default_backend app", "/", "app: GET / HTTP/1.1")]
     [InlineData("use_backend sorry if { nbsrv(sorry) ge 1 }\n use_backend api if { nbsrv(sorry) lt 1 }", "/", "api: GET / HTTP/1.1")]
-    public void Request_goes_where_haproxy_sends_it(string choices, string path, string outcome)
+    public void Imported_configuration_routes_requests_as_haproxy_does(string choices, string path, string outcome)
     {
         using var plane =
             new ImportedProxy(ImportRun.Of(haproxy: $"frontend www\n mode http\n bind *:80\n {choices}{Backends}").AssertValid());
@@ -46,7 +46,7 @@ public sealed class HaproxyRoutingTests
     [InlineData("prefix nocache", "JSESSIONID-SRV")]
     [InlineData("rewrite", "JSESSIONID-SRV")]
     [InlineData("insert indirect nocache", "JSESSIONID")]
-    public void Cookie_name_shared_with_the_application_still_reaches_the_client(string mode, string name)
+    public void Application_cookie_still_reaches_the_client_when_haproxy_reused_its_name_for_persistence(string mode, string name)
     {
         var import =
             ImportRun.Of(haproxy: $"listen www\n mode http\n bind *:80\n cookie JSESSIONID {mode}\n server s1 10.0.10.4:80 cookie a\n");

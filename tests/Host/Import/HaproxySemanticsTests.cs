@@ -121,7 +121,7 @@ public sealed class HaproxySemanticsTests
     }
 
     [Fact]
-    public void Backend_deny_rule_with_an_unsupported_condition_denies_everything()
+    public void Backend_deny_rule_with_an_unsupported_condition_denies_all_requests()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www
@@ -145,7 +145,7 @@ public sealed class HaproxySemanticsTests
     }
 
     [Fact]
-    public void Binds_with_different_trust_settings_become_separate_frontends()
+    public void Binds_that_differ_in_accept_proxy_or_client_verification_become_separate_frontends()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www
@@ -177,7 +177,7 @@ public sealed class HaproxySemanticsTests
     }
 
     [Fact]
-    public void Rules_see_the_changes_of_earlier_rules()
+    public void Imported_rules_operate_on_the_request_as_modified_by_earlier_rules()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www
@@ -267,7 +267,7 @@ public sealed class HaproxySemanticsTests
     }
 
     [Fact]
-    public void Acl_list_file_stays_a_file_reference()
+    public void Acl_pattern_file_is_imported_as_a_file_reference()
     {
         using var files = new TempFiles();
         var file = files.Write("blocked.lst", "10.0.0.0/8\n192.0.2.1\n");
@@ -290,7 +290,7 @@ public sealed class HaproxySemanticsTests
     }
 
     [Fact]
-    public void Values_with_both_kinds_of_quotes_keep_them()
+    public void Single_and_double_quotes_within_one_value_are_preserved()
     {
         var import = ImportRun.Of(haproxy: """
             listen www

@@ -38,7 +38,7 @@ public sealed class HaproxyServerTlsTests : IDisposable
     [InlineData("", "ssl verify none check port 80", typeof(TcpProbeSettings))]
     [InlineData("", "ssl verify none check no-check-ssl", typeof(TcpProbeSettings))]
     [InlineData("", "check check-ssl verify none", typeof(TlsProbeSettings))]
-    public void Check_inherits_tls_from_the_traffic_unless_overridden(string option, string options, Type probe)
+    public void Health_check_inherits_the_server_tls_setting_unless_overridden(string option, string options, Type probe)
     {
         var import = ImportRun.Of(haproxy: $"""
             backend app
@@ -62,7 +62,7 @@ public sealed class HaproxyServerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Check_sni_is_imported_separately()
+    public void Check_sni_option_is_imported_separately_from_sni()
     {
         var import = ImportRun.Of(haproxy: """
             backend app

@@ -38,7 +38,7 @@ public sealed class HighFrequencyMonitorImportTests
 
     // hfm starts the program directly (exec.Command in its rule_driver.go), so no shell interprets the arguments.
     [Fact]
-    public void Arguments_are_passed_as_they_are()
+    public void Program_arguments_are_imported_verbatim()
     {
         var import = ImportRun.Of(hfm: """
             lb1 {
@@ -80,7 +80,7 @@ public sealed class HighFrequencyMonitorImportTests
     [Theory]
     [InlineData("always-fail", CheckStatus.AlwaysFail)]
     [InlineData("always-success", CheckStatus.AlwaysSuccess)]
-    public void Forced_status_and_run_count_are_imported(string status, CheckStatus imported)
+    public void Hfm_options_status_and_runs_are_imported(string status, CheckStatus imported)
     {
         var import = ImportRun.Of(hfm: Rules.Replace("proxy {", $"proxy {{ runs = 1\n status = {status}"));
         var backend = Assert.Single(import.AssertValid().Backends);
@@ -95,7 +95,7 @@ public sealed class HighFrequencyMonitorImportTests
     }
 
     [Fact]
-    public void Change_commands_run_on_the_first_check_result() =>
+    public void Imported_state_change_commands_also_run_on_the_first_check_result() =>
         Assert.True(Assert.Single(ImportRun.Of(hfm: Rules).AssertValid().Backends).Notify is { First: true, Up.Length: 4 });
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class HighFrequencyMonitorImportTests
         Assert.Equal(0, ImportRun.Of(hfm: text).Status);
 
     [Fact]
-    public void Heredocs_named_blocks_and_minutes_are_read()
+    public void Heredocs_named_blocks_and_durations_in_minutes_are_parsed()
     {
         var import = ImportRun.Of(hfm: """
             /* what

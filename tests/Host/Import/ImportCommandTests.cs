@@ -56,7 +56,7 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("--keepalived", "global_defs {\n\u00A0router_id a\n}", "no-break space")]
     [InlineData("--keepalived", "global_defs {\n router_id “a”\n}", "typographic quotes")]
     [InlineData("--keepalived", "~SEQ(i,0xZ) x", "the arguments are invalid")]
-    public void No_break_spaces_and_typographic_quotes_produce_a_warning(string option, string text, string warning) =>
+    public void Non_breaking_spaces_and_typographic_quotes_produce_a_warning(string option, string text, string warning) =>
         Assert.Contains(warning, Run(option, _files.Write("input", text)).Errors);
 
     [Theory]

@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Import;
 public sealed class ImportSanitizerTests
 {
     [Fact]
-    public void Sanitized_names_are_changed_in_every_reference()
+    public void References_are_updated_when_a_name_is_sanitized()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www.example.com
@@ -70,7 +70,7 @@ public sealed class ImportSanitizerTests
     }
 
     [Fact]
-    public void Program_without_a_name_is_left_out_with_its_line()
+    public void Empty_script_or_test_command_is_omitted_with_a_warning()
     {
         var tracked = ImportRun.Of(
             keepalived: "vrrp_script s {\n script\n}\nvrrp_instance V {\n virtual_router_id 51\n virtual_ipaddress {\n  10.0.10.9/24\n }\n"
@@ -84,7 +84,7 @@ public sealed class ImportSanitizerTests
     }
 
     [Fact]
-    public void Paths_of_missing_files_are_kept() =>
+    public void Path_to_a_nonexistent_file_is_kept_in_the_imported_configuration() =>
         Assert.Contains(
             "/nowhere/site.pem",
             ImportRun.Of(haproxy: "listen www\n bind *:443 ssl crt /nowhere/site.pem\n server s1 10.0.10.4:80\n").Text);

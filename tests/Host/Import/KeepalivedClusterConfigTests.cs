@@ -9,7 +9,7 @@ namespace HaActors.Host.Tests.Import;
 public sealed class KeepalivedClusterConfigTests
 {
     [Fact]
-    public void Unicast_peers_list_all_nodes_starting_with_the_source_address()
+    public void Imported_unicast_peer_list_contains_unicast_src_ip_followed_by_the_peers()
     {
         var import = ImportRun.Of(
             keepalived: Instance("unicast_src_ip 10.0.10.11\n unicast_peer {\n 10.0.10.12 min_ttl 250\n 10.0.10.13 min_ttl 254\n }"));
@@ -58,7 +58,7 @@ public sealed class KeepalivedClusterConfigTests
     [InlineData("/etc/keepalived/check_app.sh haproxy-vip", true)]
     [InlineData("curl -sf http://127.0.0.1/haproxy", true)]
     [InlineData("pgrep haproxy-exporter", true)]
-    public void Script_is_omitted_only_if_it_checks_the_haproxy_process(string script, bool stays)
+    public void Track_script_is_omitted_only_if_it_checks_the_haproxy_process(string script, bool stays)
     {
         var import = ImportRun.Of(keepalived: $"vrrp_script look {{\n script \"{script}\"\n}}\n" + Instance("track_script {\n look\n }"));
 
@@ -67,7 +67,7 @@ public sealed class KeepalivedClusterConfigTests
     }
 
     [Fact]
-    public void Readable_script_is_classified_by_its_content()
+    public void Script_is_recognized_as_a_haproxy_process_check_by_its_content_and_not_its_file_name()
     {
         using var files = new TempFiles();
         var (haproxy, other) = (files.Write("look.sh", "#!/bin/sh\n# asks nginx\npidof haproxy\n"),
@@ -157,7 +157,7 @@ public sealed class KeepalivedClusterConfigTests
     [InlineData("lb_algo rr\nlb_kind TUN", "roundrobin", 900)]
     [InlineData("lvs_sched fo", "first", 900)]
     [InlineData("lvs_timeouts", "leastconn", 7200)]
-    public void Virtual_server_has_the_defaults_of_ipvs(string line, string balance, int idle)
+    public void Imported_virtual_server_uses_the_ipvs_defaults_for_scheduler_and_idle_timeout(string line, string balance, int idle)
     {
         var global = line == "lvs_timeouts" ? "global_defs {\n lvs_timeouts tcp 7200 udp 10\n}\n" : "";
         var import = ImportRun.Of(
@@ -171,7 +171,7 @@ public sealed class KeepalivedClusterConfigTests
     }
 
     [Fact]
-    public void Group_of_virtual_servers_listens_at_each_address()
+    public void Virtual_server_group_becomes_one_frontend_that_binds_every_address_of_the_group()
     {
         var import = ImportRun.Of(
             keepalived: "virtual_server_group web {\n 10.0.10.50 80\n 10.0.10.60-61 8080\n}\nvirtual_server group web {\n"

@@ -23,13 +23,13 @@ public sealed class KeepalivedFidelityTests
     [Theory]
     [InlineData("MASTER", true)]
     [InlineData("BACKUP", false)]
-    public void Nopreempt_needs_state_backup(string state, bool preempts) =>
+    public void Nopreempt_takes_effect_only_with_state_BACKUP(string state, bool preempts) =>
         Assert.Equal(preempts, Assert.Single(ImportRun.Of(Instance($"state {state}\nnopreempt")).AssertValid().Vips).Preempt);
 
     [Theory]
     [InlineData("notify_master /bin/true\nnotify_master /bin/false", "/bin/true", "/bin/false")]
     [InlineData("track_process { p }\n}\nvrrp_track_process p {\nprocess first\nprocess second", "first", "second")]
-    public void First_of_two_lines_applies_where_keepalived_ignores_the_second(string lines, string kept, string ignored)
+    public void First_value_of_a_repeated_keyword_is_used_if_keepalived_ignores_the_second(string lines, string kept, string ignored)
     {
         var import = ImportRun.Of(Instance(lines));
 
@@ -45,7 +45,7 @@ public sealed class KeepalivedFidelityTests
     [Theory]
     [InlineData("MASTER", 0)]
     [InlineData("BACKUP", 9)]
-    public void Preempt_delay_needs_state_backup(string state, int seconds) => Assert.Equal(
+    public void Preempt_delay_takes_effect_only_with_state_BACKUP(string state, int seconds) => Assert.Equal(
         seconds, Assert.Single(ImportRun.Of(Instance($"state {state}\npreempt_delay 9")).AssertValid().Vips).PreemptDelay.TotalSeconds);
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class KeepalivedFidelityTests
     [InlineData("vrrp_sync_group g { group { a } }", "", "if-eth1 0")]
     [InlineData("vrrp_sync_group g {\ngroup { a }\nsync_group_tracking_weight\n}", "", "if-eth1-60 -60, s -60")]
     [InlineData("vrrp_sync_group g {\ngroup { a }\ntrack_script { s }\n}", "", "if-eth1 0, s -60")]
-    public void Track_weights_count_only_where_keepalived_uses_them(string group, string line, string expected)
+    public void Track_weights_are_imported_only_if_keepalived_would_apply_them(string group, string line, string expected)
     {
         var import = ImportRun.Of($"vrrp_script s {{\nscript /bin/true\nweight -60\n}}\n{group}\n"
             + Instance($"{line}\ntrack_script {{ s }}\ntrack_interface {{ eth1 weight -60 }}"));
@@ -67,14 +67,14 @@ public sealed class KeepalivedFidelityTests
     [InlineData("", "notify_master /bin/true")]
     [InlineData("virtual_server 10.0.10.9 80 { real_server 10.0.10.4 80 { MISC_CHECK { misc_path /bin/true } } }", "")]
     [InlineData("virtual_server 10.0.10.9 80 { real_server 10.0.10.4 80 { notify_up /bin/true } }", "")]
-    public void Program_without_a_user_keeps_the_default_account_of_keepalived(string block, string line) =>
+    public void Script_without_a_user_runs_as_the_default_keepalived_script_user(string block, string line) =>
         Assert.Matches("script-user = \"(root|keepalived_script)\"", ImportRun.Of($"{block}\n{Instance(line)}").Text);
 
     [Theory]
     [InlineData("'/bin/echo a b'", "/bin/echo|a|b")]
     [InlineData("\"/bin/echo 'a b'\"", "/bin/sh|-c|/bin/echo 'a b'")]
     [InlineData("\"/bin/echo \\\"a b\\\"\"", "/bin/sh|-c|/bin/echo \"a b\"")]
-    public void Command_may_use_either_kind_of_quotes(string command, string expected) => Assert.Equal(
+    public void Script_command_can_use_single_or_double_quotes(string command, string expected) => Assert.Equal(
         expected, string.Join('|', Assert.Single(ImportRun.Of(Instance($"notify_master {command}")).AssertValid().Vips).Notify.Master));
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Repeated_instance_does_not_overwrite_the_first()
+    public void Second_vrrp_instance_with_the_same_name_does_not_overwrite_the_first()
     {
         var import = ImportRun.Of(Instance("") + Instance("virtual_router_id 8"));
 
@@ -105,7 +105,8 @@ public sealed class KeepalivedFidelityTests
     [InlineData("", "eth0:longer-than-15", false)]
     [InlineData("use_vmac", "eth0:1", false)]
     [InlineData("use_vmac front", "front:1", true)]
-    public void Label_is_imported_if_it_names_the_interface_and_reported_otherwise(string line, string label, bool isImported)
+    public void Address_label_is_imported_if_it_matches_the_interface_name_and_otherwise_produces_a_warning(
+        string line, string label, bool isImported)
     {
         var import = ImportRun.Of(Instance($"{line}\nvirtual_ipaddress {{ 10.0.10.8 label {label} }}"));
 
@@ -114,7 +115,7 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Address_on_another_interface_stays_with_its_instance()
+    public void Address_on_another_interface_becomes_a_separate_vip_in_the_same_sync_group()
     {
         var vips = ImportRun.Of(Instance("virtual_ipaddress { 192.0.2.9/24 dev eth1 }")).AssertValid().Vips;
 
@@ -127,7 +128,7 @@ public sealed class KeepalivedFidelityTests
         Assert.Equal("eth1", Assert.Single(ImportRun.Of(Instance("").Replace("/16", "/16 dev eth1")).AssertValid().Vips).Interface);
 
     [Fact]
-    public void Group_and_instance_programs_both_run_with_the_arguments_of_keepalived()
+    public void Notify_programs_of_sync_group_and_instance_both_run_with_keepalived_style_arguments()
     {
         var import = ImportRun.Of("vrrp_sync_group gate {\ngroup { a }\nnotify /bin/echo\n}\n" + Instance("notify \"/bin/echo own\""));
         var command = Assert.Single(import.AssertValid().Vips).Notify.Any;
@@ -142,7 +143,7 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Routes_and_rules_follow_the_address()
+    public void Virtual_routes_and_rules_are_added_on_becoming_master_and_removed_in_other_states()
     {
         var import = ImportRun.Of(Instance("virtual_routes { 192.0.2.0/24 gw 10.0.0.1 }\nvirtual_rules { from 10.0.10.9 table 7 }"));
 
@@ -157,7 +158,7 @@ public sealed class KeepalivedFidelityTests
         Assert.DoesNotContain("root", ImportRun.Of(Instance("notify /bin/true nobody\nvirtual_routes { 192.0.2.0/24 dev eth0 }")).Text);
 
     [Fact]
-    public void Script_that_checks_the_haproxy_process_becomes_a_backend_requirement_of_the_vip()
+    public void Haproxy_process_check_is_replaced_by_a_dependency_of_the_vip_on_its_backend()
     {
         var import = ImportRun.Of(
             keepalived: "vrrp_script s { script \"pidof haproxy\" }\n" + Instance("track_script { s }"),

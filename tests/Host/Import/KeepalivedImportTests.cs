@@ -83,7 +83,7 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void Script_becomes_a_track_without_a_shell()
+    public void Vrrp_script_is_imported_as_a_track_script_that_runs_without_a_shell()
     {
         var import = ImportRun.Of(keepalived: Instance);
         var track = Assert.Single(import.AssertValid().Tracks);
@@ -95,7 +95,7 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void State_master_sets_home_and_return_home()
+    public void State_MASTER_makes_this_machine_the_home_node_of_the_vip_and_enables_failback()
     {
         var import = ImportRun.Of(keepalived: Instance);
 
@@ -131,7 +131,7 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void Long_password_is_cut_as_keepalived_cuts_it()
+    public void Long_password_is_truncated_as_in_keepalived()
     {
         var import = ImportRun.Of(keepalived: Instance.Replace("1111", "SOMEPASSWORD!"));
 
@@ -139,7 +139,7 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void Version_3_with_global_garp_settings_is_imported()
+    public void Vrrp_version_3_with_global_garp_settings_is_imported()
     {
         var import = ImportRun.Of(keepalived: """
             global_defs {
@@ -220,7 +220,7 @@ public sealed class KeepalivedImportTests
     }
 
     [Fact]
-    public void Priority_255_makes_the_node_the_home_but_not_an_address_owner()
+    public void Priority_255_makes_this_machine_the_home_node_of_the_vip_but_not_the_vrrp_address_owner()
     {
         var owner = Instance.Replace("priority 101", "priority 255").Replace("weight -60", "");
 

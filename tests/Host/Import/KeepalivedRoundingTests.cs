@@ -79,7 +79,7 @@ public sealed class KeepalivedRoundingTests
     [InlineData("authentication {\n auth_type PASS\n auth_pass 1111\n }", "")]
     [InlineData(
         "version 2", "keepalived.conf:4: [changes behaviour] version 2: VRRP version 2 does not support IPv6. Imported as version 3.")]
-    public void Ipv6_instance_uses_version_3(string lines, string warning)
+    public void Ipv6_instance_uses_vrrp_version_3(string lines, string warning)
     {
         // The reader in these tests knows no addresses for eth6.
         var import = ImportRun.Of(keepalived: Instance(lines, "2001:db8::10/64").Replace("eth0", "eth6"));
@@ -113,7 +113,7 @@ public sealed class KeepalivedRoundingTests
     [InlineData("\"Pa!ss12\"", "Pa!ss12", false)]
     [InlineData("Pa\\!ss12", "Pa!ss12", false)]
     [InlineData("Pass12 ! of the site", "Pass12", false)]
-    public void Password_ends_where_keepalived_sees_a_comment(string written, string password, bool hasWarning)
+    public void Password_is_truncated_at_a_comment_character_as_in_keepalived(string written, string password, bool hasWarning)
     {
         var import = ImportRun.Of(keepalived: Instance($"authentication {{\n auth_type PASS\n auth_pass {written}\n }}", "10.0.10.5"));
 

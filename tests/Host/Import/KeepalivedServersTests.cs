@@ -141,7 +141,8 @@ public sealed class KeepalivedServersTests
     [InlineData("lb_algo rr\nlb_kind TUN", BalanceAlgorithm.RoundRobin, false)]
     [InlineData("lb_algo rr\nlb_kind NAT\npersistence_timeout 50", BalanceAlgorithm.RoundRobin, true)]
     [InlineData("lb_algo lc\nlb_kind NAT", BalanceAlgorithm.LeastConnections, false)]
-    public void Nat_becomes_kernel_mode_if_all_other_settings_allow_it(string settings, BalanceAlgorithm balance, bool isKernel)
+    public void Lb_kind_NAT_is_imported_as_kernel_mode_if_all_other_settings_allow_it(
+        string settings, BalanceAlgorithm balance, bool isKernel)
     {
         var import = ImportRun.Of(keepalived: Service($"{settings}\nreal_server 10.0.10.3 80 {{\nTCP_CHECK {{\n}}\n}}"));
         var services = import.AssertValid();
@@ -156,7 +157,7 @@ public sealed class KeepalivedServersTests
     [Theory]
     [InlineData("persistence_timeout 50", 50)]
     [InlineData("persistence_timeout\nprotocol UDP", 360)]
-    public void Persistence_becomes_a_stick_table_of_mode_kernel(string settings, int seconds)
+    public void Persistence_timeout_is_imported_as_a_stick_table_in_kernel_mode(string settings, int seconds)
     {
         var import = ImportRun.Of(keepalived: Service($"lb_algo rr\n{settings}\nreal_server 10.0.10.3 80 {{\n}}"));
         var services = import.AssertValid();
@@ -172,7 +173,7 @@ public sealed class KeepalivedServersTests
     [InlineData("lb_algo wrr", BalanceAlgorithm.Random, "lb_algo wrr")]
     [InlineData("", BalanceAlgorithm.Random, "lb_algo wlc")]
     [InlineData("lb_algo rr\npersistence_timeout 50", BalanceAlgorithm.Source, "lb_algo rr, persistence_timeout 50")]
-    public void Direct_routing_becomes_kernel_mode_with_a_hash(string settings, BalanceAlgorithm balance, string warnings)
+    public void Direct_routing_is_imported_as_kernel_mode_with_hash_balancing(string settings, BalanceAlgorithm balance, string warnings)
     {
         var import = ImportRun.Of(keepalived: Service($"lb_kind DR\n{settings}\nreal_server 10.0.10.3 8080 {{\n}}"));
         var services = import.AssertValid();
@@ -187,7 +188,8 @@ public sealed class KeepalivedServersTests
     [InlineData("lb_algo fo", "", "lb_algo fo")]
     [InlineData("sorry_server 127.0.0.1 80", "", "a server on a node")]
     [InlineData("", "unicast_src_ip 10.0.10.1\nunicast_peer { 10.0.10.3 }", "a server on a node")]
-    public void Direct_routing_that_mode_kernel_cannot_do_goes_through_the_proxy(string settings, string instance, string reason)
+    public void Direct_routing_falls_back_to_the_proxy_if_kernel_mode_cannot_support_the_settings(
+        string settings, string instance, string reason)
     {
         var import = ImportRun.Of(keepalived: Service($"lb_kind DR\n{settings}\nreal_server 10.0.10.3 80 {{\n}}")
             + $"vrrp_instance a {{\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {{ 10.0.10.50 }}\n{instance}\n}}");
@@ -197,7 +199,7 @@ public sealed class KeepalivedServersTests
     }
 
     [Fact]
-    public void Direct_routing_for_a_group_gives_servers_one_of_its_ports()
+    public void Real_servers_of_a_direct_routing_group_are_imported_with_one_of_the_group_ports()
     {
         var services = ImportRun.Of(keepalived: "virtual_server_group g {\n10.0.10.50 80\n10.0.10.50 443\n}\n"
             + "virtual_server group g {\nlb_kind DR\nreal_server 10.0.10.3 0 {\n}\nreal_server 10.0.10.4 443 {\n}\n}").AssertValid();
@@ -206,7 +208,7 @@ public sealed class KeepalivedServersTests
     }
 
     [Fact]
-    public void Udp_becomes_kernel_mode_with_warnings_for_unsupported_settings()
+    public void Udp_virtual_server_is_imported_as_kernel_mode_with_warnings_for_unsupported_settings()
     {
         var import = ImportRun.Of(keepalived: Service("protocol UDP\nlb_algo lc\nreal_server 10.0.10.3 53 {\nuthreshold 10\n}")
             + Service("lb_kind TUN\nlb_algo rr\nprotocol UDP\npersistence_timeout 50\nreal_server 10.0.10.3 53 {\n}")

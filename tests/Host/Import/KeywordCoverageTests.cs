@@ -105,7 +105,7 @@ public sealed partial class KeywordCoverageTests
 
     [Theory]
     [MemberData(nameof(Scopes))]
-    public void Keyword_changes_the_output_or_warns_or_is_listed_as_having_no_effect(string program, string scope)
+    public void Every_keyword_either_affects_the_import_or_produces_a_warning_or_is_listed_as_having_no_effect(string program, string scope)
     {
         var notes = program == "haproxy" ? HaproxyKeywords.Notes : KeepalivedKeywords.Notes;
         var noteScope = scope switch { "proxy" => "listen", "checker" => "HTTP_GET", "top" => KeepalivedKeywords.TopLevel, _ => scope };

@@ -15,7 +15,7 @@ namespace HaActors.Host.Tests.Lifecycle;
 public sealed class ActorlessShutdownTests
 {
     [Fact]
-    public async Task Notify_stop_runs_when_a_node_stops_outside_the_cluster()
+    public async Task Notify_stop_program_runs_when_a_node_shuts_down_while_not_in_the_cluster()
     {
         var programs = new RecordingRunner();
         using var queues = new NotifyQueues(programs);

@@ -7,7 +7,7 @@ public sealed class BackoffTests
     private readonly SteppedTime _time = new();
 
     [Fact]
-    public void Pauses_double_up_to_half_a_minute()
+    public void Delay_doubles_up_to_30_seconds()
     {
         var backoff = new Backoff(_time);
         Assert.Equal([1, 2, 4, 8, 16, 30, 30], Enumerable.Range(0, 7).Select(_ => (int)backoff.NextDelay().TotalSeconds));

@@ -8,7 +8,7 @@ public sealed class DiskMonitorTests
     private readonly NodeProblems _problems = new(TimeProvider.System);
 
     [Fact]
-    public void Full_disk_is_a_problem_until_it_has_space_again()
+    public void Full_disk_is_reported_as_a_problem_until_space_is_freed()
     {
         var free = new Dictionary<string, long?> { ["/full"] = 4096, ["/roomy"] = 1 << 20, ["/missing"] = null };
         var monitor = new DiskMonitor(_problems, [.. free.Keys], () => 0, folder => free[folder]);

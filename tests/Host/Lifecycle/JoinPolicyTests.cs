@@ -25,7 +25,7 @@ public sealed class JoinPolicyTests
     [InlineData(3, 0.0, "1 24", 2)]       // the larger of two clusters
     [InlineData(4, 9.0, "- - -", null)]   // a node that is not a seed never forms a cluster
     [InlineData(4, 0.0, "- 23 23", 2)]
-    public void First_running_seed_forms_the_cluster_and_the_others_join(int own, double waited, string found, int? target) =>
+    public void First_running_seed_node_forms_the_cluster_and_the_others_join(int own, double waited, string found, int? target) =>
         Assert.Equal(target, Target(own, waited, found, wasRemoved: false));
 
     [Theory]
@@ -33,11 +33,12 @@ public sealed class JoinPolicyTests
     [InlineData(1, "0 -", 1)]
     [InlineData(2, "- 0", 2)]
     [InlineData(2, "- 3", 3)]
-    public void Removed_node_forms_a_new_cluster_only_if_most_seeds_are_in_no_cluster(int own, string found, int? target) =>
+    public void Node_removed_from_the_cluster_forms_a_new_one_only_if_most_seed_nodes_are_not_in_a_cluster(
+        int own, string found, int? target) =>
         Assert.Equal(target, Target(own, 9, found, wasRemoved: true));
 
     [Fact]
-    public void Removed_node_of_a_pair_continues_alone() => Assert.Equal(
+    public void Node_removed_from_a_two_node_cluster_forms_a_new_cluster_alone() => Assert.Equal(
         Seed(1),
         JoinPolicy.SelectJoinTarget(
             [Seed(1), Seed(2)], Seed(1), [new SeedProbeResult(Seed(2), false, null)], TimeSpan.Zero, wasRemoved: true));

@@ -11,7 +11,7 @@ public sealed class StopSignalsTests
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Usr1_reopens_the_log_files_without_a_reload()
+    public async Task Sigusr1_reopens_the_log_files_without_a_reload()
     {
         using var signals = new StopSignals(NullLogger.Instance);
         using var reopened = new SemaphoreSlim(0);

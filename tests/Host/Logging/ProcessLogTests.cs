@@ -26,7 +26,7 @@ public sealed class ProcessLogTests
     [InlineData(LogLevel.Information, "<6>")]
     [InlineData(LogLevel.Warning, "<4>")]
     [InlineData(LogLevel.Error, "<3>")]
-    public void Journal_line_starts_with_the_level_of_syslog(LogLevel level, string head)
+    public void Journal_line_starts_with_the_syslog_priority(LogLevel level, string head)
     {
         new ProcessLog(_output, journal: true, TimeProvider.System) { Level = LogLevel.Debug }.CreateLogger("host").Log(level, "x");
         Assert.Equal(head + "host: x", _output.ToString().TrimEnd());
@@ -44,7 +44,7 @@ public sealed class ProcessLogTests
     }
 
     [Fact]
-    public void Json_value_of_a_time_is_ISO_8601()
+    public void Time_value_is_written_to_json_in_ISO_8601_format()
     {
         var log = new ProcessLog(_output, journal: false, TimeProvider.System) { Format = ProcessLogFormat.Json };
         var expiry = new DateTime(2031, 12, 27, 20, 48, 45, DateTimeKind.Utc);

@@ -42,7 +42,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     [Theory]
     [InlineData("ha.frontends.www.max-conn = 5", "max-conn")]
     [InlineData("""ha { node.interface = eth0, frontends.www { bind = "*:80", backend = app } }""", "ha.frontends.www.backend")]
-    public void Invalid_fragment_and_incomplete_file_are_rejected(string example, string key)
+    public void Example_validation_rejects_an_invalid_fragment_and_an_incomplete_file(string example, string key)
     {
         Assert.False(Check(example, out var errors));
         Assert.Contains(key, errors);

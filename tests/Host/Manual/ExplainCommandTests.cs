@@ -32,7 +32,7 @@ public sealed class ExplainCommandTests : CommandTest
     }
 
     [Fact]
-    public void Every_default_has_an_entry() =>
+    public void Every_key_in_reference_conf_has_an_explanation() =>
         Assert.Empty(Paths(ReferenceConf.Tree).Except(KeyReference.All.Select(entry => entry.Path)));
 
     private static IEnumerable<string> Paths(ConfigValue value) =>

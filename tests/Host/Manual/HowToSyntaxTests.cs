@@ -14,11 +14,11 @@ public sealed partial class HowToSyntaxTests
         ManualPages.All.Where(page => page.StartsWith("docs/how-to/", StringComparison.Ordinal));
 
     [Fact]
-    public void Commands_in_code_blocks_are_complete() =>
+    public void Commands_in_the_code_blocks_of_the_manual_are_valid_and_complete() =>
         AssertValid(page => ManualPages.Blocks(page, "", "sh", "console"), isComplete: true);
 
     [Fact]
-    public void Commands_in_the_text_exist() => AssertValid(ManualPages.CodeSpans, isComplete: false);
+    public void Commands_mentioned_inline_in_the_manual_exist() => AssertValid(ManualPages.CodeSpans, isComplete: false);
 
     [Theory]
     [InlineData("pbm lb list")]

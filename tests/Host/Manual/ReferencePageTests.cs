@@ -13,7 +13,7 @@ namespace HaActors.Host.Tests.Manual;
 public sealed class ReferencePageTests
 {
     [Fact]
-    public void Configuration_page_is_current() => AssertCurrent(
+    public void Configuration_reference_page_is_up_to_date() => AssertCurrent(
         "configuration.md",
         "Configuration reference",
         from entry in KeyReference.All
@@ -21,7 +21,7 @@ public sealed class ReferencePageTests
         select $"{level} {entry.Path}\n\n{Escape(entry.Description)}{(entry.IsBlock ? "" : $"\n\n{entry.Properties}")}".TrimEnd());
 
     [Fact]
-    public void Pbm_page_is_current() => AssertCurrent(
+    public void Pbm_command_reference_page_is_up_to_date() => AssertCurrent(
         "pbm.md",
         "pbm command reference",
         from command in Palettes.All
@@ -31,7 +31,7 @@ public sealed class ReferencePageTests
             + string.Join('\n', command.Arguments.Select(Describe))).TrimEnd());
 
     [Fact]
-    public void Haactors_page_is_current() => AssertCurrent(
+    public void Haactors_command_reference_page_is_up_to_date() => AssertCurrent(
         "haactors.md",
         "haactors command reference",
         from command in HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands
@@ -40,7 +40,7 @@ public sealed class ReferencePageTests
         select $"## {command.Name}\n\n{Escape(command.Description!)}\n\n{string.Join('\n', symbols)}".TrimEnd());
 
     [Fact]
-    public void Rule_and_log_pages_have_the_current_entry_of_every_keyword()
+    public void Rule_and_log_format_pages_contain_the_current_description_and_example_of_every_keyword()
     {
         var pages = (File.ReadAllText(PathOf("../rules.md")) + File.ReadAllText(PathOf("../log-format.md"))).Replace(@"\|", "|");
         SyntaxEntry[] entries =

@@ -30,7 +30,7 @@ public sealed class AkkaConfigBuilderTests
         Assert.Empty(Built("ha.cluster.seeds = [\"10.77.0.12:4053\"]").GetStringList("akka.cluster.seed-nodes"));
 
     [Fact]
-    public void Failure_detector_and_downing_follow_the_settings()
+    public void Akka_failure_detector_and_split_brain_resolver_use_the_configured_timings()
     {
         var config = Built("ha.cluster { heartbeat-interval = 1s, acceptable-pause = 4s, down-after = 7s }");
         Assert.Equal(TimeSpan.FromSeconds(1), config.GetTimeSpan("akka.cluster.failure-detector.heartbeat-interval"));

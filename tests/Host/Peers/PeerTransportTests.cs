@@ -30,7 +30,7 @@ public sealed class PeerTransportTests : IAsyncDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Long_message_arrives_whole(bool hasKey)
+    public async Task Large_message_arrives_intact(bool hasKey)
     {
         var (a, b) = (Start(hasKey ? Key() : null), Start(hasKey ? Key() : null));
         var text = string.Concat(Enumerable.Range(0, 15_000).Select(i => $"{i} "));
@@ -38,7 +38,7 @@ public sealed class PeerTransportTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Node_keeps_working_after_contacting_a_peer_with_another_key()
+    public async Task Node_keeps_working_after_contacting_a_peer_with_a_different_cluster_key()
     {
         var (a, b, other) = (Start(Key()), Start(Key()), Start(Key('B')));
         await Assert.ThrowsAsync<AskTimeoutException>(() => Echo(a, other).Ask<string>("?", TimeSpan.FromSeconds(1)));

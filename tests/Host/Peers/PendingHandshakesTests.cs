@@ -8,7 +8,7 @@ public sealed class PendingHandshakesTests
     private readonly PendingHandshakes<string> _pending = new();
 
     [Fact]
-    public void Address_at_its_limit_is_admitted_again_when_a_handshake_ends()
+    public void Address_at_its_pending_handshake_limit_can_connect_again_when_one_handshake_ends()
     {
         Connect(1, PendingHandshakes<string>.MaxPerAddress);
         Assert.Equal((false, null), Admit(1, "newcomer"));

@@ -47,7 +47,7 @@ public sealed class RejectedPeerLogTests
     }
 
     [Fact]
-    public void Many_addresses_are_logged_up_to_a_limit_per_period()
+    public void Rejections_from_many_addresses_are_logged_only_up_to_a_limit_per_period()
     {
         for (var i = 0; i < 1000; i++)
             _log.Report($"10.0.{i / 250}.{i % 250}", "it speaks no TLS", isOutbound: false);

@@ -31,7 +31,7 @@ public sealed class RootProgramsTests : IDisposable
     }
 
     [SkippableFact]
-    public void Root_program_that_other_accounts_can_replace_is_detected()
+    public void Program_that_runs_as_root_is_flagged_if_other_accounts_can_replace_it()
     {
         Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, whose the files are to be");
         var program = Path.Combine(_folder.FullName, "tell");

@@ -20,7 +20,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Json_line_has_the_id_and_trace_that_the_server_received(bool http2)
+    public async Task Json_log_line_has_the_request_id_and_traceparent_that_the_server_received(bool http2)
     {
         UsesHttp2 = http2;
         var users = Files.Write("users", $"bob:{PasswordHash.Create("right")}");
@@ -45,7 +45,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     [Theory]
     [InlineData("json")]
     [InlineData("""{"request":"%r","headers":"%hr","trace":"%traceparent","status":%ST}""")]
-    public async Task Json_line_is_valid_for_every_byte_at_any_length(string format)
+    public async Task Json_log_line_is_valid_for_any_byte_value_and_any_field_length(string format)
     {
         string[] names = ["User-Agent", "Referer", "traceparent", "X-A", "X-B"];
         Configure(Rules("deny") + $"log-format = {JsonSerializer.Serialize(format)}\n"
@@ -61,7 +61,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Long_json_line_reaches_syslog_whole()
+    public async Task Long_json_log_line_reaches_syslog_without_truncation()
     {
         using var daemon = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
         Log.Configure(new SyslogSink(daemon.Client.LocalEndPoint!, 16, "h1"), sample: 1);
@@ -75,7 +75,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     [Theory]
     [InlineData(403, "<p>Request ID: {0}</p>\n")]
     [InlineData(404, "Quote {0} to us.")]
-    public async Task Error_page_shows_the_logged_id(int status, string end)
+    public async Task Error_page_shows_the_same_request_id_as_the_log(int status, string end)
     {
         var page = Files.Write("404", "Quote %[unique-id] to us.");
         Configure(Rules($"deny {status}") + $"log-format = \"%ID\", request-id-header = X-Id, error-files.404 = \"{page}\"");
@@ -85,7 +85,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Reload_enables_and_moves_the_log()
+    public async Task Reload_can_enable_the_log_change_its_file_and_disable_it()
     {
         Log.Configure(null, sample: 1);
         Configure("log-format = \"%HU\"");
@@ -107,7 +107,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     [Theory]
     [InlineData("access.log", 0)]
     [InlineData("missing/access.log", 1)]
-    public void Reload_is_rejected_only_if_the_file_cannot_be_opened(string file, int errors) => Assert.Equal(
+    public void Reload_is_rejected_only_if_the_log_file_cannot_be_opened(string file, int errors) => Assert.Equal(
         errors,
         ReloadCheck.FindErrors(
             LoggingTo(""), LoggingTo(Path.Combine(Files.Folder, file)), new(["ha.log.sessions.to"]),

@@ -16,7 +16,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     [InlineData(Bcrypt, false)]
     [InlineData("$5$CTsSTNS5ipOOXKjY$WrRd4HaApQ8k46y.6dVLMFtIF/CWEb9PJ.k3zfO.MuD", true)]
     [InlineData("$6$b6Uj.KhPBYK93mgZ$6WykfezJMziSoBfeel1ZRn/uZf6wlt.sbu2DQHzCCKk95gg1phDorZxri2BLfmWKalMutU.ctFHviPsP2K9I//", false)]
-    public async Task Only_the_right_password_passes_before_and_after_it_is_cached(string hash, bool http2)
+    public async Task Only_the_correct_password_is_accepted_both_before_and_after_it_is_cached(string hash, bool http2)
     {
         UsesHttp2 = http2;
         Configure(Rules("basic-auth staff realm 'Staff only' if { path-beg /admin }"), $"ha.userlists.staff.users = [\"alice:{hash}\"]");
@@ -88,7 +88,7 @@ public sealed class BasicAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Later_rule_can_test_the_user()
+    public async Task Later_rule_can_match_on_the_authenticated_user_name()
     {
         Configure(Rules(Auth, "deny unless { auth-user alice }"));
         Assert.Equal((200, 403), (await StatusAsync("/", Alice), await StatusAsync("/", Login("bob:sé:same"))));

@@ -42,7 +42,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Decoded_value_cannot_start_another_header()
+    public async Task Url_decoded_value_cannot_inject_a_header_with_CRLF()
     {
         Configure(Rules("set-header X-Q %[url_param(q),url_dec(1)]"));
         await GetAsync("/?q=a+%41%0d%0aX-B:1");
@@ -96,7 +96,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Return_sends_a_file_larger_than_a_buffer(bool http2)
+    public async Task Return_action_sends_a_file_larger_than_the_buffer_size(bool http2)
     {
         UsesHttp2 = http2;
         var page = string.Join(' ', Enumerable.Range(0, 150_000));

@@ -64,7 +64,7 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Every_authentication_rule_must_pass()
+    public async Task Request_must_pass_both_forward_auth_and_basic_auth_if_both_are_configured()
     {
         await using var login = new TestServer(VerifyAsync);
         var users = Files.Write("users", $"bob:{PasswordHash.Create("right")}");
@@ -77,7 +77,7 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Request_fails_if_the_service_is_down_or_silent()
+    public async Task Request_fails_if_the_auth_service_is_down_or_does_not_respond()
     {
         Configure(Rules(Rule), Backend(TestPorts.NextEndpoint(), "retries = 0"));
         Assert.Equal(503, await StatusAsync("/", Session));

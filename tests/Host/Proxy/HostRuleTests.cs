@@ -26,7 +26,7 @@ public sealed class HostRuleTests : ConfiguredProxyTest
     [InlineData("")]
     [InlineData("host-matching = raw")]
     [InlineData("rules-see-changes = true")]
-    public void Indexed_rules_apply_as_if_each_were_evaluated(string keys)
+    public void Rules_indexed_by_host_give_the_same_result_as_sequential_evaluation(string keys)
     {
         var random = new Random(1);
         for (var round = 0; round < 5; round++)
@@ -65,7 +65,7 @@ public sealed class HostRuleTests : ConfiguredProxyTest
     [InlineData("-i", "VALUE7", 403)]
     [InlineData("-i", "value20", 200)]
     [InlineData("-i", "value", 200)]
-    public async Task Long_list_of_exact_values_matches_only_its_values(string flag, string value, int status)
+    public async Task Condition_with_a_long_list_of_exact_values_matches_only_those_values(string flag, string value, int status)
     {
         Configure(Rules($"deny if {{ hdr(X-Key) {flag} {string.Join(' ', Enumerable.Range(0, 20).Select(i => $"value{i}"))} }}"));
 

@@ -11,7 +11,8 @@ public sealed class RetryOnTests : ConfiguredProxyTest
     [InlineData("503", "POST", "/503", 503)]
     [InlineData("empty-response", "GET", "/abort", 200)]
     [InlineData("503", "GET", "/abort", 502)]
-    public async Task Only_listed_failures_of_idempotent_requests_go_to_another_server(string cause, string method, string path, int status)
+    public async Task Only_idempotent_requests_with_a_failure_listed_in_retry_on_are_retried_on_another_server(
+        string cause, string method, string path, int status)
     {
         await using var failing = new TestServer(FailAsync);
         ConfigurePool(failing, App, $"retry-on = [{cause}]");
@@ -20,7 +21,7 @@ public sealed class RetryOnTests : ConfiguredProxyTest
     }
 
     [Fact]
-    public async Task Silent_server_is_retried_after_its_timeout()
+    public async Task Request_to_an_unresponsive_server_is_retried_after_the_response_timeout()
     {
         await using var silent = new TestServer(context => Task.Delay(Patience, context.RequestAborted));
         ConfigurePool(silent, App, "retry-on = [response-timeout], timeout-server = 500ms, retries = 100");

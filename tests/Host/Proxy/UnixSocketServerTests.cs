@@ -37,7 +37,7 @@ public sealed class UnixSocketServerTests : ConfiguredProxyTest
     [InlineData("check.type = tcp", ProbeCode.L4OK)]
     [InlineData("check.type = tcp, servers.a.send-proxy = v2", ProbeCode.L4OK)]
     [InlineData("check.type = http", ProbeCode.L7OK)]
-    public async Task Check_fails_until_the_socket_exists(string check, ProbeCode success)
+    public async Task Health_check_fails_until_the_unix_socket_exists(string check, ProbeCode success)
     {
         var backend = TestConfig.ReadValid(Backend($"{check}, check {{ inter = 1m, timeout = 1m }}")).Services.Backends[0];
         var probe = new ProbeFactory().Create("app", backend.Check!, backend.Servers[0]);
@@ -52,11 +52,11 @@ public sealed class UnixSocketServerTests : ConfiguredProxyTest
     [InlineData("check.probed-by = 1")]
     [InlineData("check.type = icmp")]
     [InlineData("servers.a.template = 1")]
-    public void Setting_that_needs_a_network_address_is_rejected(string key) =>
+    public void Setting_that_needs_a_network_address_is_rejected_for_a_unix_socket_server(string key) =>
         Assert.StartsWith("a Unix socket cannot have", TestConfig.ReadSingleError(Backend(key)).Rule);
 
     [Fact]
-    public void Mode_kernel_is_rejected() => Assert.Contains(
+    public void Unix_socket_server_is_rejected_in_kernel_mode() => Assert.Contains(
         "must not be a Unix socket",
         TestConfig.ReadSingleError(Backend("balance = roundrobin")
             + "\nha.frontends.www { bind = \"10.77.0.11:80\", mode = kernel, backend = app }").Rule);

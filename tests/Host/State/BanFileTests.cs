@@ -28,7 +28,7 @@ public sealed class BanFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Failed_write_is_a_problem_until_a_retry_succeeds()
+    public async Task Failed_write_is_reported_as_a_problem_until_a_retry_succeeds()
     {
         var (folder, problems) = (Path.Combine(_files.Folder, "later"), new NodeProblems(TimeProvider.System));
         var file = new BanFile(Path.Combine(folder, "bans"), problems);
@@ -49,5 +49,5 @@ public sealed class BanFileTests : IDisposable
     public void Invalid_content_is_skipped(string text) => Assert.Empty(new BanFile(_files.Write("bans", text)).Read());
 
     [Fact]
-    public void Node_without_a_file_begins_without_bans() => Assert.Empty(new BanFile(Path.Combine(_files.Folder, "none")).Read());
+    public void Node_without_a_ban_file_starts_with_no_bans() => Assert.Empty(new BanFile(Path.Combine(_files.Folder, "none")).Read());
 }

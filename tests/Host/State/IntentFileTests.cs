@@ -48,7 +48,7 @@ public sealed class IntentFileTests : IDisposable
     [InlineData(
         """{ "format": 1, "cluster": "ha", "entries": [{ "kind": "server-state", "subject": "a/s", "value": "mainx", "stamp": 1, "node": "h1", "seen": [] }] }""",
         "entry 1 is invalid")]
-    public void Unusable_file_is_reported_and_kept(string content, string reason)
+    public void Invalid_file_is_reported_and_preserved_with_the_suffix_rejected(string content, string reason)
     {
         var path = _files.Write(IntentFile.Name, content);
 
@@ -59,7 +59,7 @@ public sealed class IntentFileTests : IDisposable
     }
 
     [Fact]
-    public async Task Failed_save_is_a_problem_until_one_succeeds()
+    public async Task Failed_save_is_reported_as_a_problem_until_a_later_save_succeeds()
     {
         var folder = Path.Combine(_files.Folder, "missing");
         var file = FileAt(Path.Combine(folder, IntentFile.Name));

@@ -8,7 +8,7 @@ namespace HaActors.Host.Tests.State;
 public sealed class TemplateFileTests
 {
     [Fact]
-    public async Task Template_server_has_the_same_address_after_a_restart()
+    public async Task Server_created_from_a_server_template_keeps_its_address_after_a_restart()
     {
         using var files = new TempFiles();
         var path = files.Write("templates", "haactors-templates 1\ndamaged\t1\n");

@@ -17,7 +17,7 @@ public sealed class RestApiTests : IAsyncLifetime
     public async Task DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
-    public async Task Every_command_needs_a_token_of_its_level()
+    public async Task Every_command_requires_a_token_with_a_sufficient_access_level()
     {
         foreach (var operation in HaActors.Host.Admin.Management.Palettes.All.Select(command => new ApiOperation(command)))
         {
@@ -30,7 +30,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Status_page_login_and_wrong_token_are_rejected_with_401()
+    public async Task Api_returns_401_for_status_page_credentials_and_for_a_wrong_token()
     {
         await _node.ReloadAsync("ha.admin.http.auth = [\"a:b\"]");
 
@@ -77,7 +77,7 @@ public sealed class RestApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Event_stream_names_the_token_used_for_a_change_and_closes_when_the_readers_token_is_revoked()
+    public async Task Event_stream_shows_which_token_made_a_change_and_closes_when_the_subscriber_token_is_revoked()
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         using var stream = await _node.SendAsync("GET /v1/events/stream", "user");
@@ -108,7 +108,7 @@ public sealed class RestApiTests : IAsyncLifetime
     [InlineData("ci = hunter2", "ci")]
     [InlineData("ci.secret = hunter2-0123456789abcdef", "ci.level")]
     [InlineData("user.secret = hunter2-0123456789abcdef, admin.secret = hunter2-0123456789abcdef", "admin")]
-    public async Task Invalid_token_is_refused_without_showing_its_secret(string tokens, string key)
+    public async Task Invalid_token_configuration_is_rejected_without_showing_the_secret(string tokens, string key)
     {
         var result = await _node.ReloadAsync($"ha.admin.http.tokens {{ {tokens} }}");
 

@@ -21,7 +21,7 @@ public sealed class HealthMatrixTests
         ]));
 
     [Fact]
-    public void Certificate_expiry_warning_of_a_check_is_shown_in_the_table() => Assert.EndsWith(
+    public void Table_shows_the_certificate_expiry_warning_from_a_health_check() => Assert.EndsWith(
         "\napp/s1  up L6OK warning: the certificate expires in 5 d",
         HealthMatrix.ToTable([Row("s1", "h1", "up", "L6OK", "warning: the certificate expires in 5 d; Tls13", 3)]));
 

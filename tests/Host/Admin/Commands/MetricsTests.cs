@@ -21,7 +21,7 @@ public sealed partial class MetricsTests : IDisposable
 
     /// <summary>Operators' alerts depend on these names and labels.</summary>
     [Fact]
-    public async Task Every_table_is_exported_as_metrics()
+    public async Task Every_status_table_is_exported_as_metrics()
     {
         var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#'));
         Assert.Equal(
@@ -113,7 +113,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [Fact]
-    public async Task Frontend_of_a_node_that_is_down_has_counters_but_no_state()
+    public async Task Frontend_on_a_node_that_is_down_exports_its_counters_but_no_frontend_up_metric()
     {
         var text = await RenderAsync(trafficNode: "h3");
         Assert.Contains("haactors_frontend_requests_total{frontend=\"www\",node=\"h3\"} 12", text, StringComparison.Ordinal);
@@ -133,7 +133,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Promtool_accepts_every_metric_except_the_legacy_name()
+    public async Task Every_metric_except_haactors_counter_total_passes_promtool_check()
     {
         Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");
         var start =

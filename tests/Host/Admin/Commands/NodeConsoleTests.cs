@@ -26,7 +26,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("health", "L7OK")]
     [InlineData("limit", "crowd")]
     [InlineData("counters", "BadChecksum")]
-    public async Task Every_table_is_shown_as_text_and_as_json(string subject, string mark)
+    public async Task Show_command_prints_every_status_table_as_text_and_as_json(string subject, string mark)
     {
         var table = await Console().ShowAsync(subject, "table");
         var json = await Console().ShowAsync(subject, "json");
@@ -46,7 +46,7 @@ public sealed class NodeConsoleTests : IDisposable
     [Theory]
     [InlineData("web", "h1", true)]
     [InlineData("web", "h9", false)]
-    public async Task Move_returns_the_planner_result(string vip, string node, bool ok)
+    public async Task Vip_move_command_returns_the_result_from_the_placement_planner(string vip, string node, bool ok)
     {
         Assert.Equal(new CommandResult(ok, $"{vip} to {node}"), await Console().MoveVipAsync(vip, node));
     }
@@ -58,7 +58,8 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("0.0.0.0/0", "1d", "", "-network 0.0.0.0/0: must be /8 or longer (IPv6: /16 or longer)")]
     [InlineData("192.0.2.1", "10", "", "-time 10: must be a duration with a unit, 1s-365d")]
     [InlineData("192.0.2.1", "1h", "a\nb", "-reason: must have 100 characters at most, and no control characters")]
-    public async Task Ban_forwards_valid_arguments_and_explains_invalid_ones(string network, string time, string reason, string text) =>
+    public async Task Ban_command_accepts_valid_arguments_and_explains_invalid_ones(
+        string network, string time, string reason, string text) =>
         Assert.Equal(text, (await Console().AddBanAsync(network, time, reason)).Text);
 
     [Theory]
@@ -67,7 +68,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("s1", "", "configured", "SetServer { Backend = app, Server = s1, State = , Weight = -1 }")]
     [InlineData("s1", "sleepy", "", "-state sleepy: must be one of ready, drain, maint")]
     [InlineData("s1", "", "257", "-weight 257: must be 0-256, or configured")]
-    public async Task Set_server_forwards_valid_arguments_and_explains_invalid_ones(
+    public async Task Set_server_command_accepts_valid_arguments_and_explains_invalid_ones(
         string server, string state, string weight, string text) =>
         Assert.Equal(text, (await Console().SetServerAsync("app", server, state, weight)).Text);
 
@@ -75,7 +76,7 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("drain", true)]
     [InlineData("maint", false)]
     [InlineData("sleepy", false)]
-    public async Task Set_frontend_accepts_only_ready_and_drain(string state, bool ok) =>
+    public async Task Set_frontend_command_accepts_only_the_states_ready_and_drain(string state, bool ok) =>
         Assert.Equal(ok, (await Console().SetFrontendAsync("www", state)).Ok);
 
     [Fact]
@@ -92,11 +93,11 @@ public sealed class NodeConsoleTests : IDisposable
     [InlineData("", "", "s1", true)]
     [InlineData("", "", "", false)]
     [InlineData("x", "", "", false)]
-    public async Task Kill_requires_a_valid_session_filter(string id, string frontend, string server, bool ok) =>
+    public async Task Kill_sessions_command_requires_a_valid_session_filter(string id, string frontend, string server, bool ok) =>
         Assert.Equal(ok, (await Console().KillSessionsAsync(id, frontend, "", server)).Ok);
 
     [Fact]
-    public async Task Release_returns_the_planner_result()
+    public async Task Vip_release_command_returns_the_result_from_the_placement_planner()
     {
         Assert.Equal(new CommandResult(true, "web released"), await Console().ReleaseVipAsync("web"));
     }
@@ -112,7 +113,8 @@ public sealed class NodeConsoleTests : IDisposable
     }
 
     [Fact]
-    public async Task Truncated_listing_has_a_warning() => Assert.Contains("10000", (await Console().ShowAsync("ban", "json")).Warning);
+    public async Task Truncated_listing_includes_a_warning_with_the_row_limit() =>
+        Assert.Contains("10000", (await Console().ShowAsync("ban", "json")).Warning);
 
     [Fact]
     public async Task Stick_tables_can_be_listed_and_queried()

@@ -14,7 +14,7 @@ public sealed class RejoinTests : IDisposable
     public void Dispose() => _system.Terminate().Wait(Timeout);
 
     [Fact]
-    public async Task While_the_node_rejoins_status_shows_a_warning_and_other_commands_fail()
+    public async Task Status_command_warns_and_other_commands_fail_while_the_node_rejoins_the_cluster()
     {
         var link = new GuardianLink(TimeSpan.Zero);
         link.Attach(_system.DeadLetters, Task.CompletedTask);

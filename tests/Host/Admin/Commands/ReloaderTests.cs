@@ -42,7 +42,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_warns_if_a_later_assignment_drops_rules()
+    public async Task Reload_warns_if_a_second_assignment_to_a_rule_list_drops_earlier_rules()
     {
         Write("ha.frontends.www.connection-rules = [reject]\nha.frontends.www.connection-rules = [accept]");
 
@@ -53,7 +53,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Changed_file_is_applied_as_the_next_revision()
+    public async Task Changed_configuration_file_is_applied_as_the_next_revision()
     {
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.Equal(
@@ -68,7 +68,7 @@ public sealed class ReloaderTests : IDisposable
     [Theory]
     [InlineData("ha.backends.b.servers", "address = \"127.0.0.1:1\"", true)]
     [InlineData("ha.frontends.www.limits", "over = \"src conn-cur 5\", then = reject", false)]
-    public async Task Reordered_entries_count_as_a_change(string path, string entry, bool isOfBackends)
+    public async Task Reordered_entries_count_as_a_configuration_change(string path, string entry, bool isOfBackends)
     {
         Task<CommandResult> ReloadAsync(params string[] names)
         {
@@ -84,7 +84,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Backend_with_notify_first_counts_as_changed_on_every_reload()
+    public async Task Backend_with_the_notify_first_option_counts_as_changed_when_only_another_backend_was_edited()
     {
         const string more = "ha.backends.b { notify-first = true, check { }, servers.x.address = \"127.0.0.1:1\" }\n";
         Write(more);
@@ -97,7 +97,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Unchanged_file_changes_nothing()
+    public async Task Reload_of_an_unchanged_file_changes_nothing()
     {
         var result = await _reloader.ReloadAsync();
         Assert.True(result.Ok);
@@ -111,7 +111,7 @@ public sealed class ReloaderTests : IDisposable
     [InlineData("ha.node.name = h2", "ha.node.name: changing it requires a restart", "")]
     [InlineData("ha.cluster.name = other, ha.backends.app.servers.s1.weight = 7", "ha.cluster.name: changing it requires a restart", "")]
     [InlineData("ha {", "invalid HOCON", "")]
-    public async Task Rejected_file_changes_nothing_and_reports_the_reason(string more, string path, string value)
+    public async Task Reload_of_an_invalid_file_changes_nothing_and_reports_the_reason(string more, string path, string value)
     {
         Write(more);
         var result = await _reloader.ReloadAsync();
@@ -158,7 +158,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_by_signal_is_repeated_if_the_actors_end_before_accepting_it()
+    public async Task Reload_triggered_by_a_signal_is_retried_if_the_actor_system_stops_before_accepting_it()
     {
         _reloader.Apply = _ =>
         {
@@ -172,7 +172,7 @@ public sealed class ReloaderTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_that_the_actors_refuse_changes_nothing_and_can_be_tried_again()
+    public async Task Reload_rejected_while_another_is_in_progress_changes_nothing_and_can_be_retried()
     {
         _reloader.Apply = _ => Task.FromResult(GuardianMessages.Reconfigured.Refused("another reload is in progress"));
         Write("ha.backends.app.servers.s1.weight = 60");

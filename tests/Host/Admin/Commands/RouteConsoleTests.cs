@@ -19,7 +19,7 @@ public sealed class RouteConsoleTests : IDisposable
     [InlineData("", "Host: 10.77.0.101")]
     [InlineData("Cookie: a=1", "Host: 10.77.0.101|Cookie: a=1")]
     [InlineData("host: shop.example.com", "host: shop.example.com")]
-    public async Task Route_trace_shows_the_client_address_and_sends_exactly_one_host_header(string header, string sent)
+    public async Task Route_trace_shows_the_client_address_and_uses_exactly_one_host_header(string header, string sent)
     {
         var start = TestConfig.Text(TestConfig.Node + TestConfig.App + "ha.frontends.www { bind = \"*:80\", mode = http, backend = app }");
         var reloader = new Reloader(ConfigSource.FromFile("node.conf"), start, () => TestConfig.Machine);

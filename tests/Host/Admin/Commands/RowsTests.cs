@@ -13,7 +13,7 @@ public sealed class RowsTests
     ];
 
     [Fact]
-    public void Json_has_the_documented_keys_in_their_order()
+    public void Json_output_has_the_documented_keys_in_the_documented_order()
     {
         Assert.Equal(
             "name addresses owner state priority ranking since cause link pin slots connections route",
@@ -27,7 +27,7 @@ public sealed class RowsTests
     }
 
     [Fact]
-    public void Json_keeps_numbers_and_flags_and_escapes_text()
+    public void Json_output_preserves_number_and_boolean_types_and_escapes_strings()
     {
         using var json = JsonDocument.Parse(Rows.ToJson(Vips));
         Assert.Equal(254, json.RootElement[0].GetProperty("priority").GetInt32());
@@ -39,20 +39,20 @@ public sealed class RowsTests
     }
 
     [Fact]
-    public void Table_does_not_pass_on_control_characters_of_a_server()
+    public void Table_replaces_control_characters_from_a_server_response_with_question_marks()
     {
         var row = new AdminMessages.ServerRow("app", "s1", "h:1", "down", "ready", "L7STS HTTP/1.1 500 \u001b[2J\r\n", 100, 1, 2);
         Assert.Contains("500 ?[2J??  100", Rows.ToTable([row]));
     }
 
     [Fact]
-    public void Json_of_no_rows_is_an_empty_array()
+    public void Json_output_is_an_empty_array_if_there_are_no_rows()
     {
         Assert.Equal("[]", Rows.ToJson(Array.Empty<AdminMessages.VipRow>()));
     }
 
     [Fact]
-    public void Table_is_aligned_under_the_names_of_the_columns()
+    public void Table_cells_are_aligned_under_the_column_headers()
     {
         var lines = Rows.ToTable(Vips).Split('\n');
         Assert.Equal(3, lines.Length);
@@ -62,7 +62,7 @@ public sealed class RowsTests
     }
 
     [Fact]
-    public void Table_of_no_rows_still_names_the_columns()
+    public void Empty_table_still_has_column_headers()
     {
         Assert.Equal(
             "name  address  status  weight  vips  drained  sessions  bytesIn  bytesOut  revision  epoch  reportAge  unreachable  "

@@ -76,7 +76,7 @@ public sealed class StatusSummaryTests
     }
 
     [Fact]
-    public void Backend_without_a_usable_server_is_listed_first()
+    public void Backend_without_a_usable_server_is_listed_before_other_findings()
     {
         var findings = StatusSummary.CollectFindings(
             [Web],
@@ -101,7 +101,7 @@ public sealed class StatusSummaryTests
     [Theory]
     [InlineData(ProblemSeverity.Bad, "CRITICAL: 0 of 1 address served\nbad: a / b?c")]
     [InlineData(ProblemSeverity.Warning, "WARNING: 0 of 1 address served\nwarning: a / b?c")]
-    public void Address_with_a_problem_does_not_count_as_served(ProblemSeverity severity, string text) =>
+    public void Vip_with_a_reported_problem_does_not_count_as_served(ProblemSeverity severity, string text) =>
         Assert.Equal(
             text,
             NagiosText.Format(

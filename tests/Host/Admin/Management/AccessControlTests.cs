@@ -31,7 +31,7 @@ public sealed class AccessControlTests : IDisposable
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Other_account_can_run_only_user_level_commands(bool byFile)
+    public async Task Unprivileged_os_account_can_run_only_user_level_commands(bool byFile)
     {
         await using var node = Start(PbmLevel.User);
         var endpoint = byFile ? SocketFile : $"{node.Port}";
@@ -40,7 +40,7 @@ public sealed class AccessControlTests : IDisposable
     }
 
     [Fact]
-    public async Task Account_of_the_node_process_has_full_access_over_tcp_and_the_unix_socket()
+    public async Task Os_account_that_runs_the_node_has_full_access_over_tcp_and_the_unix_socket()
     {
         await using var node = Start();
         Assert.Equal("no luck\n", (await node.PbmAsync("test", "fail")).Error);
@@ -58,7 +58,7 @@ public sealed class AccessControlTests : IDisposable
 
     // The kernel reports a socket that no process holds any longer as owned by root.
     [SkippableFact]
-    public async Task Account_that_disconnects_immediately_is_not_mistaken_for_root()
+    public async Task Unprivileged_client_that_disconnects_immediately_is_not_mistaken_for_root()
     {
         var left = new TaskCompletionSource();
         await using var node = Start(left: left);
@@ -69,7 +69,7 @@ public sealed class AccessControlTests : IDisposable
     }
 
     [Fact]
-    public async Task Stale_socket_file_is_replaced_and_a_live_one_is_not()
+    public async Task Stale_socket_file_is_replaced_but_a_socket_in_use_is_not()
     {
         File.WriteAllText(SocketFile, "");
         await using (var first = Start())

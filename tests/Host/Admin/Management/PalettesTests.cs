@@ -19,7 +19,7 @@ public sealed class PalettesTests : IDisposable
     [Theory]
     [InlineData("name")]
     [InlineData("\"name\":\"h1\"", "-o", "json")]
-    public async Task Node_show_prints_a_table_or_json(string mark, params string[] switches)
+    public async Task Node_show_command_prints_a_table_or_json(string mark, params string[] switches)
     {
         var response = await RunAsync("node", "show", switches);
         Assert.True(response.Ok);
@@ -27,7 +27,7 @@ public sealed class PalettesTests : IDisposable
     }
 
     [Fact]
-    public void Ordinary_accounts_may_show_every_table_of_the_status_pages() => Assert.All(
+    public void Unprivileged_accounts_can_view_every_table_that_the_status_pages_show() => Assert.All(
         NodeConsole.Subjects,
         subject => Assert.Equal(PbmLevel.User, Palettes.All.Single(known => known.Palette == subject && known.Name == "show").Level));
 
@@ -38,7 +38,7 @@ public sealed class PalettesTests : IDisposable
             command.Name, new[] { "show", "history", "explain", "plan", "tail", "sessions", "table", "errors", "route", "frontends" }));
 
     [Fact]
-    public void Switches_of_a_command_are_distinct() =>
+    public void No_command_defines_the_same_switch_twice() =>
         Assert.All(Palettes.All, command => Assert.Distinct(command.Arguments.SelectMany(argument => argument.Switches)));
 
     [Fact]
@@ -52,13 +52,13 @@ public sealed class PalettesTests : IDisposable
     [Theory]
     [InlineData("-vip", "-node")]
     [InlineData("-v", "-n")]
-    public async Task Move_takes_vip_and_node_by_any_of_their_switches(string vip, string node)
+    public async Task Vip_move_command_accepts_every_alias_of_its_vip_and_node_switches(string vip, string node)
     {
         Assert.Equal("web to h1", (await RunAsync("vip", "move", vip, "web", node, "h1")).Text);
     }
 
     [Fact]
-    public async Task Refused_move_is_an_error()
+    public async Task Rejected_vip_move_returns_an_error()
     {
         Assert.False((await RunAsync("vip", "move", "-vip", "web", "-node", "h9")).Ok);
     }
@@ -136,7 +136,7 @@ public sealed class PalettesTests : IDisposable
     }
 
     [Fact]
-    public async Task Following_events_stops_when_the_client_disconnects()
+    public async Task Event_streaming_stops_when_the_client_disconnects()
     {
         using var gone = new CancellationTokenSource();
         var output = new List<string>();

@@ -26,7 +26,7 @@ public sealed class PbmClusterTests
     }
 
     [Fact]
-    public async Task Show_lists_the_members_as_json_with_stable_keys()
+    public async Task Cluster_show_command_lists_the_members_as_json_with_stable_keys()
     {
         await using var node = await StartAsync();
         var result = await node.PbmAsync("cluster", "show", "-o", "json");
@@ -40,7 +40,7 @@ public sealed class PbmClusterTests
     }
 
     [Fact]
-    public async Task Show_lists_the_members_as_a_table()
+    public async Task Cluster_show_command_lists_the_members_as_a_table()
     {
         await using var node = await StartAsync();
         var lines = (await node.PbmAsync("cluster", "show")).Output.Split('\n');
@@ -52,7 +52,8 @@ public sealed class PbmClusterTests
     [InlineData("show", "-o", "xml", "table or json")]
     [InlineData("leave", "-a", "nonsense", "'nonsense'")]
     [InlineData("down", "-a", "akka.tcp://pbm-test@127.0.0.1:1", "the members are: akka.tcp://pbm-test@127.0.0.1:")]
-    public async Task Invalid_value_fails_with_a_hint(string command, string @switch, string value, string expected)
+    public async Task Cluster_command_with_an_invalid_argument_fails_with_a_hint(
+        string command, string @switch, string value, string expected)
     {
         await using var node = await StartAsync();
         var result = await node.PbmAsync("cluster", command, @switch, value);

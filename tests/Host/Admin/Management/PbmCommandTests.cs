@@ -21,21 +21,21 @@ public sealed class PbmCommandTests : IAsyncLifetime
         Assert.Equal(new PbmResult(PbmStatus.Success, "hello world\n", ""), await _node.PbmAsync("test", "echo", "-m", "hello world"));
 
     [Fact]
-    public async Task Argument_may_be_given_by_any_switch() =>
+    public async Task Argument_can_be_passed_with_any_alias_of_its_switch() =>
         Assert.Equal("-c!\n", (await _node.PbmAsync("test", "echo", "-M", "-c", "-s", "!")).Output);
 
     [Theory]
     [InlineData("a -s b")]
     [InlineData("--style b a")]
     [InlineData("--message=a --s b")]
-    public async Task Arguments_may_be_positional_or_have_two_dashes(string arguments) =>
+    public async Task Arguments_can_be_passed_by_position_or_with_double_dash_switches(string arguments) =>
         Assert.Equal("ab\n", (await _node.PbmAsync(["test", "echo", .. arguments.Split(' ')])).Output);
 
     [Theory]
     [InlineData("--wait h3", "-wait yes -node h3")]
     [InlineData("h3 --wait no", "-wait no -node h3")]
     [InlineData("h3 -wait --timeout=1m", "-wait yes -timeout 1m -node h3")]
-    public void Yes_or_no_switch_needs_no_value(string typed, string sent)
+    public void Boolean_switch_needs_no_value(string typed, string sent)
     {
         var drain = Palettes.All.Single(command => command.ToString() == "node drain").ToHelp();
         Assert.Equal(sent, string.Join(' ', CommandLine.ToNameValuePairs(drain, typed.Split(' '))));
@@ -101,7 +101,7 @@ public sealed class PbmCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Prompt_runs_lines_until_exit()
+    public async Task Interactive_prompt_runs_commands_until_exit_is_entered()
     {
         var result = await _node.PbmWithInputAsync("test echo -m \"two words\"\n\ntest fail\nexit\ntest count\n");
         Assert.Contains("two words", result.Output);

@@ -38,14 +38,14 @@ public sealed class PbmCompletionTests
     [InlineData("h", "he")]
     [InlineData("vip mo", "vip move ")]
     [InlineData("nope ", "nope ")]
-    public async Task Line_is_extended_to_the_common_prefix(string line, string expected) =>
+    public async Task Completion_extends_the_input_to_the_common_prefix_of_the_candidates(string line, string expected) =>
         Assert.Equal(expected, Completion.Apply(line, await Find(line)));
 
     [Theory]
     [InlineData("  vip  move ", "vip|move")]
     [InlineData("say \"two words\" \"\"", "say|two words|")]
     [InlineData("say pre\"fix ed\"", "say|prefix ed")]
-    public void Line_splits_at_spaces_outside_quotes(string line, string expected) =>
+    public void Command_line_is_split_at_spaces_outside_quotes(string line, string expected) =>
         Assert.Equal(expected, string.Join('|', Prompt.Split(line)));
 
     private static Task<IReadOnlyList<string>> Find(string line) =>

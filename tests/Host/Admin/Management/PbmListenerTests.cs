@@ -36,7 +36,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Trailing_switch_without_a_value_is_named_in_the_response()
+    public async Task Error_response_names_a_trailing_switch_that_has_no_value()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         using var client = await node.ConnectAsync();
@@ -46,7 +46,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Handler_stops_when_the_client_leaves()
+    public async Task Command_handler_stops_when_the_client_disconnects()
     {
         var left = new TaskCompletionSource();
         await using var node = PbmNode.Start(TestPalette.Commands(left));
@@ -84,7 +84,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Idle_clients_are_evicted_for_new_ones()
+    public async Task Idle_clients_are_evicted_to_make_room_for_new_clients()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         var clients = new List<Socket>();
@@ -118,7 +118,7 @@ public sealed class PbmListenerTests
     }
 
     [Fact]
-    public async Task Server_outlives_the_actor_system()
+    public async Task Listener_still_serves_commands_after_the_actor_system_terminates()
     {
         await using var node = PbmNode.Start(TestPalette.Commands());
         await node.System.Terminate();

@@ -27,7 +27,7 @@ public sealed class PbmTerminalTests
     public void Table_that_fits_keeps_every_column() => Assert.Contains("link", Fit(140).Split('\n')[0]);
 
     [Fact]
-    public void Omitted_columns_are_listed()
+    public void Table_that_is_too_wide_lists_the_columns_that_were_omitted()
     {
         var text = Fit(40);
         Assert.EndsWith("Omitted columns: since, cause. Use -o json to see them.", text);

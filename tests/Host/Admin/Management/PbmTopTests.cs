@@ -20,7 +20,7 @@ public sealed class PbmTopTests
     }
 
     [Fact]
-    public void Selection_stays_on_its_row_when_rows_are_added()
+    public void Selection_stays_on_the_same_item_when_rows_are_added()
     {
         _state.Update([Server("s1", 0), Server("s2", 0)], Start);
         Press(ConsoleKey.DownArrow);
@@ -51,14 +51,14 @@ public sealed class PbmTopTests
     [InlineData(ConsoleKey.F9, "-state ready")]
     [InlineData(ConsoleKey.F10, "-state maint")]
     [InlineData(ConsoleKey.D, "-state drain")]
-    public void Keys_issue_the_same_commands_as_in_HATop(ConsoleKey key, string change)
+    public void Keyboard_shortcuts_issue_the_same_commands_as_in_HATop(ConsoleKey key, string change)
     {
         _state.Update([Server("s1", 0)], Start);
         Assert.Equal($"lb set-server -backend app -server s1 {change}", string.Join(' ', TopKeys.CommandFor(_state, Key(key))));
     }
 
     [Fact]
-    public void Server_keys_do_nothing_in_other_views()
+    public void Keyboard_shortcuts_for_servers_do_nothing_outside_the_server_view()
     {
         Assert.True(TopKeys.TryNavigate(_state, new ConsoleKeyInfo('2', ConsoleKey.D2, false, false, false), 10));
         _state.Update([new Dictionary<string, string> { ["name"] = "web", ["owner"] = "h1" }], Start);

@@ -23,7 +23,7 @@ public sealed class StatusCheckTests
         AssertUnknown(await PbmNode.PbmAtAsync("127.0.0.1:0", "status", "-check", "yes"));
 
     [Fact]
-    public async Task Hung_node_is_unknown_after_the_timeout_of_the_check()
+    public async Task Check_of_a_hung_node_times_out_with_status_UNKNOWN()
     {
         using var hung = new TcpListener(IPAddress.Loopback, 0);
         using var output = new StringWriter();

@@ -31,7 +31,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     public void Dispose() => _system.Dispose();
 
     [Fact]
-    public void Adapter_uses_only_Petabridge_members_from_the_public_quickstart()
+    public void Adapter_calls_only_Petabridge_APIs_that_appear_in_the_public_quickstart()
     {
         using var image = new PEReader(File.OpenRead(typeof(PetabridgeAdapter).Assembly.Location));
         var metadata = image.GetMetadataReader();
@@ -45,7 +45,7 @@ public sealed class PetabridgeAdapterTests : IDisposable
     }
 
     [SkippableFact]
-    public async Task Adapter_passes_on_switches_progress_output_and_errors()
+    public async Task Adapter_forwards_command_arguments_and_returns_progress_output_and_errors()
     {
         Start(TestPalette.Commands(), PbmLevel.Admin);
         Assert.Equal(new PbmResult(0, "hi!\n", ""), await PbmAsync("test", "echo", "-M", "hi", "-s", "!"));

@@ -96,7 +96,7 @@ public sealed class AppliedContentTests : IDisposable
         Assert.Contains(error, (await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(2, line))).Message);
 
     [Fact]
-    public async Task Reload_applies_local_keys_and_reports_edits_of_shared_keys()
+    public async Task Reload_applies_node_local_settings_but_reports_edits_to_cluster_wide_settings_as_not_applied()
     {
         await _cluster.ApplyAsync(2);
         H3.WriteOwnFile("ha.node.weight = 7");
@@ -128,7 +128,7 @@ public sealed class AppliedContentTests : IDisposable
     }
 
     [Fact]
-    public void Vip_interface_stays_local_unless_the_vip_is_new_or_removed()
+    public void Each_node_keeps_its_own_interface_setting_for_a_vip_unless_the_vip_is_new_or_removed()
     {
         static ConfigObject Parse(string text) => TestConfig.Text(text).Own!.Root;
         var merged = ConfigOverlay.Merge(

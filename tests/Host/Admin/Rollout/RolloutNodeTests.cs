@@ -16,7 +16,7 @@ public sealed class RolloutNodeTests
     [InlineData("starting", "ready", "Undecided")]
     [InlineData("down", "ready", "Down")]
     [InlineData("up", "maint", "Down")]
-    public void Backend_and_frontend_state_is_that_of_the_healthiest_server(string state, string admin, string expected)
+    public void Backend_and_frontend_take_the_state_of_their_healthiest_server(string state, string admin, string expected)
     {
         var dead = new AdminMessages.ServerRow("app", "s1", "", "down", "ready", "L4CON", 1, 0, 0);
 
@@ -28,6 +28,6 @@ public sealed class RolloutNodeTests
     [Theory]
     [InlineData("h2", "Served")]
     [InlineData("", "Undecided")]
-    public void Address_is_served_while_it_has_an_owner(string owner, string expected) =>
+    public void Vip_counts_as_served_only_while_a_node_owns_it(string owner, string expected) =>
         Assert.Equal(expected, $"{RolloutNode.StatesOf(Site, [new("web", "", owner, "", 0, "", "", "")], [])["address 10.77.0.101"]}");
 }

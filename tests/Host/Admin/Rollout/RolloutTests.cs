@@ -32,7 +32,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Dry_run_shows_differences_without_secrets_and_leaves_nothing_behind()
+    public async Task Dry_run_shows_differences_without_secrets_and_has_no_side_effects()
     {
         const string check = "ha.backends.app.check { type = redis, password = swordfish }";
         Assert.True((await _cluster.ApplyAsync(2, check, _cluster.Options with { IsDryRun = true })).Ok);
@@ -45,7 +45,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Apply_changes_no_node_if_it_is_disabled_on_one_node()
+    public async Task Apply_command_changes_no_node_if_the_command_is_disabled_on_one_node()
     {
         H3.WriteOwnFile("ha.admin.apply.enabled = off");
         await H3.RestartAsync();
@@ -61,7 +61,7 @@ public sealed class RolloutTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Backend_failure_on_the_second_node_rolls_back_the_first_two_and_leaves_the_third_unchanged(bool isDown)
+    public async Task Backend_failure_on_the_second_node_rolls_back_the_first_two_nodes_and_leaves_the_third_unchanged(bool isDown)
     {
         await _cluster.ApplyAsync(2);
         var lost = isDown ? ServiceState.Down : ServiceState.Undecided;
@@ -83,7 +83,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Backend_that_was_down_before_does_not_block_a_change()
+    public async Task Backend_that_was_already_down_does_not_block_a_rollout()
     {
         _cluster.StateOf = _ => ServiceState.Down;
         Assert.True((await _cluster.ApplyAsync(2)).Ok);
@@ -118,7 +118,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Second_coordinator_is_refused_and_does_not_disturb_the_first()
+    public async Task Concurrent_rollout_from_another_node_is_rejected_and_does_not_disturb_the_first()
     {
         CommandResult? second = null;
         _cluster.BeforeRequest = async (node, request) =>
@@ -133,7 +133,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Partitioned_node_catches_up_with_the_history_and_can_roll_back()
+    public async Task Partitioned_node_catches_up_with_the_revision_history_and_can_roll_back()
     {
         H3.IsUp = false;
         for (var weight = 2; weight <= 5; weight++)
@@ -151,7 +151,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Node_that_cannot_run_a_missed_revision_reports_it_and_does_not_start()
+    public async Task Node_reports_an_error_and_fails_to_start_if_a_revision_it_missed_conflicts_with_its_local_settings()
     {
         H3.WriteOwnFile("""
             ha.node.local-keys = [ha.frontends.own]
@@ -191,7 +191,7 @@ public sealed class RolloutTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("bundles")]
-    public async Task Damaged_store_stops_a_lone_node_and_is_repaired_from_a_peer(string folder)
+    public async Task Node_with_a_corrupt_revision_store_starts_only_if_a_peer_is_up_to_repair_the_store(string folder)
     {
         await _cluster.ApplyAsync(2);
         File.WriteAllText(Directory.GetFiles(Path.Combine(H3.StoreFolder, folder)).Single(), "{");
@@ -204,7 +204,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_of_all_nodes_changes_none_until_every_file_is_valid()
+    public async Task Cluster_wide_reload_changes_no_node_until_the_file_on_every_node_is_valid()
     {
         Array.ForEach(_cluster.Nodes, node => node.WriteOwnFile($"ha.backends.app.servers.s1.weight = {(node == H3 ? 999 : 2)}"));
         Assert.StartsWith("h3: ha.backends.app.servers.s1.weight = 999", (await H1.Coordinator.ReloadAsync("all", _cluster.Options)).Text);
@@ -216,7 +216,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Reload_and_apply_succeed_and_list_the_stopped_seed_nodes()
+    public async Task Reload_and_apply_succeed_while_a_seed_node_is_stopped_and_list_that_node()
     {
         _cluster.StoppedSeeds = ["10.77.0.14:4053"];
 
@@ -228,7 +228,7 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
-    public async Task Apply_warns_if_a_later_assignment_drops_rules()
+    public async Task Apply_warns_if_a_second_assignment_to_a_rule_list_drops_earlier_rules()
     {
         Assert.True((await _cluster.ApplyAsync(2, "ha.frontends.www.rules = [deny]\nha.frontends.www.rules = [allow]")).Ok);
 

@@ -41,7 +41,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
     }
 
     [Fact]
-    public void Commands_map_to_the_same_messages_as_pbm()
+    public void Haproxy_socket_commands_are_translated_to_the_same_actor_messages_as_pbm_commands()
     {
         Assert.Equal("\n\n\n\n\n\n\n\n", _node.Send(
             "set server app/s1 state drain;set server app/s2 weight 50%;set weight app/s1 7;disable server app/s1;enable server "
@@ -73,7 +73,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
     }
 
     [Fact]
-    public void Frontend_can_be_disabled_and_enabled_before_the_counters_update()
+    public void Frontend_can_be_disabled_and_enabled_in_immediate_succession()
     {
         Assert.Equal(
             "\n\nAll sockets are already enabled.\n\n\n\n",
@@ -103,7 +103,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
     public void Queries_return_the_expected_reply(string command, string reply) => Assert.Equal(reply, _node.Send(command));
 
     [Fact]
-    public void State_of_servers_is_in_the_first_version_of_haproxys_format()
+    public void Show_servers_state_uses_version_1_of_the_haproxy_format()
     {
         var lines = _node.Send("show servers state app").Split('\n');
         Assert.Equal("1", lines[0]);
@@ -128,7 +128,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
                 .Select(line => string.Join('/', line.Split(',')[..2]))));
 
     [Fact]
-    public void Statistics_have_a_typed_and_a_json_form()
+    public void Statistics_are_available_in_the_haproxy_typed_and_json_formats()
     {
         Assert.Contains("\nS.3.1.7.stot.1:MCP:u64:8\n", _node.Send("show stat -1 4 1 typed"));
         Assert.Contains(
@@ -138,7 +138,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
     }
 
     [Fact]
-    public void Clear_counters_resets_totals_and_keeps_gauges()
+    public void Clear_counters_command_resets_totals_and_keeps_gauges()
     {
         Assert.Equal("\n", _node.Send("clear counters all"));
         Assert.Equal([AdminMessages.ResetPeaks.Instance], _node.Commands);

@@ -22,7 +22,7 @@ public sealed class StatsSocketServerTests : IDisposable
     }
 
     [Fact]
-    public void Line_that_is_too_long_ends_the_connection()
+    public void Connection_is_closed_if_a_line_is_too_long()
     {
         using var stream = _node.Connect();
         stream.Write(new byte[StatsSocketConnection.MaxLineLength]);
@@ -39,7 +39,7 @@ public sealed class StatsSocketServerTests : IDisposable
     }
 
     [Fact]
-    public void Too_many_clients_are_refused_and_counted()
+    public void Clients_beyond_the_connection_limit_are_rejected_and_counted()
     {
         var clients = Enumerable.Range(0, StatsSocketServer.MaxClients).Select(_ => _node.Connect()).ToList();
         // A reply proves that the client has been accepted.
@@ -69,7 +69,7 @@ public sealed class StatsSocketServerTests : IDisposable
     }
 
     [Fact]
-    public void Socket_file_has_its_mode_and_replaces_only_a_stale_socket()
+    public void Socket_file_gets_the_configured_permissions_and_replaces_only_a_stale_socket()
     {
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_node.Path));
         var taken = Assert.Throws<IOException>(() => StatsSocketServer.Start(SocketUnderTest.Settings(_node.Path), "h1", new EventTally()));

@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Admin.Web;
 public sealed class LoginThrottleTests
 {
     [Fact]
-    public async Task Cancelled_login_attempts_do_not_delay_others()
+    public async Task Cancelled_login_attempts_do_not_delay_other_attempts()
     {
         var pace = new LoginThrottle(TimeProvider.System);
         pace.RecordFailure(IPAddress.Loopback);

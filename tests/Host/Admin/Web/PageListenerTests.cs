@@ -12,7 +12,7 @@ public sealed class PageListenerTests
     private static readonly IPEndPoint AnyPort = new(IPAddress.Loopback, 0);
 
     [Fact]
-    public async Task Incoming_connection_ends_the_wait_and_stays_in_the_accept_queue()
+    public async Task WaitForClientAsync_completes_on_an_incoming_connection_without_accepting_it()
     {
         using var port = new PageListener(AnyPort);
         var wait = port.WaitForClientAsync(TimeSpan.FromDays(1), CancellationToken.None);
@@ -27,7 +27,7 @@ public sealed class PageListenerTests
     }
 
     [Fact]
-    public async Task Wait_without_a_connection_ends_at_the_timeout()
+    public async Task WaitForClientAsync_returns_after_the_timeout_if_no_client_connects()
     {
         using var port = new PageListener(AnyPort);
         var wait = port.WaitForClientAsync(TimeSpan.FromMilliseconds(1), CancellationToken.None);

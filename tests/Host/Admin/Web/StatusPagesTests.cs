@@ -99,7 +99,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Root_serves_the_tables_to_clients_that_do_not_accept_html()
+    public async Task Root_url_serves_the_tables_to_clients_that_do_not_accept_html()
     {
         _pages.Console = Console();
         Assert.Equal(await _client.GetStringAsync("/tables"), await _client.GetStringAsync("/"));
@@ -118,7 +118,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Unknown_page_and_other_methods_are_refused()
+    public async Task Unknown_urls_and_unsupported_http_methods_are_rejected()
     {
         _pages.Console = Console();
         using var missing = await _client.GetAsync("/vips");

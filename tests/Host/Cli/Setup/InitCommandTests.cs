@@ -10,7 +10,7 @@ public sealed class InitCommandTests : CommandTest
     private static readonly ServiceSwitches Service = new() { Vips = ["10.77.0.100/24"], From = [":80"], To = ["10.77.0.21:8080"] };
 
     [Fact]
-    public void First_node_gets_a_valid_configuration_and_a_key()
+    public void Init_on_the_first_node_creates_a_valid_configuration_and_a_cluster_key()
     {
         Assert.Equal(ExitStatus.Success, Init(Service, "10.77.0.12"));
         var settings = Assert.IsType<HostSettings>(TestConfig.File(PathOf("node.conf")).Settings);
@@ -21,7 +21,7 @@ public sealed class InitCommandTests : CommandTest
     }
 
     [Fact]
-    public void Next_node_reuses_the_cluster_files_and_creates_no_key()
+    public void Init_on_an_additional_node_reuses_the_existing_cluster_conf_and_creates_no_key()
     {
         File.WriteAllText(PathOf("cluster.conf"), "ha.cluster.seeds = [\"10.77.0.12:4053\"]\n");
         Assert.Equal(ExitStatus.Success, Init(new ServiceSwitches()));
@@ -40,7 +40,7 @@ public sealed class InitCommandTests : CommandTest
     }
 
     [Fact]
-    public void Invalid_answer_repeats_only_its_question()
+    public void Invalid_input_repeats_only_the_current_prompt()
     {
         var answers = new StringReader("10.77.0.300/24\n10.77.0.100/24\nh_2!\n10.77.0.12\n:99999\n:80\n\n10.77.0.21\n10.77.0.21:80\n");
         Assert.True(Init(new ServiceSwitches(), answers) == ExitStatus.Success, $"{Errors}");
@@ -49,7 +49,7 @@ public sealed class InitCommandTests : CommandTest
     }
 
     [Fact]
-    public void End_of_input_writes_nothing()
+    public void Init_writes_no_files_if_the_input_ends_early()
     {
         Assert.Equal(ExitStatus.BadConfiguration, Init(new ServiceSwitches(), new StringReader("10.77.0.100/24\n")));
         Assert.Empty(Directory.GetFiles(Files.Folder));

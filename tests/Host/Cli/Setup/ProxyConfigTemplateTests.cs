@@ -30,7 +30,7 @@ public sealed class ProxyConfigTemplateTests
     [InlineData("10.77.0.100/24", "eth0", 100)]
     [InlineData("192.168.5.7/24", "eth1", 7)]
     [InlineData("2001:db8:77::1:5/64", "eth0", 5)]
-    public void Vip_is_assigned_to_the_interface_in_its_subnet(string address, string link, int id)
+    public void Vip_is_assigned_to_the_interface_whose_subnet_contains_it(string address, string link, int id)
     {
         var vip = Assert.Single(Good(Switches with { Vips = [address] }).Services.Vips);
         Assert.Equal((link, id, address), (vip.Interface, vip.Id, $"{Assert.Single(vip.Addresses)}"));

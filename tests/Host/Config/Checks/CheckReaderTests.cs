@@ -25,7 +25,7 @@ public sealed class CheckReaderTests
     [InlineData("lmtp", MailProtocol.Lmtp)]
     [InlineData("pop3", MailProtocol.Pop3)]
     [InlineData("imap", MailProtocol.Imap)]
-    public void Mail_check_is_read(string type, MailProtocol protocol)
+    public void Mail_check_settings_are_parsed(string type, MailProtocol protocol)
     {
         var tls = new TlsSettings(null, false, null, TimeSpan.FromDays(14));
 
@@ -36,7 +36,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Database_checks_are_read()
+    public void Database_check_settings_are_parsed()
     {
         var tls = new TlsSettings(null, true, null, TimeSpan.FromDays(14));
 
@@ -48,7 +48,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Grpc_check_is_read()
+    public void Grpc_check_settings_are_parsed()
     {
         Assert.Equal(new GrpcProbeSettings("", null), Good("type = grpc"));
         Assert.Equal(
@@ -57,7 +57,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Script_is_read_step_by_step()
+    public void Send_expect_script_is_parsed_into_its_steps()
     {
         var script = Assert.IsType<ScriptProbeSettings>(Good("""
             type = send-expect, script = ["expect string 220 ", "send QUIT\r\n", "send-binary 0d 0a", "expect binary ff00", "expect rstring ^2[0-9]+"]
@@ -71,7 +71,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Program_check_is_read()
+    public void External_program_check_settings_are_parsed()
     {
         var program = Assert.IsType<ProgramProbeSettings>(
             Good("type = program, command = \"/bin/check\", arguments = [\"a b\", c], kill-after = 2s"));
@@ -82,7 +82,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Run_count_forced_status_and_notify_first_are_read()
+    public void Check_options_runs_and_status_and_backend_option_notify_first_are_parsed()
     {
         var backend = TestConfig.ReadValid(
             $"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ check {{ runs = 65535, status = always-fail }}, "
@@ -92,7 +92,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Ldap_check_is_read()
+    public void Ldap_check_settings_are_parsed()
     {
         var tls = new TlsSettings(null, true, null, TimeSpan.FromDays(14));
 
@@ -102,7 +102,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Dns_and_icmp_checks_are_read()
+    public void Dns_and_icmp_check_settings_are_parsed()
     {
         var dns = Assert.IsType<DnsProbeSettings>(Good(
             "type = dns, query = \"www.example.org.\", query-type = AAAA, expect-rcode = [NOERROR, NXDOMAIN], "
@@ -136,7 +136,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Check_defaults_accept_keys_of_any_check_type()
+    public void Check_defaults_block_accepts_keys_of_any_check_type()
     {
         TestConfig.ReadValid(
             $"{TestConfig.Node}{TestConfig.App}ha.check-defaults {{ uri = \"/alive\", helo = lb1 }}\nha.backends.app.check {{ }}");
@@ -174,7 +174,7 @@ public sealed class CheckReaderTests
     }
 
     [Fact]
-    public void Accepts_a_chain_of_tracking_servers()
+    public void Chain_of_servers_that_each_track_the_next_is_accepted()
     {
         var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app.check { }
@@ -247,7 +247,7 @@ public sealed class CheckReaderTests
     [InlineData("addr = \"10.77.0.14\"", ProxyHeader.None)]
     [InlineData("port = 9000, send-proxy = v1", ProxyHeader.Version1)]
     [InlineData("send-proxy = none", ProxyHeader.None)]
-    public void Probe_inherits_send_proxy_only_if_it_targets_the_traffic_endpoint(string text, ProxyHeader header)
+    public void Health_check_inherits_send_proxy_only_if_it_uses_the_server_address_and_port(string text, ProxyHeader header)
     {
         var backend = TestConfig.ReadValid(
             $"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ check {{ type = smtp, {text} }}, "
@@ -348,7 +348,7 @@ public sealed class CheckReaderTests
         TestConfig.ReadValid($"{TestConfig.Node}{TestConfig.App}ha.backends.app.check {{ {check} }}").Services.Backends[0].Check!.Probe;
 
     [Fact]
-    public void Http_check_is_read()
+    public void Http_check_settings_are_parsed()
     {
         var check = TestConfig.ReadValid(TestConfig.Node + TestConfig.App
             + "ha.backends.app.check { type = http, uri = \"/healthz\", method = HEAD, host = www.example.org, expect-status = 204, "

@@ -7,7 +7,7 @@ namespace HaActors.Host.Tests.Config.Nodes;
 public sealed class AdminReaderTests
 {
     [Fact]
-    public void Pbm_defaults_to_a_socket_file_and_a_port_with_read_only_access_for_others()
+    public void Pbm_listens_on_a_unix_socket_and_a_loopback_port_by_default_and_is_read_only_for_other_accounts()
     {
         var pbm = TestConfig.ReadValid(TestConfig.Node).Admin.Pbm;
         Assert.Equal(
@@ -16,7 +16,7 @@ public sealed class AdminReaderTests
     }
 
     [Fact]
-    public void Port_and_socket_file_can_be_left_out()
+    public void Pbm_tcp_port_and_unix_socket_can_be_disabled()
     {
         var pbm = TestConfig.ReadValid(TestConfig.Node + "ha.admin.pbm { host = \"\", socket = \"\", group = \"\" }").Admin.Pbm;
         Assert.Equal((null, "", ""), (pbm.Endpoint, pbm.Socket, pbm.Group));
@@ -39,7 +39,7 @@ public sealed class AdminReaderTests
     [InlineData("/run/haproxy/admin.sock", "/run/haproxy/admin.sock")]
     [InlineData("9999", "127.0.0.1:9999")]
     [InlineData("10.77.0.11:9999", "10.77.0.11:9999")]
-    public void Statistics_socket_is_a_file_or_a_port(string bind, string endpoint)
+    public void Stats_socket_can_bind_to_a_unix_socket_path_or_a_tcp_port(string bind, string endpoint)
     {
         Assert.Null(TestConfig.ReadValid(TestConfig.Node).Admin.HaproxySocket);
         var socket = TestConfig.ReadValid(
@@ -73,7 +73,7 @@ public sealed class AdminReaderTests
         Assert.StartsWith(rule, TestConfig.ReadSingleError($"{TestConfig.Node}ha.admin.petabridge.bind = \"{bind}\"").Rule);
 
     [Fact]
-    public void Script_user_of_a_block_overrides_that_of_the_node()
+    public void Script_user_set_on_a_vip_or_check_overrides_the_node_wide_script_user()
     {
         const string Vip = "id = 51, addresses = [\"10.77.0.101/24\"], notify = /bin/true";
         var programs = ConfiguredProgram.FindAll(TestConfig.ReadValid($$"""

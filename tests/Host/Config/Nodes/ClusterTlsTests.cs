@@ -14,7 +14,7 @@ public sealed class ClusterTlsTests : IDisposable
     public ClusterTlsTests() => _issued = _ca.Issue("h1", "10.77.0.11");
 
     [Fact]
-    public void Valid_files_are_accepted() => Assert.Equal(
+    public void Valid_certificate_key_and_ca_files_are_accepted() => Assert.Equal(
         Tls with { VerifyAddress = true },
         TestConfig.ReadValid(Block(_issued.Certificate, _issued.Key, _ca.CaFile, "verify-address = true")).Cluster.Tls);
 
@@ -26,7 +26,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Tls_is_off_without_files() => Assert.Null(TestConfig.ReadValid(TestConfig.Node).Cluster.Tls);
+    public void Tls_is_off_if_no_certificate_files_are_configured() => Assert.Null(TestConfig.ReadValid(TestConfig.Node).Cluster.Tls);
 
     [Fact]
     public void Akka_configuration_does_not_contain_the_key_path()
@@ -51,7 +51,7 @@ public sealed class ClusterTlsTests : IDisposable
     [InlineData("certificate")]
     [InlineData("key")]
     [InlineData("ca")]
-    public void Missing_file_is_named(string key)
+    public void Missing_certificate_key_or_ca_file_is_named_in_the_error(string key)
     {
         var files = new Dictionary<string, string>
         {
@@ -82,7 +82,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Key_of_another_certificate_is_refused()
+    public void Private_key_that_does_not_match_the_certificate_is_rejected()
     {
         var other = _ca.Issue("h2");
         AssertRefused(
@@ -129,7 +129,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Certificate_for_servers_only_is_refused()
+    public void Certificate_valid_only_for_server_authentication_is_rejected()
     {
         var serverOnlyCertificate = _ca.Issue("half", serverOnly: true);
         AssertRefused(
@@ -140,7 +140,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Certificate_of_another_address_is_refused_where_addresses_are_verified()
+    public void Certificate_issued_for_another_address_is_rejected_if_verify_address_is_on()
     {
         var moved = _ca.Issue("h9", "10.77.0.99");
         var errors = Errors(Block(moved.Certificate, moved.Key, _ca.CaFile, "verify-address = true"));
@@ -148,7 +148,7 @@ public sealed class ClusterTlsTests : IDisposable
     }
 
     [Fact]
-    public void Addresses_cannot_be_verified_without_certificates() =>
+    public void Verify_address_option_is_rejected_without_certificates() =>
         Assert.Contains("must be false without", TestConfig.ReadSingleError(TestConfig.Node + "ha.cluster.tls.verify-address = true").Rule);
 
     [Fact]

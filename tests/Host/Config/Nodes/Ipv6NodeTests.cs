@@ -27,7 +27,7 @@ public sealed class Ipv6NodeTests
         Assert.Equal(path, TestConfig.ReadSingleError(Node + line).Path);
 
     [Fact]
-    public void Init_without_IPv4_writes_files_that_load()
+    public void Init_command_on_an_IPv6_only_host_writes_a_valid_configuration()
     {
         IpPrefix[] own = [new(IPAddress.Parse("fe80::11"), 64), new(IPAddress.Parse("fd77::11"), 64)];
         var machine = new Interfaces(Interfaces.None.ByName.Add("eth0", [.. own]));

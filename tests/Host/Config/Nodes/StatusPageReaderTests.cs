@@ -25,7 +25,7 @@ public sealed class StatusPageReaderTests : IDisposable
     [InlineData("root")]
     [InlineData("root:")]
     [InlineData(":secret")]
-    public void Rejects_a_login_without_user_or_password_and_does_not_show_it(string login)
+    public void Login_without_a_user_or_password_is_rejected_without_showing_the_value(string login)
     {
         var error = TestConfig.ReadSingleError($"{TestConfig.Node}\nha.admin.http {{ bind = \"127.0.0.1:9000\", auth = [\"{login}\"] }}");
 

@@ -23,7 +23,7 @@ public sealed class NetworkListReaderTests : IDisposable
     }
 
     [Fact]
-    public void Bad_line_is_named_by_file_line_and_rule()
+    public void Invalid_line_is_reported_with_file_name_line_number_and_expected_syntax()
     {
         var file = _files.Write("banned.lst", "192.0.2.0/24\n192.0.2.1/24\n");
 
@@ -43,7 +43,7 @@ public sealed class NetworkListReaderTests : IDisposable
     [InlineData("ha.frontends.www { bind = \"*:80\", backend = app, acls { a = \"src -f FILE\" } }")]
     [InlineData("ha.frontends.www { bind = \"*:80\", backend = app, mode = http, rules = [\"set-header a %[src,map(FILE,b)]\"] }")]
     [InlineData("ha.frontends.www { bind = \"*:80\", backend = app, mode = http, error-files { 503 = \"FILE\" } }")]
-    public void Change_of_a_file_is_a_change_of_the_configuration(string text)
+    public void Editing_a_referenced_list_file_counts_as_a_configuration_change(string text)
     {
         var config = TestConfig.Node + TestConfig.App
             + text.Replace("FILE", _files.Write("list", "192.0.2.1 a\n".Replace(" a", text.Contains("map") ? " a" : "")));

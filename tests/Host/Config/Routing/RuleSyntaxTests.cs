@@ -45,7 +45,7 @@ public sealed class RuleSyntaxTests
         Assert.Contains(message, TestConfig.ReadSingleError(Site + $"ha.frontends.www.rules = [\"{rule}\"]").Rule);
 
     [Fact]
-    public void Every_example_in_the_tables_is_valid()
+    public void Example_of_every_rule_keyword_is_valid()
     {
         using var files = new TempFiles();
         foreach (var name in new[] { "users", "robots.txt", "sites.map" })
@@ -70,7 +70,7 @@ public sealed class RuleSyntaxTests
     [InlineData("ha.frontends.www.rules = [\"basic-auth staff\"]\nha.frontends.www.rules = [\"basic-auth staff if admin\"]")]
     [InlineData("ha.frontend-defaults.rules = [\"forward-auth app /a\"]\nha.frontends.www.rules = [allow]")]
     [InlineData("ha.backends.app.rules = [\"basic-auth staff\"]\nha.backends.app.rules = []")]
-    public void Replacing_an_authentication_rule_is_an_error(string text) =>
+    public void Reassigning_a_rule_list_is_an_error_if_it_drops_an_authentication_rule(string text) =>
         Assert.Contains("would drop their authentication", TestConfig.ReadSingleError(Site + text).Rule);
 
     [Theory]
@@ -107,7 +107,7 @@ public sealed class RuleSyntaxTests
     [InlineData("bob:hunter2")]
     [InlineData("bob:$apr1$hunter2$0123456789012345678901")]
     [InlineData("hunter2")]
-    public void Invalid_user_is_rejected_without_showing_the_entry(string entry)
+    public void Invalid_user_entry_is_rejected_without_showing_its_content(string entry)
     {
         using var files = new TempFiles();
         foreach (var key in new[] { $"users = [\"{entry}\"]", $"file = \"{files.Write("users", entry)}\"" })
@@ -127,7 +127,7 @@ public sealed class RuleSyntaxTests
     [InlineData("ha.frontends.www.rules = [\"return 200 text/plain file FILE\"]")]
     [InlineData("ha.frontends.www.rules = [\"deny if { path -f FILE }\"]")]
     [InlineData("ha.userlists.more.file = \"FILE\"")]
-    public void Changed_file_is_a_configuration_change(string key)
+    public void Editing_a_file_referenced_by_a_rule_counts_as_a_configuration_change(string key)
     {
         using var files = new TempFiles();
         var text = Site + key.Replace("FILE", files.Write("users", ""));

@@ -59,7 +59,7 @@ public sealed class TypoHintsTests
     [InlineData("a = [x, y:1]", 9)]
     [InlineData("a = \"*:9000\" # b = c!", null)]
     [InlineData("a : ${?B}, c += [{ d = 1, e : [2] }], f { g = 1e+3 }", null)]
-    public void Scanner_finds_reserved_characters_that_the_Hocon_package_accepts(string text, int? index) =>
+    public void Scanner_detects_reserved_characters_that_the_Hocon_library_would_accept(string text, int? index) =>
         Assert.Equal(index, HoconScanner.Scan(text).FirstReserved);
 
     [Fact]

@@ -18,7 +18,7 @@ public sealed class AcmeReaderTests
     [InlineData("names = a.test, eab-key-id = id", ".eab-key-id", "needs eab-secret")]
     [InlineData("names = a.test, notify = /bin/true", ".notify", "needs export")]
     [InlineData("names = a.test, export = certs", ".export", "must be the absolute path")]
-    public void Invalid_block_is_rejected(string keys, string path, string rule)
+    public void Invalid_acme_settings_are_rejected(string keys, string path, string rule)
     {
         var error = TestConfig.ReadSingleError(Text(keys));
         Assert.Equal(Block + path, error.Path);
@@ -31,7 +31,7 @@ public sealed class AcmeReaderTests
             "hunter", $"{TestConfig.ReadSingleError(Text("names = a.test, eab-key-id = id, eab-secret = \"hunter 2!\""))}");
 
     [Fact]
-    public void Cluster_without_a_key_is_rejected() => Assert.StartsWith(
+    public void Acme_in_a_cluster_without_a_cluster_key_is_rejected() => Assert.StartsWith(
         "needs ha.cluster.key",
         TestConfig.ReadSingleError(Text("names = a.test") + "ha.cluster.seeds = [\"10.77.0.11:4053\", \"10.77.0.12:4053\"]").Rule);
 
@@ -43,7 +43,7 @@ public sealed class AcmeReaderTests
     }
 
     [Fact]
-    public void Order_and_case_of_the_names_do_not_make_a_new_certificate()
+    public void Certificate_id_ignores_the_order_and_case_of_domain_names()
     {
         Assert.Equal(IdOf("names = [a.test, b.test]"), IdOf("names = [B.test, a.test]"));
         Assert.NotEqual(IdOf("names = a.test"), IdOf("names = a.test, key-type = rsa"));

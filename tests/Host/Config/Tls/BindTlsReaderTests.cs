@@ -25,7 +25,7 @@ public sealed class BindTlsReaderTests : IDisposable
     public void Frontend_without_certificates_has_no_tls() => Assert.Null(Good("").Tls);
 
     [Fact]
-    public void Bundle_of_certificate_and_key_is_loaded_with_its_names()
+    public void Combined_certificate_and_key_file_is_loaded_with_its_host_names()
     {
         var tls = Good($$"""tls { certificates = ["{{_bundle}}"], alpn = ["http/1.1"], min-version = "1.3" }""").Tls!;
         var certificate = Assert.Single(tls.Certificates);
@@ -80,7 +80,7 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Renewed_file_is_a_change_of_the_configuration()
+    public void Renewed_certificate_file_counts_as_a_configuration_change()
     {
         var text = Text($$"""tls.certificates = ["{{_bundle}}"]""");
         var before = TestConfig.Text(text).Written;
@@ -117,7 +117,7 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("tls.ciphersuites = [TLS_AES_128_GCM_SHA256, TYPO]", "ha.frontends.www.tls.ciphersuites[1]", "TYPO: this machine's")]
     [InlineData("tls.groups = [X25519, P-255]", "ha.frontends.www.tls.groups[1]", "P-255: this machine's")]
     [InlineData("tls.crt = x", "ha.frontends.www.tls.crt", "unknown key")]
-    public void Wrong_value_is_refused_with_path_and_rule(string frontend, string path, string rule)
+    public void Invalid_value_is_rejected_with_its_key_path_and_the_reason(string frontend, string path, string rule)
     {
         var error = TestConfig.ReadSingleError(Text(frontend));
         Assert.Equal(path, error.Path);
@@ -125,7 +125,7 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Default_algorithms_are_the_modern_ones_and_a_list_or_string_replaces_them()
+    public void Modern_ciphers_are_the_default_and_can_be_overridden_with_a_list_or_a_string()
     {
         var certificates = $"tls.certificates = [\"{_bundle}\"]";
         Assert.Equal(TlsAlgorithms.Modern, Good(certificates).Tls!.Algorithms);
@@ -134,7 +134,7 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Per_name_client_auth_inherits_ca_and_crl_and_requires_a_certificate()
+    public void Client_auth_for_an_sni_name_inherits_ca_and_crl_and_requires_a_client_certificate_by_default()
     {
         var crl = _ca.Revoke();
         var tls = Good($$"""
@@ -168,7 +168,7 @@ public sealed class BindTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Check_reports_an_expired_revocation_list_and_an_unused_certificate()
+    public void Config_check_reports_an_expired_revocation_list_and_an_unused_certificate()
     {
         var second = _ca.Issue("www.test");
         var unused = Bundle("unused", second.Certificate, second.Key);

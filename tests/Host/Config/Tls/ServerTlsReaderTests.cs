@@ -22,7 +22,7 @@ public sealed class ServerTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Every_key_of_the_block_is_read()
+    public void All_server_tls_settings_are_parsed()
     {
         var issued = _ca.Issue("proxy.test");
         var bundle = Path.Combine(_ca.Folder, "bundle");
@@ -35,7 +35,7 @@ public sealed class ServerTlsReaderTests : IDisposable
     }
 
     [Fact]
-    public void Renewed_ca_file_changes_the_settings_and_the_configuration()
+    public void Renewed_ca_file_counts_as_a_configuration_change()
     {
         var text = $$"""tls { enabled = true, ca-file = "{{_ca.CaFile}}" }""";
         var before = Good(text).Tls!;
@@ -94,7 +94,7 @@ public sealed class ServerTlsReaderTests : IDisposable
     [InlineData("tls { enabled = true, alpn = [h2] }", "tls.alpn", "frontend www has mode http")]
     [InlineData("tls.enabled = true, check.type = http", "check.type", "must be https")]
     [InlineData("tls.ca = x", "tls.ca", "unknown key")]
-    public void Wrong_value_is_refused_with_path_and_rule(string line, string key, string rule)
+    public void Invalid_value_is_rejected_with_its_key_path_and_the_reason(string line, string key, string rule)
     {
         var error = TestConfig.ReadSingleError(
             TestConfig.Node + TestConfig.App

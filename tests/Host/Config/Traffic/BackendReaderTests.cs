@@ -36,7 +36,7 @@ public sealed class BackendReaderTests
     [InlineData("ha.backends.app.disabled = true", true, true)]
     [InlineData("ha.backend-defaults.disabled = true", true, true)]
     [InlineData("ha.server-defaults.disabled = true\nha.backends.app.servers.s1.disabled = false", false, true)]
-    public void Server_is_disabled_by_its_own_key_or_by_its_backend(string line, bool first, bool second)
+    public void Server_can_be_disabled_individually_or_through_its_backend(string line, bool first, bool second)
     {
         var backend = TestConfig.ReadValid(
             TestConfig.Node + TestConfig.App + "ha.backends.app.servers.s2.address = \"10.77.0.13:8080\"\n" + line).Services.Backends[0];

@@ -20,7 +20,7 @@ public sealed class DirectRoutingReaderTests
     [InlineData(Server + " = \"web.example.com:80\"")]
     [InlineData(Sticky + "ha.backends.app.source-client = true")]
     [InlineData("ha.frontends.zed { mode = kernel, direct-routing = true, bind = \"10.77.0.101:443\", backend = app }")]
-    public void Valid_settings_are_accepted(string line) =>
+    public void Valid_direct_routing_settings_are_accepted(string line) =>
         Assert.True(TestConfig.ReadValid(Start + line).Services.Frontends[0].Kernel is { IsDirect: true });
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class DirectRoutingReaderTests
     [InlineData(Server + " = \"10.77.0.21:8080\"", Server, "ports are not translated")]
     [InlineData(Server + " = \"192.168.5.1:80\"", Server, "must not be a node")]
     [InlineData("ha.cluster.seeds = [\"10.77.0.11:4053\", \"10.77.0.21:4053\"]", Server, "must not be a node")]
-    public void Settings_that_cannot_work_are_rejected(string line, string path, string rule)
+    public void Settings_incompatible_with_direct_routing_are_rejected(string line, string path, string rule)
     {
         var error = TestConfig.ReadSingleError(Start + line);
 
@@ -47,7 +47,7 @@ public sealed class DirectRoutingReaderTests
     }
 
     [Fact]
-    public void Server_with_another_port_is_rejected_at_run_time()
+    public void Runtime_validation_rejects_a_server_whose_port_differs_from_the_frontend_port()
     {
         var services = TestConfig.ReadValid(Start).Services;
         var backend = services.Backends[0];

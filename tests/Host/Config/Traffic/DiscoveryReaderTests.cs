@@ -32,6 +32,6 @@ public sealed class DiscoveryReaderTests
     [InlineData("check { type = tcp, role = primary }", "check.role")]
     [InlineData("check { type = redis, role = primary, max-lag = 1s }", "check.max-lag")]
     [InlineData("check { type = mysql, role = primary, probed-by = 1 }", "check.probed-by")]
-    public void Invalid_backend_setting_is_rejected_at_its_path(string setting, string path) => Assert.Equal(
+    public void Invalid_backend_setting_is_rejected_with_its_key_path(string setting, string path) => Assert.Equal(
         $"ha.backends.app.{path}", TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}ha.backends.app {{ {setting} }}").Path);
 }

@@ -24,7 +24,7 @@ public sealed class FrontendReaderTests
     }
 
     [Fact]
-    public void Disabled_frontend_is_validated_but_not_opened()
+    public void Disabled_frontend_is_validated_but_does_not_listen()
     {
         const string Two = TestConfig.Node + TestConfig.App
             + "ha.frontends { www { bind = \"*:80\", backend = app }, next { bind = \"*:80\", disabled = true, backend = ";

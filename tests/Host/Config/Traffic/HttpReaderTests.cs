@@ -19,7 +19,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Backend_has_rules_timeouts_and_pages_of_its_own()
+    public void Backend_can_have_its_own_rules_timeouts_and_error_pages()
     {
         using var files = new TempFiles();
         var page = files.Write("503", "sorry");
@@ -36,7 +36,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Backend_without_servers_needs_a_rule_that_responds()
+    public void Backend_without_servers_requires_a_rule_that_generates_a_response()
     {
         Assert.Empty(
             TestConfig.ReadValid(Frontend("mode = http") + "\nha.backends.gone.rules = [\"deny 404\"]").Services.Backends.Single(backend =>
@@ -45,7 +45,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void Frontend_of_mode_http_needs_no_backend()
+    public void Frontend_in_mode_http_needs_no_backend()
     {
         Assert.Equal(
             "",
@@ -213,7 +213,7 @@ public sealed class HttpReaderTests
     }
 
     [Fact]
-    public void And_binds_tighter_than_or_and_not_tightest()
+    public void Operator_precedence_in_conditions_is_NOT_then_AND_then_OR()
     {
         var any = Assert.IsType<HttpCondition.Any>(Condition("path /a", "a or not a and a"));
         var all = Assert.IsType<HttpCondition.All>(any.Parts[1]);
@@ -225,14 +225,14 @@ public sealed class HttpReaderTests
     [InlineData("rules", "[deny]")]
     [InlineData("forwarded-for", "true")]
     [InlineData("monitor-uri", "\"/a\"")]
-    public void Keys_of_http_need_mode_http(string key, string value)
+    public void Http_only_settings_are_rejected_in_mode_tcp(string key, string value)
     {
         var error = Bad($"mode = tcp, {key} = {value}");
         Assert.Equal(($"ha.frontends.www.{key}", "needs mode = http"), (error.Path, error.Rule));
     }
 
     [Fact]
-    public void Server_names_are_rejected_in_mode_http()
+    public void Server_names_setting_is_rejected_in_mode_http()
     {
         var error = Bad("mode = http, server-names = [\"a.example app\"]");
         Assert.Equal("ha.frontends.www.server-names", error.Path);
@@ -256,7 +256,7 @@ public sealed class HttpReaderTests
     [InlineData(
         "HTTP/1.0 503 Sorry\nConnection: close\nX: 1\n\n<h1>sorry</h1>",
         "HTTP/1.1 503 Sorry\r\nX: 1\r\nContent-Length: 14\r\nConnection: close\r\n\r\n")]
-    public void Error_file_is_a_body_or_a_complete_response(string file, string reply)
+    public void Error_file_can_contain_a_body_or_a_complete_http_response(string file, string reply)
     {
         using var files = new TempFiles();
         var path = files.Write("503.http", file);

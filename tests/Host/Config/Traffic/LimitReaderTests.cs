@@ -7,7 +7,7 @@ public sealed class LimitReaderTests
     private const string Http = "mode = http, acls { login = \"path /login\", inner = \"src 10.0.0.0/8\" }";
 
     [Fact]
-    public void Limit_key_threshold_and_action_are_read()
+    public void Rate_limit_is_parsed_into_key_threshold_and_action()
     {
         var limit = Read("over = \"src/24/48 conn-rate 20/10s\", then = \"ban 10m\", size = 1000000");
 
@@ -66,7 +66,7 @@ public sealed class LimitReaderTests
     public void Rejects_invalid_http_limits(string limit, string key, string rule) => Rejects(limit, Http, key, rule);
 
     [Fact]
-    public void Frontend_has_32_limits_at_most()
+    public void Frontend_can_have_at_most_32_limits()
     {
         var limits = string.Join(", ", Enumerable.Range(1, 33).Select(i => $"l{i} {{ over = \"src conn-cur {i}\", then = log }}"));
 

@@ -206,7 +206,7 @@ public sealed class HaConfigValidatorTests
     }
 
     [Fact]
-    public void Rejects_a_template_that_duplicates_a_server_name()
+    public void Server_template_that_generates_an_existing_server_name_is_rejected()
     {
         static string With(int count) =>
             TestConfig.Node + $"ha.backends.b.servers {{ web12 {{ address = \"h:1\" }}, web {{ address = \"h:2\", template = {count} }} }}";
@@ -340,7 +340,7 @@ public sealed class HaConfigValidatorTests
     }
 
     [Fact]
-    public void Conflict_caused_by_a_default_is_reported_at_the_second_entry()
+    public void Conflict_between_two_vips_caused_by_vip_defaults_is_reported_at_the_second_vip()
     {
         var error = TestConfig.ReadSingleError($$"""
             {{Two}}ha.vip-defaults.virtual-mac = on
@@ -356,7 +356,7 @@ public sealed class HaConfigValidatorTests
 
     /// <summary>A path that no reader requests is a bug in the validator, and its error would point only to the enclosing block.</summary>
     [Fact]
-    public void Backend_validation_errors_name_known_keys()
+    public void Every_backend_validation_error_refers_to_a_known_configuration_key()
     {
         var result = TestConfig.Text(Two + """
             ha.frontends {

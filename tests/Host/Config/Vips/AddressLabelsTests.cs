@@ -8,7 +8,7 @@ public sealed class AddressLabelsTests
     [Theory]
     [InlineData("", "eth0:0123456789")]
     [InlineData("virtual-mac = true", "vrrp.51:a")]
-    public void Label_applies_to_the_address_that_it_names(string other, string label)
+    public void Label_is_applied_only_to_the_specified_address(string other, string label)
     {
         var vip = TestConfig.ReadValid($"{Start}ha.vips.web {{ labels = [\"10.77.0.102 {label}\"]\n{other} }}").Services.Vips[0];
 

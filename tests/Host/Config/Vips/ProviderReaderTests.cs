@@ -43,7 +43,7 @@ public sealed class ProviderReaderTests
     [Theory]
     [InlineData("ha.node.name = h3")]
     [InlineData("ha.vips.web.spread = clients")]
-    public void Provider_that_cannot_work_is_rejected(string line) =>
+    public void Unusable_cloud_provider_configuration_is_rejected(string line) =>
         Assert.Equal("ha.vips.web.provider", TestConfig.ReadSingleError(Cloud + line).Path);
 
     [Fact]

@@ -7,7 +7,7 @@ public sealed class TrackReaderTests
     private const string Vip = "ha.vips.web { id = 1, addresses = [\"10.77.0.101/24\"], track = [t] }\n";
 
     [Fact]
-    public void Accepts_a_script_with_all_keys()
+    public void Track_script_with_all_options_is_parsed()
     {
         var track = Good(
             "type = script, command = /bin/check, arguments = [a, b], interval = 500ms, timeout = 2s, kill-after = 3s, rise = 2, fall = 3, "
@@ -21,7 +21,7 @@ public sealed class TrackReaderTests
     }
 
     [Fact]
-    public void Accepts_the_other_types_with_their_defaults()
+    public void Interface_process_and_file_tracks_are_parsed_with_their_defaults()
     {
         Assert.Equal(
             new TrackSettings("t", new InterfaceTarget("eth1"), TimeSpan.FromSeconds(1), 1, 1, 0, false, false),
@@ -41,7 +41,7 @@ public sealed class TrackReaderTests
     [InlineData("type = interface, interface = eth1, rise = 2", "ha.track.t.rise", "must not be given for type interface")]
     [InlineData("type = file, file = /x, weight = 254", "ha.track.t.weight", "-253-253")]
     [InlineData("type = file, file = /x, wieght = 2", "ha.track.t.wieght", "did you mean weight")]
-    public void Invalid_track_is_reported_with_its_key(string track, string path, string rule)
+    public void Invalid_track_setting_is_reported_with_its_key_path(string track, string path, string rule)
     {
         var error = TestConfig.ReadSingleError($"{TestConfig.Node}{Vip}ha.track.t {{ {track} }}");
         Assert.Equal(path, error.Path);
@@ -51,7 +51,7 @@ public sealed class TrackReaderTests
     [Theory]
     [InlineData("[u]", "must be the name of a track; did you mean t?")]
     [InlineData("[t, t]", "must name each track once")]
-    public void Vip_tracks_must_exist_and_be_unique(string tracks, string rule)
+    public void Tracks_referenced_by_a_vip_must_exist_and_be_unique(string tracks, string rule)
     {
         var error =
             TestConfig.ReadSingleError($"{TestConfig.Node}{Vip}ha.vips.web.track = {tracks}\nha.track.t {{ type = file, file = /x }}");

@@ -70,7 +70,7 @@ public sealed class VipReaderTests
     [InlineData("move-interval", "99ms")]
     [InlineData("flap-threshold", "101")]
     [InlineData("flap-half-life", "999ms")]
-    public void Placement_out_of_range_is_refused(string key, string value) =>
+    public void Out_of_range_placement_setting_is_rejected(string key, string value) =>
         Assert.Equal(
             ($"ha.placement.{key}", value),
             TestConfig.ReadSingleError(TestConfig.Node + $"ha.placement.{key} = {value}") is var error
@@ -142,7 +142,7 @@ public sealed class VipReaderTests
     [InlineData("vrrp3", "auto", 1000)]
     [InlineData("vrrp3", "50ms", 0)]
     [InlineData("vrrp2", "auto", 0)]
-    public void Adverts_can_be_slowed_only_with_vrrp3_and_advert_interval_auto(string protocol, string interval, int throttledMs) =>
+    public void Advert_throttling_is_enabled_only_for_vrrp3_with_advert_interval_auto(string protocol, string interval, int throttledMs) =>
         Assert.Equal(throttledMs, TestConfig.ReadValid(
             $"{TestConfig.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, "
             + $"advert-interval = {interval} }}")

@@ -23,7 +23,7 @@ public sealed class PrometheusTextTests
     public void Metric_without_samples_has_no_header() => Assert.Equal("", new PrometheusText().AddGauge("m", "Help.", []).ToString());
 
     [Fact]
-    public void Label_longer_than_a_chunk_is_written_whole()
+    public void Label_longer_than_the_output_chunk_size_is_not_truncated()
     {
         var value = new string('é', 100_000);
         var sample = new Sample(1, new LabelSet(("a", value)), new LabelSet(("b", "\""), ("c", "")));
@@ -34,7 +34,7 @@ public sealed class PrometheusTextTests
     }
 
     [Fact]
-    public void Large_text_is_written_in_small_chunks_while_its_samples_are_enumerated()
+    public void Large_output_is_streamed_in_small_chunks_while_the_samples_are_enumerated()
     {
         var numbers = Enumerable.Range(0, 50_000).ToArray();
         var enumerated = 0;

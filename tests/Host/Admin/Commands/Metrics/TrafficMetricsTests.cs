@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Admin.Commands.Metrics;
 public sealed class TrafficMetricsTests
 {
     [Fact]
-    public void Latencies_of_a_backend_are_a_histogram_in_seconds()
+    public void Backend_latency_is_exported_as_a_histogram_in_seconds()
     {
         AdminMessages.TrafficRow row =
             new("backend", "app", "app", "h1", "", 0, 0, 4, 0, 0, 0, 0) { Latencies = "5 0 2", LatencyTotal = 1234, Retries = 3 };

@@ -97,7 +97,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Stream_ends_immediately_for_a_viewer_beyond_the_limit()
+    public async Task Stream_is_closed_immediately_if_the_viewer_limit_is_exceeded()
     {
         var viewers = Enumerable.Range(0, LiveFeed.MaxViewers).Select(_ => _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator()).ToList();
         foreach (var viewer in viewers)

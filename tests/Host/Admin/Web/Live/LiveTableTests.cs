@@ -11,7 +11,7 @@ public sealed class LiveTableTests
     private static readonly Row First = new("a", "up", 3);
 
     [Fact]
-    public void New_viewer_gets_all_non_empty_columns() =>
+    public void New_viewer_receives_all_non_empty_columns() =>
         Assert.Equal(
             """{"rows":{"set":{"a":{"name":"a","state":"up","count":3},"b":{"name":"b"}}}}""", Written([First, new Row("b", "", 0)], null));
 
@@ -29,7 +29,7 @@ public sealed class LiveTableTests
     public void Nothing_is_written_if_nothing_has_changed() => Assert.Equal("{}", Written([First], [First with { }]));
 
     [Fact]
-    public void Update_of_500_busy_servers_stays_below_50_kB()
+    public void Update_for_500_busy_servers_is_smaller_than_50_kB()
     {
         var before = Enumerable.Range(0, 500)
             .Select(i =>

@@ -10,7 +10,7 @@ public sealed class LiveTrafficTests
     private static readonly AdminMessages.TrafficRow Backend = new("backend", "app", "app", "h1", "", 3, 9, 1, 2, 100, 0, 0);
 
     [Fact]
-    public void Traffic_is_summed_over_nodes_and_latency_comes_from_active_ones()
+    public void Traffic_is_summed_over_all_nodes_and_latency_ignores_idle_nodes()
     {
         LiveTraffic[] expected =
         [
@@ -57,7 +57,7 @@ public sealed class LiveTrafficTests
     }
 
     [Fact]
-    public void History_covers_one_hour_and_drops_removed_entries()
+    public void History_covers_one_hour_and_drops_backends_that_no_longer_exist()
     {
         var history = new TrafficHistory(() => null, TimeProvider.System);
         for (var sample = 0; sample <= 1000; sample++)

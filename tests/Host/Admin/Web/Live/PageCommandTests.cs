@@ -40,7 +40,7 @@ public sealed class PageCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Page_command_is_executed_and_logged_with_user_and_address()
+    public async Task Command_from_the_status_page_is_executed_and_logged_with_user_and_client_address()
     {
         var (status, text) = await SendCommandAsync(Move, await TokenAsync());
         Assert.Equal((HttpStatusCode.OK, "done"), (status, text));
@@ -57,7 +57,7 @@ public sealed class PageCommandTests : IAsyncLifetime
     [InlineData("/order/server?backend=app&weight=0", "app")]
     [InlineData("/order/frontend?frontend=www&state=drain", "www")]
     [InlineData("/order/kill?backend=app&server=s1", "app/s1")]
-    public async Task Every_command_is_logged_with_its_subject(string path, string subject)
+    public async Task Every_command_is_logged_with_the_name_of_its_target(string path, string subject)
     {
         var (status, text) = await SendCommandAsync(path, await TokenAsync());
         Assert.True(status == HttpStatusCode.OK, text);
@@ -91,7 +91,7 @@ public sealed class PageCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Token_without_the_cookie_is_forbidden()
+    public async Task Command_with_a_csrf_token_but_no_csrf_cookie_is_forbidden()
     {
         var token = await TokenAsync();
         using var other = new HttpClient { Timeout = TestTimeout, BaseAddress = _pages.Address };
@@ -103,7 +103,7 @@ public sealed class PageCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Without_logins_the_page_is_read_only()
+    public async Task Status_page_is_read_only_if_no_logins_are_configured()
     {
         await using var pages = Start();
         using var client = new HttpClient { Timeout = TestTimeout, BaseAddress = pages.Address };

@@ -15,7 +15,7 @@ public sealed partial class PageFileTests
     public void Page_files_stay_within_the_size_limit() => Assert.InRange(PageFiles.Size, 1000, MaxBytes);
 
     [Fact]
-    public async Task Every_file_that_the_page_names_is_served_by_the_node()
+    public async Task Every_file_referenced_by_the_status_page_is_served_by_the_node()
     {
         await using var pages = new StatusPages(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [], null), "h1");
         using var client = new HttpClient { BaseAddress = pages.Address, DefaultRequestHeaders = { { "Accept", "text/html" } } };
