@@ -12,7 +12,8 @@ internal static class CpuTime
     public static TimeSpan ReadForProcess(int pid)
     {
         var stat = File.ReadAllText($"/proc/{pid}/stat");
-        // The second field is the program's name in parentheses and may contain anything, so counting starts after it.
+        // The second field is the program's name in parentheses and may contain any character, so the fields are counted from its closing
+        // parenthesis.
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
         long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
         return TimeSpan.FromSeconds((Field(UserField) + Field(SystemField)) / TicksPerSecond);

@@ -53,8 +53,8 @@ internal static class Tools
     public static Process StartOnCpus(string processors, params string[] command) => Start("taskset", ["-c", processors, .. command]);
 
     /// <summary>
-    /// Returns the total client and server connections that a proxy can have. Each uses a descriptor, and some are reserved for the proxy
-    /// itself.
+    /// Returns how many connections a proxy can have, counting both client and server connections. Each uses a descriptor, and some
+    /// descriptors are reserved for the proxy itself.
     /// </summary>
     public static int MaxConnections()
     {

@@ -11,7 +11,7 @@ namespace HaActors.Bench.Failover;
 
 /// <summary>
 /// Tracks which hosts have the VIP on eth0, and since when, through netlink notifications. Polling with external programs would disturb the
-/// measurement and be late. Uses one thread per host.
+/// measurement and detect changes late. Uses one thread per host.
 /// </summary>
 internal sealed class AddressOwnerMonitor : IDisposable
 {

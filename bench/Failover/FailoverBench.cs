@@ -14,7 +14,8 @@ internal sealed class FailoverBench(string programs, int trials, string only)
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
 
-    // A stopping node waits for its connections up to shutdown-timeout. Connections that the client closes within that time must not break.
+    // A stopping node waits up to shutdown-timeout for its connections to close. Connections that the client closes within that time must
+    // not break.
     private static readonly TimeSpan ShortConnectionLifetime = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StableTime = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);

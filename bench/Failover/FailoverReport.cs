@@ -47,7 +47,8 @@ internal static class FailoverReport
             $"{each} trials of each loss, each followed by a return; "
             + $"an outage that had not ended with its trial counts as the whole trial; every trial is in {file}");
 
-        // The machine of a killed process replies to pings until its crash guard acts, but serves no clients meanwhile.
+        // After a process is killed, its machine still replies to pings until the crash guard removes the VIP, but serves no clients. Pings
+        // therefore miss this outage, so report the takeover time too.
         foreach (var deaths in trials.Where(trial => trial.Loss == "SIGKILL").GroupBy(trial => trial.Contender))
         {
             double[] taken = [.. deaths.Select(trial => (trial.TakenOverAfter ?? trial.Length).TotalMilliseconds).Order()];

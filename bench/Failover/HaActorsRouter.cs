@@ -17,7 +17,7 @@ internal sealed class HaActorsRouter : Router
         Name = name;
         var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
         var seeds = string.Join(", ", Segment.Hosts.Select(host => $"\"{Segment.AddressOf(host)}:{ClusterPort}\""));
-        // The same node fails repeatedly, which the cluster would otherwise treat as flapping.
+        // Disable flap detection: the benchmark fails the same node repeatedly, which the cluster would otherwise treat as flapping.
         File.WriteAllText(shared, $$"""
             ha {
               placement { flap-threshold = 0 }
@@ -52,7 +52,10 @@ internal sealed class HaActorsRouter : Router
     /// <summary>Pins the address to a host with an operator command.</summary>
     public void MoveVipTo(string host) => RunCommand("vip", "move", "-vip", "web", "-node", host);
 
-    /// <summary>Pins the address, because otherwise the planner leaves it where it is as long as the distribution is even.</summary>
+    /// <summary>
+    /// Pins the address to the host. Without a pin, the planner would not move the address back as long as the addresses are evenly
+    /// distributed.
+    /// </summary>
     public override void SetPreferredHost(string host) => MoveVipTo(host);
 
     public void Drain(string host) => RunCommand("node", "drain", "-node", host);
@@ -77,7 +80,7 @@ internal sealed class HaActorsRouter : Router
             node.Dispose();
     }
 
-    // Runs on the host that never fails.
+    // Runs a <c>pbm</c> command on the host that the benchmark never fails.
     private void RunCommand(params string[] words)
     {
         (var status, _, var error) = _nodes[Segment.Hosts[^1]].Pbm(words);

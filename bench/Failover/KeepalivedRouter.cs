@@ -33,7 +33,8 @@ internal sealed class KeepalivedRouter(string name, string globals, string adver
             }
 
             """);
-        // A killed keepalived leaves its pid files. If the pid has been reused, a new one would conclude that it is already running.
+        // A killed keepalived leaves its pid files. If the pid has been reused, a new keepalived process would conclude that keepalived is
+        // already running.
         File.Delete($"{path}.pid");
         File.Delete($"{path}-vrrp.pid");
         Launch(host, Program, "-n", "-l", "-P", "-f", $"{path}.conf", "-p", $"{path}.pid", "-r", $"{path}-vrrp.pid");

@@ -8,7 +8,9 @@ internal abstract class Router : IDisposable
     /// <summary>Name of the contender in reports.</summary>
     public abstract string Name { get; }
 
-    /// <summary>The programs' explanation of the current owner, with a line break before each line; empty if they give none.</summary>
+    /// <summary>
+    /// The routers' own explanation of why the current owner has the address, with a line break before each line; empty if they give none.
+    /// </summary>
     public virtual string Explanation => "";
 
     /// <summary>Starts or restarts the program on a host.</summary>
@@ -20,7 +22,9 @@ internal abstract class Router : IDisposable
     /// <summary>Sends SIGTERM to the program on a host and waits for it to exit.</summary>
     public abstract void Stop(string host);
 
-    /// <summary>True if a failed host would now be replaced by the intended successor. Polled until it is true.</summary>
+    /// <summary>
+    /// True if the intended successor is ready to take over when the owner fails. The benchmark polls this property until it is true.
+    /// </summary>
     public virtual bool IsSettled => true;
 
     /// <summary>Makes a host the preferred owner of the address. Called once, when all hosts are up.</summary>
@@ -35,7 +39,7 @@ internal abstract class Router : IDisposable
     {
     }
 
-    /// <summary>Runs a program inside a host, in the background, its output in a file of the lab.</summary>
+    /// <summary>Runs a program in the background on a host, and writes its output to a file in the lab's folder.</summary>
     protected static void Launch(string host, string program, params string[] arguments) => Shell.Start(
         Path.Combine(LabNetwork.StateFolder, $"{host}.log"), "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), program, .. arguments])
             .Dispose();

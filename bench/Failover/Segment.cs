@@ -4,8 +4,8 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Failover;
 
 /// <summary>
-/// The benchmark's hosts on one switch, and the VIP that they share. Each host serves a page itself. For contenders that proxy connections,
-/// a server that never fails serves the same page.
+/// The benchmark's hosts on one switch, and the VIP that they share. Each host serves a test page itself. Contenders that proxy connections
+/// get the same page from a separate backend server, which never fails.
 /// </summary>
 internal static class Segment
 {

@@ -3,7 +3,7 @@ using HaActors.Lab.Measure;
 
 namespace HaActors.Bench.Failover;
 
-/// <summary>One failure of one contender, as three clients observed it.</summary>
+/// <summary>The outage that three clients observed during one injected failure of one contender (a program under test).</summary>
 /// <param name="Loss">The failure applied to the owner.</param>
 /// <param name="Number">The 1-based trial number.</param>
 /// <param name="Length">The time from the failure to the end of the measurement.</param>

@@ -10,7 +10,8 @@ namespace HaActors.Bench.Fuzz;
 internal sealed record FuzzTarget(string Name, byte[][] Samples, byte[][] Tokens, FuzzTarget.Parser Parse)
 {
     /// <summary>
-    /// Fixes the checksums and lengths of a mutated input, so that it gets past the first check. Null if the format has none.
+    /// Fixes the checksums and lengths of a mutated input, so that it passes the parser's first validation. Null if the format has no
+    /// checksums or lengths.
     /// </summary>
     public Repairer? Repair { get; init; }
 

@@ -6,15 +6,17 @@ namespace HaActors.Bench.Fuzz;
 internal sealed class Fuzzer(FuzzTarget target, int seed)
 {
     /// <summary>
-    /// The limit for one input, in both wall-clock and CPU time: a thousand times what the slowest parser needs, on a possibly busy
-    /// machine.
+    /// The time limit for parsing one input, in both wall-clock and CPU time. It is a thousand times what the slowest parser needs, because
+    /// the machine may be busy.
     /// </summary>
     private static readonly TimeSpan HangThreshold = TimeSpan.FromSeconds(10);
 
-    /// <summary>In bytes. Parsers that build trees from text allocate a few hundred kB.</summary>
+    /// <summary>
+    /// The most bytes that a parser may allocate for one input. Parsers that build trees from text allocate a few hundred kB.
+    /// </summary>
     private const long MaxAllocatedPerInput = 64 * 1024 * 1024;
 
-    /// <summary>The memory that may remain after the last input.</summary>
+    /// <summary>The most bytes that a parser may still retain after the last input.</summary>
     private const long MaxRetainedBytes = 64 * 1024 * 1024;
 
     private readonly HashSet<long> _paths = [];
@@ -30,7 +32,7 @@ internal sealed class Fuzzer(FuzzTarget target, int seed)
     /// <summary>The number of distinct code paths that the inputs took.</summary>
     public int PathCount { get; private set; }
 
-    /// <summary>The current input, or the one that caused the finding.</summary>
+    /// <summary>The input that is being parsed or, after a failure, the input that caused it.</summary>
     public ReadOnlySpan<byte> Input => _copy.AsSpan(0, _length);
 
     /// <param name="isAlone">True if nothing else runs in this process, so that retained memory can be attributed to the parser.</param>

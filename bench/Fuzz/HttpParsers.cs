@@ -89,7 +89,7 @@ internal sealed class HttpParsers
         var error = _request.Parse(bytes);
         if (error != HeadError.None)
             return (int)error;
-        // Read every parsed field, which throws if one lies outside the head.
+        // Read every parsed field. The read throws if a field's offsets lie outside the HTTP message head.
         _request.TryGetValue(bytes, "host"u8, out var host);
         var read = _request.RequestLine(bytes).Length + _request.Target(bytes).Length + _request.Authority(bytes).Length
             + _request.Path(bytes).Length
@@ -146,7 +146,7 @@ internal sealed class HttpParsers
             length += count;
         }
 
-        // The data before an error may or may not have been forwarded.
+        // For a malformed body, ignore the output length: the data before the error may or may not have been forwarded.
         return (filter.IsMalformed ? 0 : length, filter.IsComplete, filter.IsMalformed);
     }
 

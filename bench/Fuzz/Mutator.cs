@@ -24,7 +24,7 @@ internal sealed class Mutator(FuzzTarget target, int seed)
         from.AsSpan(0, length).CopyTo(buffer);
         for (var changes = _random.Next(MaxMutations + 1); changes > 0; changes--)
             length = Mutate(buffer, length);
-        // Half of the inputs keep their invalid checksums and lengths.
+        // Repair only half of the inputs, so that the parser also sees invalid checksums and lengths.
         return target.Repair is { } repair && _random.Next(2) == 0 ? repair(buffer, length) : length;
     }
 

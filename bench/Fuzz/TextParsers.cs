@@ -103,7 +103,9 @@ internal static class TextParsers
         return (root.ToString().Length / 8 * 1000) + (output.GetStringBuilder().Length / 32);
     }
 
-    /// <summary>An import reads the files that its input names, so this makes sure that none of them exists.</summary>
+    /// <summary>
+    /// Changes the file names in an input so that they name no existing file, because an import reads the files that its input refers to.
+    /// </summary>
     private static string NeutralizeFileNames(string text)
     {
         var changed = new StringBuilder(text.Length);

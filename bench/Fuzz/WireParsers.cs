@@ -197,7 +197,10 @@ internal static class WireParsers
         return pathId;
     }
 
-    /// <summary>Restores the query's id and question, without which the input is not a response to it.</summary>
+    /// <summary>
+    /// Restores the query's id and question in a mutated DNS response. Without them, the parser would not accept it as a response to the
+    /// query.
+    /// </summary>
     private static int RepairDnsResponse(Span<byte> buffer, int length)
     {
         if (length < Query.Length)

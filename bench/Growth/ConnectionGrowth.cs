@@ -9,7 +9,7 @@ internal static class ConnectionGrowth
     private const int Wanted = 100_000;
     private const string Host = "bench.test";
 
-    // Leaves room for the listeners and for the connections that send requests.
+    // The number of connections held back from the descriptor limit, for the listeners and for the connections that send requests.
     private const int Spare = 200;
 
     public static void Measure(string programs)

@@ -14,7 +14,8 @@ internal sealed class HttpClients(string host) : IDisposable
     private const int Concurrency = 50;
     private const int Requests = 5000;
 
-    // One pair of addresses has fewer than 30,000 ephemeral ports, and finding a free one gets slow well before that.
+    // One pair of addresses has fewer than 30,000 ephemeral ports, and the kernel's search for a free port gets slow long before all are
+    // used.
     private const int ConnectionsPerAddress = 5000;
 
     private readonly byte[] _request = Encoding.ASCII.GetBytes($"GET / HTTP/1.1\r\nHost: {host}\r\n\r\n");
@@ -58,7 +59,7 @@ internal sealed class HttpClients(string host) : IDisposable
 
     public void Dispose() => _sockets.ForEach(socket => socket.Dispose());
 
-    /// <summary>Sends a request on each connection from the given one on, then receives the responses.</summary>
+    /// <summary>Sends a request on each connection whose index is at least <c>first</c>, then receives the responses.</summary>
     private void ExchangeRequests(int first)
     {
         var sockets = _sockets[first..];

@@ -2,7 +2,9 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Growth;
 
-/// <summary>Two separate nodes, the second with ten times the size of the first. Each measurement prints a row.</summary>
+/// <summary>
+/// Two independent nodes, the second with ten times the workload of the first. Each measurement prints a table row that compares them.
+/// </summary>
 internal sealed class NodePair : IDisposable
 {
     private const int Factor = 10;

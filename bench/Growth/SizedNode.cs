@@ -3,7 +3,10 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Growth;
 
-/// <summary>A single node of a given size. Its clients and servers run in its namespace and use loopback addresses.</summary>
+/// <summary>
+/// A single node whose workload has a given size, such as a number of certificates. Its clients and servers run in its namespace and use
+/// loopback addresses.
+/// </summary>
 internal sealed class SizedNode : IDisposable
 {
     public const int Port = 80;
@@ -13,7 +16,7 @@ internal sealed class SizedNode : IDisposable
     private readonly string _site;
     private int _revision;
 
-    /// <param name="node">A node whose host exists.</param>
+    /// <param name="node">A node whose lab host (network namespace) has already been created.</param>
     public SizedNode(LabNode node, int size)
     {
         (Node, Size) = (node, size);

@@ -3,7 +3,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Growth;
 
-/// <summary>Polls for a state of nodes.</summary>
+/// <summary>Polls until nodes reach an expected state.</summary>
 internal static class Wait
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);

@@ -4,8 +4,9 @@ using System.Net.Sockets;
 namespace HaActors.Bench.Health;
 
 /// <summary>
-/// Simulates ten thousand servers with one socket, each on its own loopback address and the same port. The checks cannot be counted by
-/// accepting connections: a checker that withholds the final ACK resets the connection before it is established.
+/// Simulates ten thousand servers with one listening socket. Each server has its own loopback address, and all use the same port. The
+/// checks cannot be counted by accepting connections: a checker that withholds the final ACK resets the connection before it is
+/// established.
 /// </summary>
 internal sealed class CheckedServers : IDisposable
 {

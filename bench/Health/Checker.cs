@@ -19,7 +19,7 @@ internal sealed class Checker : IDisposable
         _process = Environment.ProcessorCount > 1 ? Tools.Start("taskset", ["-c", "0", .. command]) : Tools.Start(command[0], command[1..]);
         // Discard the output, because a full pipe would block the process.
         _process.OutputDataReceived += static (_, _) => { };
-        // A checker may log thousands of down servers. Only the start of the output can explain an early exit.
+        // A checker may log thousands of down servers. Keep only the start of its error output, which is enough to explain an early exit.
         _process.ErrorDataReceived += (_, line) => _errors = _errors.Length < MaxErrorLength ? _errors + line.Data + "\n" : _errors;
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();

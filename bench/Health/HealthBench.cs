@@ -95,7 +95,7 @@ internal sealed class HealthBench(string programs, HealthBenchOptions options)
         File.WriteAllText(file, csv.ToString());
         RunResult[] ours = [.. runs.Where(run => run.Name == "haactors")];
         double perCheck = Median(ours), theirs = Median(runs.Where(run => run.Name == "haproxy"));
-        // Extrapolate to the full rate, so that a machine too busy to reach it does not look efficient.
+        // Extrapolate to the full rate, so that a checker does not look efficient merely because a busy machine made it run fewer checks.
         var core = perCheck * options.Servers / 1e6;
         var starved = runs.FirstOrDefault(run => run.Checks < options.Servers * MinRateShare);
         if (starved is not null)

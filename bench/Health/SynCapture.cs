@@ -13,8 +13,8 @@ internal sealed record ObservedChecks(long Checks, double[] Intervals);
 /// </summary>
 internal sealed class SynCapture : IDisposable
 {
-    // pcap-savefile(5): a file header with a byte order mark, here always native; then for each packet seconds, microseconds, length and
-    // original length.
+    // The sizes of the headers in pcap-savefile(5). The file header has a byte order mark, which is always native here. Each packet's
+    // header holds seconds, microseconds, the captured length and the original length.
     private const int FileHeader = 24;
     private const int PacketHeader = 16;
     private const int ServerAddress = 14 + 16;      // Ethernet's header, then IPv4's destination

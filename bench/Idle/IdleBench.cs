@@ -15,7 +15,7 @@ internal sealed class IdleBench(string programs, string commit)
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    // During this time a node recompiles its code and releases the memory used for that.
+    // The time to wait before measuring. After it starts, a node recompiles its code and then releases the compiler's memory.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(100);
     private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(60);
 

@@ -42,7 +42,10 @@ internal sealed class IdleSite(string lab, string programs, bool isEarlier) : ID
         }
     }
 
-    /// <summary>True if the nodes form one cluster and have one address each. Otherwise they would use less CPU.</summary>
+    /// <summary>
+    /// True if the nodes form one cluster and have one address each. Nodes in any other state would use less CPU, which would distort the
+    /// measurement.
+    /// </summary>
     public bool IsServing()
     {
         LabNetwork.Name = lab;

@@ -31,7 +31,9 @@ internal static class PatternBench
         return 0;
     }
 
-    /// <summary>Prints the fastest round, which excludes compilation and other processes.</summary>
+    /// <summary>
+    /// Prints the time of the fastest round, because that round is least affected by JIT compilation and by other processes.
+    /// </summary>
     private static void Measure(string engine, Func<int> match)
     {
         var fastest = double.MaxValue;

@@ -54,7 +54,7 @@ internal sealed class PlacementBench
             loss = Math.Max(loss, MeasureImbalance(afterFailover, present));
             var planned = contender.Rebalance(present, addresses, afterFailover);
             lossMoves += CountMoves(afterFailover, planned);
-            // The next node fails before the first has returned.
+            // Fail a second node while the first is still down.
             var two = WithoutNode(present, (lost + 1) % nodes);
             twoLosses = Math.Max(twoLosses, MeasureImbalance(contender.FailOver(two, planned), two));
             owners = contender.Rebalance(all, addresses, planned);

@@ -8,7 +8,7 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Bench.Placement;
 
-/// <summary>Runs the product's planner with its active plan, and records the time of each plan.</summary>
+/// <summary>Runs the product's planner, passing it the previous plan each time, and records how long each plan takes to compute.</summary>
 internal sealed class PlannerContender : Contender
 {
     private Plan _plan = Plan.None;
@@ -44,7 +44,7 @@ internal sealed class PlannerContender : Contender
         return [.. Enumerable.Range(0, addresses).Select(address => ParseNodeIndex(_plan.Rankings[VipName(address)].Nodes[0]))];
     }
 
-    // Four digits, so that the order of the names is that of the numbers.
+    // Pads the number to four digits, so that the names sort in numerical order.
     private static string VipName(int address) => $"v{address:0000}";
 
     private static string NodeName(int node) => $"h{node:0000}";

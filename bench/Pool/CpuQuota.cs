@@ -8,11 +8,12 @@ internal sealed class CpuQuota : IDisposable
     private const string Root = "/sys/fs/cgroup";
     private const string Version1 = $"{Root}/cpu";
 
-    // Long compared with the scheduler tick of a few milliseconds, by which a process may exceed its quota.
+    // The quota period. A process may exceed its quota by one scheduler tick (a few milliseconds), so the period is much longer than a
+    // tick.
     private const int PeriodMicroseconds = 100_000;
 
-    // A node's redundancy thread uses real-time scheduling. The quota does not cover it, and version 1 cgroups have no real-time budget by
-    // default.
+    // The cgroup's real-time budget, which a node's redundancy thread needs because it uses real-time scheduling. The CPU quota does not
+    // cover real-time threads, and version 1 cgroups have no real-time budget by default.
     private const int RealTimeMicroseconds = 50_000;
 
     // Ten times the default weight, so that the group gets its quota immediately even on a busy machine.
@@ -86,7 +87,7 @@ internal sealed class CpuQuota : IDisposable
             }
             catch (IOException) when (waited < RemovalTimeout)
             {
-                // One of the processes has just started a child.
+                // The cgroup is not empty yet, because one of its processes has just started a child. Try again shortly.
                 Thread.Sleep(50);
             }
         }

@@ -4,8 +4,9 @@ using HaActors.Lab.Network;
 namespace HaActors.Bench.Pool;
 
 /// <summary>
-/// Moves the kernel's receive processing for one host to dedicated threads, whose CPU time can be read in nanoseconds. Otherwise the kernel
-/// charges the sender for a packet's whole path through the other hosts, and that time cannot be separated from the sender's own work.
+/// Moves the kernel's receive processing for one host to dedicated threads, whose CPU time can be read in nanoseconds. Without such
+/// threads, the kernel charges the sender for a packet's whole path through the other hosts, and that time cannot be separated from the
+/// sender's own work.
 /// </summary>
 internal sealed class NapiThreads
 {
@@ -30,7 +31,7 @@ internal sealed class NapiThreads
 
     private static void EnableThreadedNapi(string host, string device)
     {
-        // A veth has a NAPI queue only with GRO, and uses it only for senders without segmentation offload.
+        // A veth interface has a NAPI queue only if GRO is on, and uses that queue only if the sender has segmentation offload turned off.
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "ethtool", "-K", device, "tso", "off", "gro", "on");
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-c", $"echo 1 >/sys/class/net/{device}/threaded");
     }

@@ -5,7 +5,10 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Bench.Pool;
 
-/// <summary>Measures the benefit of forwarding packets in the kernel, to the other nodes of a spread address and to servers.</summary>
+/// <summary>
+/// Measures the benefit of forwarding packets in the kernel in two cases: from a VIP's owner to the other nodes that serve the VIP, and
+/// from a node to backend servers.
+/// </summary>
 /// <param name="programs">The folder that contains haactors and pbm.</param>
 internal sealed class PoolBench(string programs)
 {
@@ -25,7 +28,7 @@ internal sealed class PoolBench(string programs)
         RemoveNetwork();
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
-            // The lock is never released, so that an interrupted run does not report the failures that the cleanup causes.
+            // Never release this lock, so that an interrupted run does not report failures that are caused only by the cleanup.
             _ending.Enter();
             RemoveNetwork();
         };
@@ -39,7 +42,7 @@ internal sealed class PoolBench(string programs)
             // Warm up each node alone until the JIT has finished. Under a small CPU quota this would take minutes.
             foreach (var node in site.Nodes)
                 PoolSite.RunLoad(WarmUp, PoolSite.ProxyOf(node));
-            // Sample before the quotas apply, because they cause CPU waits on purpose.
+            // Read the scheduler statistics before applying the CPU quotas, because the quotas deliberately make the nodes wait for a CPU.
             var share = CpuSchedulingStats.Read(site.Nodes.Select(node => node.ProcessId));
             PoolScaling.Measure(reporter, site);
             KernelModeBench.Measure(reporter);

@@ -22,7 +22,7 @@ internal sealed partial class PoolSite : IDisposable
 
     public static readonly IPEndPoint Server = IPEndPoint.Parse("10.77.0.3:8000");
 
-    /// <summary>The addresses served by the first node, the first two nodes, and all nodes.</summary>
+    /// <summary>Three VIPs: one served by the first node, one by the first two nodes, and one by all nodes.</summary>
     public static readonly IPAddress[] Addresses =
         [IPAddress.Parse("10.77.0.101"), IPAddress.Parse("10.77.0.102"), IPAddress.Parse("10.77.0.103")];
 

@@ -1,6 +1,6 @@
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The runs of all contenders in one scenario, in the order of the rounds.</summary>
+/// <summary>The results of all proxies under test in one scenario, ordered by round.</summary>
 /// <param name="FixedRate">Requests per second; 0 at saturation.</param>
 internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<string, List<RunResult>> Runs)
 {
@@ -14,7 +14,10 @@ internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<s
     public string BestCompetitor(Func<RunResult, double> value) =>
         Median(Contender.NginxName, value) < Median(Contender.HaProxyName, value) ? Contender.NginxName : Contender.HaProxyName;
 
-    /// <summary>The ratio of HaActors to another contender in each round. Consecutive runs share the same background load.</summary>
+    /// <summary>
+    /// Returns the ratio of HaActors' value to another contender's for each round. Runs are compared within a round because consecutive
+    /// runs have about the same background load.
+    /// </summary>
     public double[] RatiosTo(string other, Func<RunResult, double> value) =>
         [.. Runs[Contender.Ours].Zip(Runs[other], (ours, theirs) => value(ours) / value(theirs))];
 }

@@ -10,7 +10,7 @@ internal sealed class Contender : IDisposable
 {
     public const string Ours = "haactors", HaProxyName = "haproxy", NginxName = "nginx", RelayName = "relay";
 
-    // The name of the runtime's background compiler, cut to the kernel's 15 characters.
+    // The name of the runtime's background compiler thread, truncated to the kernel's limit of 15 characters.
     private const string CompilerThread = ".NET Tiered Com";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
@@ -61,7 +61,9 @@ internal sealed class Contender : IDisposable
         return new Contender(NginxName, port, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
     }
 
-    /// <summary>Starts Programs/relay.c. Its one port serves both modes, because it does not parse HTTP.</summary>
+    /// <summary>
+    /// Starts Programs/relay.c, a bare TCP relay. It does not parse HTTP, so one port serves both the TCP and the HTTP scenarios.
+    /// </summary>
     public static Contender StartRelay(Workspace workspace)
     {
         var (port, server) = (_nextPort += 100, Endpoints.Web[0]);
@@ -97,7 +99,8 @@ internal sealed class Contender : IDisposable
         _process.Dispose();
     }
 
-    // schedstat counts nanoseconds. The 10 ms ticks of stat are too coarse for a second at partial load.
+    // Reads each thread's CPU time from schedstat, which counts nanoseconds. The stat file counts 10 ms ticks, which are too coarse for a
+    // one-second run at partial load.
     private List<(string Folder, string Name, TimeSpan Cpu)> Threads()
     {
         var threads = new List<(string, string, TimeSpan)>();

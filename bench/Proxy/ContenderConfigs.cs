@@ -1,7 +1,7 @@
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// The same frontends in the language of each contender. All reuse server connections and add X-Forwarded-For. Only
+/// Builds equivalent configurations for all proxies under test. All reuse server connections and add X-Forwarded-For. Only
 /// <see cref="Service.Site"/> writes an access log, to a file.
 /// </summary>
 /// <param name="firstPort">The port of the first <see cref="Service"/>.</param>

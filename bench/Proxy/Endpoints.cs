@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace HaActors.Bench.Proxy;
 
-/// <summary>The frontends of a contender. Each listens on the contender's first port plus its number.</summary>
+/// <summary>The frontends of a contender. A frontend's port is the contender's first port plus the frontend's enum value.</summary>
 internal enum Service
 {
     /// <summary>Mode tcp, to the web servers.</summary>
@@ -22,7 +22,7 @@ internal enum Service
 
     Https,
 
-    /// <summary>Has a per-client limit that no load reaches.</summary>
+    /// <summary>Has a per-client rate limit that is too high for any benchmark to reach.</summary>
     Limited,
 
     /// <summary>TLS, HTTP/2, ten rules, a sticky cookie and an access log.</summary>
@@ -32,7 +32,10 @@ internal enum Service
 /// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network namespace.</summary>
 internal static class Endpoints
 {
-    /// <summary>One web server on several addresses, because the port range limits the connections between two addresses.</summary>
+    /// <summary>
+    /// The endpoints of one web server. It has several addresses, because the ephemeral port range limits the number of connections between
+    /// two addresses.
+    /// </summary>
     public static IPEndPoint[] Web { get; } = [.. Enumerable.Range(2, 8).Select(host => IPEndPoint.Parse($"127.0.0.{host}:8000"))];
 
     /// <summary>The server that sends an endless stream.</summary>

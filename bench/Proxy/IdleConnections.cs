@@ -20,7 +20,9 @@ internal static class IdleConnections
 
     private static readonly byte[] Request = Encoding.ASCII.GetBytes("GET /100 HTTP/1.1\r\nHost: bench.test\r\n\r\n");
 
-    /// <summary>The same request in HTTP/2: the preface, SETTINGS, and HEADERS with indexed fields, :path and :authority.</summary>
+    /// <summary>
+    /// The HTTP/2 form of the test request: the preface, SETTINGS, and HEADERS with indexed fields, :path and :authority.
+    /// </summary>
     private static readonly byte[] Http2Request =
     [
         .. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 20, 1, 5, 0, 0, 0, 1, 0x82, 0x86, 0x04, 4, .. "/100"u8,
@@ -31,8 +33,8 @@ internal static class IdleConnections
     private const int Spare = 200;
 
     /// <summary>
-    /// As many connections as the descriptor limit allows. In mode tcp each uses two proxy sockets, and the proxies assume the same in
-    /// mode http. HaActors also reserves some descriptors.
+    /// The number of idle connections to open, which the descriptor limit may reduce. In mode tcp each connection uses two of the proxy's
+    /// sockets, and the proxies also budget two per connection in mode http. HaActors reserves some further descriptors.
     /// </summary>
     public static int Count => Math.Min(Wanted, (Tools.MaxConnections() / 3) - Spare);
 
@@ -43,7 +45,7 @@ internal static class IdleConnections
         var clients = new List<Socket>(count);
         try
         {
-            // The first connections trigger the one-time allocations.
+            // Open some connections before measuring, so that the proxy's one-time allocations are not counted.
             Open(clients, target, count / 20, request);
             var before = proxy.ReadResidentBytes();
             Open(clients, target, count, request);
@@ -83,8 +85,8 @@ internal static class IdleConnections
     }
 
     /// <summary>
-    /// Waits for a response and returns false if the connection closes first. In HTTP/2 the proxy sends frames first, so only END_STREAM
-    /// marks a response.
+    /// Waits for a response and returns false if the connection closes first. In HTTP/2 the proxy sends control frames before the response,
+    /// so only END_STREAM shows that the response has arrived.
     /// </summary>
     private static bool TryReceiveResponse(Socket client, byte[] buffer, bool isHttp2)
     {

@@ -13,12 +13,12 @@ internal sealed record LimitCost(string Contender, IReadOnlyList<double> Unlimit
 
     private const double Target = 1.03;
 
-    /// <summary>The line of the report.</summary>
+    /// <summary>The result, formatted as one line of the report.</summary>
     public string Text
     {
         get
         {
-            // Compare consecutive runs, which share the same background load.
+            // Compare each run with the adjacent run of the same round, because both had about the same background load.
             double[] ratios = [.. Limited.Zip(Unlimited, (limited, unlimited) => limited / unlimited).Order()];
             var ratio = ProxyReport.Median(ratios);
             var outcome = Contender != Proxy.Contender.Ours ? ""

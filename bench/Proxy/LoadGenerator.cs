@@ -20,7 +20,9 @@ internal sealed partial class LoadGenerator(Workspace workspace)
 
     private static readonly double[] Percentiles = [0.5, 0.99, 0.999];
 
-    /// <summary>The TLS parameters that Programs/client.c has negotiated, by contender.</summary>
+    /// <summary>
+    /// The TLS parameters that the test client (Programs/client.c) negotiated with each proxy, keyed by the proxy's name.
+    /// </summary>
     public Dictionary<string, string> Negotiated { get; } = [];
 
     /// <summary>Sends requests as fast as responses arrive.</summary>
@@ -42,7 +44,9 @@ internal sealed partial class LoadGenerator(Workspace workspace)
         return new RunResult(clock().All.TotalMicroseconds / requests, (double)requests / seconds, []);
     }
 
-    /// <summary>Runs Programs/client.c, and yields each interval with the CPU time of the JIT compiler in it.</summary>
+    /// <summary>
+    /// Runs Programs/client.c, and yields, for each interval, the result and the CPU time that the proxy's JIT compiler used.
+    /// </summary>
     /// <param name="seconds">The length of one interval.</param>
     /// <param name="rate">Requests per second; 0 for as many as possible.</param>
     public IEnumerable<(RunResult Run, TimeSpan Compiler)> RunClient(
@@ -79,7 +83,7 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     {
         string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
         var report = RunAndReadOutput(["wrk", "-t1", $"-c{Connections}", $"-d{seconds}s", "--timeout=10s", .. close, url]);
-        // wrk prints these lines only if there are errors.
+        // wrk prints its error counters only if there were errors, so a report without them means success.
         return WrkLineRegex().Match(report) is { Success: true } match && !report.Contains("Socket errors") && !report.Contains("Non-2xx")
             ? ParseNumber(match.Groups[1].Value)
             : throw new BenchException($"wrk saw errors: {report}");

@@ -29,7 +29,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             using var nginx = group.Key == 1 ? Contender.StartNginx(workspace) : null;
             using var relay = Contender.StartRelay(workspace);
             using var ours = Contender.StartHaActors(workspace, group.Key);
-            // Run all code once, so that it is recompiled in one go.
+            // Run every scenario once before warming up, so that the runtime recompiles all hot methods together.
             foreach (var scenario in group)
                 load.Saturate(scenario, ours, 1);
             WarmUp(load, group.First(), ours);
@@ -87,7 +87,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         var runs = contenders.ToDictionary(proxy => proxy.Name, _ => new List<RunResult>());
         for (var round = 0; round < options.Rounds; round++)
         {
-            // Alternate the order, so that a drift of the machine favours no contender.
+            // Reverse the order in every other round, so that a gradual change in the machine's speed favours no contender.
             foreach (var proxy in round % 2 == 0 ? contenders : contenders.Reverse())
                 runs[proxy.Name].Add(measure(proxy));
         }
@@ -95,7 +95,9 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         return runs;
     }
 
-    /// <summary>Uses fresh processes, and returns the line of the report.</summary>
+    /// <summary>
+    /// Measures the memory per idle connection in newly started proxies, and returns the result as one line of the report.
+    /// </summary>
     private static string CompareMemory(Workspace workspace, Service service)
     {
         var (count, isHttp2) = (IdleConnections.Count, service == Service.Http2);

@@ -10,7 +10,7 @@ namespace HaActors.Bench.Proxy;
 /// </param>
 internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
 {
-    /// <summary>Substrings of the scenario names to run; empty for all that are not optional.</summary>
+    /// <summary>Substrings of the scenario names to run; empty to run every scenario that is not optional.</summary>
     private string[] Only { get; init; } = [];
 
     public static ProxyBenchOptions Parse(string[] options)

@@ -1,11 +1,13 @@
 namespace HaActors.Bench.Proxy;
 
-/// <summary>Draws the CPU times as an SVG bar chart. The bars of each scenario are relative to the cheaper of HAProxy and nginx.</summary>
+/// <summary>
+/// Draws the CPU times as an SVG bar chart. The bars of each scenario are relative to HAProxy or nginx, whichever uses less CPU.
+/// </summary>
 internal static class ProxyChart
 {
     private const int Width = 760, Left = 210, Top = 76, BarHeight = 10, RowGap = 10, PixelsPerUnit = 200;
 
-    // Longer bars are cut off; their labels have the value.
+    // Bars for higher ratios are cut off at this length; their labels still show the real value.
     private const double MaxRatio = 2.4;
 
     private static readonly (string Contender, string Label, string Colour)[] Series =

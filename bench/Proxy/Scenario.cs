@@ -9,7 +9,7 @@ internal sealed record RunResult(double Cost, double Rate, double[] Latencies);
 /// <summary>A workload that all contenders run.</summary>
 internal sealed record Scenario(string Name, Service Service, string Path = "/100")
 {
-    /// <summary>In the order of the table.</summary>
+    /// <summary>All scenarios, in the order in which the report lists them.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
         new("tcp keep-alive", Service.Tcp) { HasRelay = true, HasFixedRate = true },
@@ -35,7 +35,7 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
         new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true },
     ];
 
-    /// <summary>True for a new client connection for each request.</summary>
+    /// <summary>True if the client opens a new connection for each request.</summary>
     public bool Reconnects { get; init; }
 
     /// <summary>True if new connections resume a TLS session.</summary>
@@ -49,7 +49,7 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
     /// <summary>True if the scenario is also measured at partial load.</summary>
     public bool HasFixedRate { get; init; }
 
-    /// <summary>True if the scenario runs only when it is named.</summary>
+    /// <summary>True if the scenario runs only when it is selected by name on the command line.</summary>
     public bool IsOptional { get; init; }
 
     /// <summary>The CPUs that each contender may use.</summary>
@@ -57,10 +57,14 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
 
     public bool UsesTls => Service is Service.Https or Service.Site;
 
-    /// <summary>The highest ratio to the cheaper of HAProxy and nginx that the design aims for.</summary>
+    /// <summary>
+    /// The design target: the highest allowed ratio of HaActors' CPU time to that of HAProxy or nginx, whichever uses less.
+    /// </summary>
     public double Target => Reconnects || Service == Service.HttpClose ? 1.0 : 0.85;
 
-    /// <summary>The request headers besides Host: those of a browser for the site, otherwise none.</summary>
+    /// <summary>
+    /// The request headers besides Host: typical browser headers for the "site" scenario, and none for the other scenarios.
+    /// </summary>
     public string[] Headers => Service != Service.Site
         ? []
         :

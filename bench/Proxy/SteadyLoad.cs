@@ -16,7 +16,7 @@ internal static class SteadyLoad
 
     private const int Seconds = 60, WarmUpSeconds = 6;
 
-    /// <summary>Returns the line of the report.</summary>
+    /// <summary>Runs the measurement and returns the result as one line of the report.</summary>
     public static string Measure(Workspace workspace)
     {
         using var log = new SessionLog(new StreamSink(File.Create(Path.Combine(workspace.Folder, "steady.log"))));

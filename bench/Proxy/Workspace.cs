@@ -4,7 +4,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// The setting of a proxy benchmark: a temporary folder with the certificate and the compiled C programs, the same TLS parameters for
+/// The environment of a proxy benchmark: a temporary folder with the certificate and the compiled C programs, the same TLS parameters for
 /// every program, and a network namespace. The calling thread and the programs that it starts stay in that namespace.
 /// </summary>
 internal sealed class Workspace : IDisposable

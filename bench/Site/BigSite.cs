@@ -18,7 +18,7 @@ internal sealed class BigSite : IDisposable
     private const string ServerHost = "server";
     private const string ServerAddress = "10.77.0.3";
 
-    // A long interval, so that a check that was due before a change is not mistaken for its effect.
+    // The health check interval is long, so that a regularly scheduled check is not mistaken for one that a configuration change triggered.
     private const string Check = "{ type = tcp, inter = 10s }";
 
     private readonly PageServer _servers;

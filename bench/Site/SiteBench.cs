@@ -35,8 +35,8 @@ internal sealed class SiteBench(string programs)
             MeasureReload(site);
             MeasureVipMoves(site);
             MeasureIdle(site, "idle after planned moves");
-            // Three nodes of this size always compete for the CPUs, so their CPU wait time is not reported as a sign of an overloaded
-            // machine.
+            // Pass no scheduler statistics: three nodes with this workload always compete for the CPUs, so their wait time would wrongly be
+            // reported as a sign of an overloaded machine.
             return _reporter.PrintSummary(share: default) ? 0 : 1;
         }
         finally
@@ -106,8 +106,8 @@ internal sealed class SiteBench(string programs)
     private static double ReadCpuSeconds(LabNode node) => node.Resources().CpuSeconds;
 
     /// <param name="cpuSeconds">
-    /// The CPU seconds, divided by the CPU count for several nodes. A value far below the elapsed time means that the nodes were waiting or
-    /// the machine was busy.
+    /// The CPU seconds used. If several nodes are measured, their total is divided by the number of CPUs. A value far below the elapsed
+    /// time means that the nodes were waiting or the machine was busy.
     /// </param>
     private void CheckDuration(string subject, TimeSpan took, double cpuSeconds, TimeSpan limit) =>
         _reporter.Check(took <= limit, string.Create(

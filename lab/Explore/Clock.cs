@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>A monotonic clock that reads as UTC, so that evidence can be compared with the nodes' logs.</summary>
+/// <summary>A monotonic clock that reports UTC times, so that the explorer's observations can be compared with the nodes' logs.</summary>
 internal static class Clock
 {
     private static readonly DateTime Origin = DateTime.UtcNow;

@@ -4,7 +4,9 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>Runs schedules, each on a new site under the current <see cref="LabNetwork.Name"/>, and reports every round.</summary>
+/// <summary>
+/// Runs fault schedules and reports every round. Each schedule gets a new cluster, in the lab named by <see cref="LabNetwork.Name"/>.
+/// </summary>
 /// <param name="programs">The folder of haactors and pbm.</param>
 /// <param name="evidenceFolder">Gets a subfolder with the logs of each schedule that does not pass.</param>
 internal sealed class Explorer(string programs, string evidenceFolder, TextWriter output)
@@ -12,10 +14,12 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
     /// <summary>No round begins after this time.</summary>
     public DateTime Deadline { get; init; } = DateTime.MaxValue;
 
-    /// <summary>Called when the nodes of a schedule are in service, after which the run needs little CPU time.</summary>
+    /// <summary>Called once all nodes of a schedule have started. From then on, the run needs little CPU time.</summary>
     public Action? OnStarted { get; init; }
 
-    /// <returns>The outcome of each round that ran. A cluster start that does not pass counts as a round.</returns>
+    /// <returns>
+    /// The outcome of each round that ran. If the initial start of the cluster does not pass the checks, it is returned as a round too.
+    /// </returns>
     public List<Outcome> Run(Schedule schedule)
     {
         LabNetwork.EnsureNoLabExists();

@@ -16,7 +16,10 @@ internal sealed class ExplorerSite : IDisposable
 
     private readonly IReadOnlyList<string> _names;
 
-    /// <summary>Held while a process starts or ends: a SIGHUP would end a process that has not installed its handler yet.</summary>
+    /// <summary>
+    /// One lock per node, held while its process starts or ends. This delays a reload, whose SIGHUP would kill a process that has not
+    /// installed its signal handler yet.
+    /// </summary>
     private readonly Dictionary<string, Lock> _lifecycle;
 
     private readonly ConcurrentDictionary<string, int> _inService = new();
@@ -71,7 +74,7 @@ internal sealed class ExplorerSite : IDisposable
 
     public CommandLedger Ledger { get; } = new();
 
-    /// <summary>What the steps did, for the report.</summary>
+    /// <summary>The actions that the schedule's steps performed, recorded for the report.</summary>
     public Recording<TimelineEntry> Timeline { get; } = new();
 
     /// <summary>The processes of the nodes that have finished starting.</summary>

@@ -23,12 +23,13 @@ internal static class NamedSchedules
             CreateCommandStep("h3", new Ban(), "yes", 0.5)),
             new Round(new Step(new PowerCut(Three), 0, 0.5))),
 
-        // The majority removes h1, which still serves its addresses. Later no node has a majority.
+        // The majority removes h1 from the cluster, but h1 still serves its addresses. In a later round, no node can reach a majority.
         CreateSchedule("blocked-port", 3,
             new Round(new Step(new BlockedClusterPort(["h1"], ["h2", "h3"]), 0, 10)),
             new Round(new Step(new BlockedClusterPort(Three, Three), 0, 8))),
 
-        // Each half of a pair continues as a cluster and accepts commands, two of them for different fields of one server.
+        // Each node of a partitioned pair continues as its own cluster and accepts commands. Two of the commands change different fields of
+        // the same server.
         CreateSchedule("split-pair", 2, new Round(
             new Step(new BlockedClusterPort(["h1"], ["h2"]), 0, 13),
             CreateCommandStep("h1", new Pin("v1"), "h1", 9),
@@ -37,7 +38,7 @@ internal static class NamedSchedules
             CreateCommandStep("h2", new ServerWeight("app", "s2"), "50", 10.5),
             CreateCommandStep("h1", new Ban(), "yes", 10.5))),
 
-        // A node starts while its switch port does not forward yet, as with spanning tree, and makes a plan of its own.
+        // A node starts while its switch port does not forward yet, as with spanning tree, and so computes a VIP placement plan alone.
         CreateSchedule("late-switch-port", 3, new Round(
             CreateCommandStep("h2", new Drain("h2"), "yes", 0),
             CreateCommandStep("h3", new Pin("v1"), "h3", 0),
@@ -49,7 +50,7 @@ internal static class NamedSchedules
             new Round(CreateCommandStep("h2", new Drain("h3"), "yes", 0), new Step(new BlockedClusterPort(["h1"], ["h2"]), 2, 8)),
             new Round(new Step(new Restart("h1"), 0, 4), new Step(new BlockedClusterPort(["h1"], ["h2"]), 3.5, 13))),
 
-        // The last running node is cut off, and h2 starts alone on the side of the clients.
+        // The last running node is cut off from the network, and then h2 starts alone in the partition that contains the clients.
         CreateSchedule("last-node-cut-off", 3, new Round(
             new Step(new Restart("h2"), 0, 3),
             new Step(new Restart("h1"), 1, 15),

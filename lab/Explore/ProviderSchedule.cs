@@ -4,7 +4,8 @@ using HaActors.Lab.Routed;
 namespace HaActors.Lab.Explore;
 
 /// <summary>
-/// Adds a provider and its faults to a schedule. They use a separate random generator, so the existing steps do not change.
+/// Adds a hosting provider, and faults of its API, to a schedule. These faults are drawn from a separate random generator, so the
+/// schedule's existing steps do not change.
 /// </summary>
 internal static class ProviderSchedule
 {

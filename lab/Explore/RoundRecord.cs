@@ -3,7 +3,7 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>Everything that was done and observed in one round. Invariants are pure functions of it.</summary>
+/// <summary>Everything that was done and observed in one round. Each invariant is checked against this record alone.</summary>
 /// <param name="Healed">When the last step had ended.</param>
 /// <param name="End">When the cluster had recovered, or the explorer stopped waiting for that.</param>
 internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateTime Healed, DateTime End)
@@ -28,7 +28,7 @@ internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateT
     public bool IsDisturbed(string node, DateTime from, DateTime to) =>
         Disturbances.Any(each => each.Node == node && each.Overlaps(from, to));
 
-    /// <summary>True if no node is disturbed at any time of the interval.</summary>
+    /// <summary>True if no fault impairs any node at any time in the interval.</summary>
     public bool IsQuiet(DateTime from, DateTime to) => !Disturbances.Any(each => each.Overlaps(from, to));
 
     /// <summary>How much of the interval was covered by stalls. Overlapping stalls count once.</summary>
@@ -46,7 +46,7 @@ internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateT
     }
 }
 
-/// <summary>A fault that impaired a node. The node counts as disturbed from the injection until one second after the healing.</summary>
+/// <summary>The period in which a fault impaired a node. It lasts from the fault's injection until one second after its removal.</summary>
 internal sealed record Disturbance(string Node, DateTime Injected, DateTime Healed)
 {
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);

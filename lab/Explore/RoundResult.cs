@@ -18,7 +18,10 @@ internal enum Outcome
 /// <param name="Details">One line per violation or other reason for the outcome.</param>
 internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Details)
 {
-    /// <summary>The invariants tolerate faults of up to one second, so probes that stall for half a second can miss a violation.</summary>
+    /// <summary>
+    /// The longest tolerated stall of the probes. The invariants tolerate misbehaviour of up to one second, so probes that stall for half a
+    /// second can miss a violation.
+    /// </summary>
     private static readonly TimeSpan MaxBlindTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The effects of a stall, such as a takeover and its reversal, last about this long.</summary>
@@ -43,7 +46,10 @@ internal sealed record RoundResult(Outcome Outcome, IReadOnlyList<string> Detail
         return new RoundResult(outcome, [.. details, .. blind]);
     }
 
-    /// <summary>A step could not be completed, for example because a node or a command did not finish within a minute.</summary>
+    /// <summary>
+    /// Returns the result of a round in which a step could not be completed, for example because a node's start or a command took more than
+    /// a minute.
+    /// </summary>
     public static RoundResult FromAbort(string reason, IReadOnlyList<MachineStall> stalls, DateTime now)
     {
         var stalled = new RoundRecord([], Steps: 0, now, now) { Stalls = stalls }.StallTimeBetween(now - StepTimeout, now);

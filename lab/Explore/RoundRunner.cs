@@ -7,7 +7,10 @@ namespace HaActors.Lab.Explore;
 /// <summary>Carries out rounds on a site, waits for its recovery, and collects what the probes saw.</summary>
 internal sealed class RoundRunner(ExplorerSite site, SiteProbes probes)
 {
-    /// <summary>Time for the settings to converge after the status has become good. An abandoned rollout lasts 15 s more.</summary>
+    /// <summary>
+    /// The time allowed for the settings to converge after the status has become good. With <c>config apply</c> it is 15 s longer, because
+    /// an abandoned rollout takes that long to expire.
+    /// </summary>
     private TimeSpan SettingsTimeout => TimeSpan.FromSeconds(site.UsesApply ? 25 : 10);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);

@@ -2,21 +2,24 @@ using HaActors.Lab.Explore.Faults;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>What the explorer does to one cluster, from its start to its end.</summary>
+/// <summary>The faults and operator actions that the explorer applies to one cluster during that cluster's lifetime.</summary>
 /// <param name="Name">The options of <c>./ha lab explore</c> that select it, such as <c>--seed 7</c>.</param>
 internal sealed record Schedule(string Name, int Nodes, IReadOnlyList<Round> Rounds)
 {
     /// <summary>Whether the nodes accept <c>config apply</c>.</summary>
     public bool UsesApply { get; init; }
 
-    /// <summary>The client reaches the addresses by the routes of a provider instead of by ARP.</summary>
+    /// <summary>True if clients reach the VIPs through a hosting provider's routes instead of through ARP.</summary>
     public bool HasProvider { get; init; }
 
     public override string ToString() =>
         $"{Name}: {Nodes} nodes{string.Concat(Rounds.Select((round, index) => $"\nround {index + 1}{round}"))}";
 }
 
-/// <summary>Steps that may overlap. After the last one has healed, the cluster recovers and the invariants are checked.</summary>
+/// <summary>
+/// A set of steps (faults), which may overlap in time. After the last fault is removed, the explorer waits for the cluster to recover and
+/// checks the invariants.
+/// </summary>
 internal sealed record Round(params IReadOnlyList<Step> Steps)
 {
     public override string ToString() => string.Concat(Steps.Select(step => $"\n  {step}"));

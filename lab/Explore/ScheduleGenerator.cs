@@ -3,14 +3,16 @@ using HaActors.Lab.Explore.Faults;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>Derives a schedule from a seed and from nothing else.</summary>
+/// <summary>Generates a fault schedule that depends only on a random seed.</summary>
 internal sealed class ScheduleGenerator
 {
     public const int DefaultRounds = 5;
 
     private static readonly int[] Sizes = [3, 2, 5];
 
-    /// <summary>Every kind of fault with its relative frequency. A change here gives every seed another schedule.</summary>
+    /// <summary>
+    /// Every kind of fault with its relative frequency. Changing this table changes the schedule that each seed generates.
+    /// </summary>
     private static readonly (int Weight, Func<ScheduleGenerator, Fault> Create)[] Kinds =
     [
         (3, g => new Kill(g.RandomNode())),
@@ -47,7 +49,9 @@ internal sealed class ScheduleGenerator
         return seed % 4 == 1 ? generator.WithConfigApplies(schedule, new SeededRandom(~seed)) : schedule;
     }
 
-    /// <summary>Adds <c>config apply</c> to each round. It has its own random numbers, so it does not affect the seed's faults.</summary>
+    /// <summary>
+    /// Adds <c>config apply</c> to each round. This uses a separate random generator, so the faults that a seed generates do not change.
+    /// </summary>
     private Schedule WithConfigApplies(Schedule schedule, SeededRandom random)
     {
         var setting = new AppliedConfig();

@@ -1,6 +1,9 @@
 namespace HaActors.Lab.Explore;
 
-/// <summary>SplitMix64. <see cref="Random"/> does not promise the same sequence for a seed in every version of .NET.</summary>
+/// <summary>
+/// The SplitMix64 random generator. It is used because <see cref="Random"/> does not guarantee the same sequence for a seed in every
+/// version of .NET.
+/// </summary>
 internal sealed class SeededRandom(int seed)
 {
     private ulong _state = (ulong)seed;
@@ -14,7 +17,7 @@ internal sealed class SeededRandom(int seed)
         return min + (int)((bits ^ (bits >> 31)) % (ulong)(max - min + 1));
     }
 
-    /// <summary>Seconds in steps of 0.1.</summary>
+    /// <summary>Returns a random number of seconds in the given range, rounded to 0.1 s.</summary>
     public double NextSeconds(double min, double max) => Next((int)(min * 10), (int)(max * 10)) / 10.0;
 
     public T Pick<T>(IReadOnlyList<T> items) => items[Next(0, items.Count - 1)];

@@ -2,7 +2,9 @@ using HaActors.Lab.Explore.Commands;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>The hosts, addresses and configuration of an explored site. The timing of the cluster and of VRRP is the default.</summary>
+/// <summary>
+/// The hosts, addresses and configuration of the cluster that the fault explorer tests. Cluster and VRRP timing are left at their defaults.
+/// </summary>
 internal static class SiteLayout
 {
     /// <summary>The host of all backend servers, so that a fault of a node does not affect them.</summary>

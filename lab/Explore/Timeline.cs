@@ -2,7 +2,7 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore;
 
-/// <summary>Renders a round as the changes that the explorer made and saw, to be read beside the nodes' logs.</summary>
+/// <summary>Formats a timeline of the explorer's actions and observations in one round, for comparison with the node logs.</summary>
 internal static class Timeline
 {
     public static IEnumerable<string> FormatRound(RoundRecord round) => round.Actions

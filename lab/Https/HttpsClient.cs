@@ -13,7 +13,7 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
 {
     private const int TimeoutMs = 20_000;
 
-    /// <summary>The serial number of the certificate at an address; null unless it is valid.</summary>
+    /// <summary>Returns the serial number of the certificate that is served at an address; null if the certificate is not valid.</summary>
     public string? FetchSerialNumber(string address, int port = 443)
     {
         string? serial = null;
@@ -25,7 +25,7 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
         return serial;
     }
 
-    /// <summary>Sends requests to each address while an action runs, on one lasting connection and on new ones.</summary>
+    /// <summary>Sends requests to each address while an action runs, both on one long-lived connection and on new connections.</summary>
     public (int Requests, List<string> Failures) Load(IReadOnlyList<string> addresses, Action action)
     {
         var (requests, failures) = (0, new List<string>());
@@ -74,7 +74,7 @@ internal sealed class HttpsClient(string host, string name, string rootFile)
         Get(connection);
     }
 
-    // The lab's servers respond with one line.
+    // Sends a request and reads the response, whose body is always one line in the lab.
     private void Get(SslStream connection)
     {
         connection.Write(Encoding.ASCII.GetBytes($"GET / HTTP/1.1\r\nHost: {name}\r\n\r\n"));

@@ -58,7 +58,7 @@ internal sealed class HttpsScenario
         scenario.StopAll();
     }
 
-    // The long intervals keep a busy machine from appearing dead.
+    // Configures long intervals, so that a node on a busy machine is not mistaken for a dead one.
     private void Configure(string names) => _site.Configure($$"""
         {{_ca.Config}}
         ha.vip-defaults { spread = connections, advert-interval = 1s }

@@ -6,7 +6,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Https;
 
-/// <summary>Let's Encrypt's test CA and its DNS server, on a host of the lab. Removing the lab ends both.</summary>
+/// <summary>Let's Encrypt's test CA and its DNS server, on a host of the lab. Both processes are stopped when the lab is removed.</summary>
 internal sealed class Pebble
 {
     public const string EabKeyId = "lab";

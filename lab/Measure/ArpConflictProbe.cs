@@ -9,7 +9,7 @@ namespace HaActors.Lab.Measure;
 
 /// <summary>
 /// Sends an ARP request for each address every 20 ms and records how long two hosts replied for the same address. Runs on its own host,
-/// because the replies would refresh the client's neighbour table and hide a missing announcement.
+/// because the replies would refresh the client's neighbour table and hide a missing gratuitous ARP.
 /// </summary>
 public sealed class ArpConflictProbe
 {
@@ -81,7 +81,8 @@ public sealed class ArpConflictProbe
             return;
         }
 
-        // A different host replied than last time. The two are in conflict while their replies are at most two intervals apart.
+        // The reply is from a different host than the previous reply. The two hosts are in conflict as long as their replies are at most
+        // two probe intervals apart.
         var disputed = Stopwatch.GetElapsedTime(claim.LastReplyAt, now) < 2 * Interval && claim.OtherMac == mac
             && Stopwatch.GetElapsedTime(claim.OtherReplyAt, now) < 3 * Interval;
         var since = disputed ? claim.ConflictSince : now;

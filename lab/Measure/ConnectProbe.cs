@@ -70,7 +70,7 @@ public sealed class ConnectProbe
             var connected = TryFetch(_target, _timeout, _localPort, out var body);
             _connects.Record(start, connected);
             _requests.Record(start, body is not null);
-            // Skip the pause after a connect timeout, which has already taken at least as long.
+            // After a connect timeout, skip the pause, because the timeout has already taken at least as long as the pause would.
             if (connected || Stopwatch.GetElapsedTime(start) < _timeout)
                 Thread.Sleep(_pause);
         }
@@ -99,7 +99,7 @@ public sealed class ConnectProbe
         }
         catch (SocketException)
         {
-            // Refusals, resets and timeouts are what the probe measures.
+            // Ignore the error: refusals, resets and timeouts are expected, and the probe counts them as lost attempts.
         }
 
         return connected;

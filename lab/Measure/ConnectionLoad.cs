@@ -74,7 +74,8 @@ public sealed class ConnectionLoad
 
     private void RunLongConnections(IPEndPoint[] targets, TimeSpan? lifetime)
     {
-        // These threads send requests as fast as responses arrive. Real clients would not compete with the nodes for CPU.
+        // Lower the priority: these threads send requests as fast as responses arrive, and real clients would not compete with the nodes
+        // for CPU.
         LabNative.SetLowestPriority();
         var held = new (LoadConnection? Connection, long End)[targets.Length];
         while (!_stop)

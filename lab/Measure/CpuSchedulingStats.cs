@@ -5,7 +5,7 @@ namespace HaActors.Lab.Measure;
 /// <summary>How long processes ran on a CPU and how long they waited in the run queue. Reveals an overloaded machine.</summary>
 public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
 {
-    /// <summary>More time was spent waiting than working.</summary>
+    /// <summary>True if the threads spent more time waiting for a CPU than running.</summary>
     public bool IsStarved => Waited > Ran;
 
     /// <summary>Returns the totals since the threads started. Processes that have exited are ignored.</summary>
@@ -28,7 +28,8 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
                 if (names.Length > 0 && !names.Contains(File.ReadAllText($"{thread}/comm").TrimEnd()))
                     continue;
 
-                // Nanoseconds on a CPU, nanoseconds in the run queue, time slices: Documentation/scheduler/sched-stats.rst.
+                // The fields are nanoseconds on a CPU, nanoseconds in the run queue, and the number of time slices (Linux,
+                // Documentation/scheduler/sched-stats.rst).
                 var words = File.ReadAllText($"{thread}/schedstat").Split(' ');
                 shares.Add((thread, new CpuSchedulingStats(ParseNanoseconds(words[0]), ParseNanoseconds(words[1]))));
             }

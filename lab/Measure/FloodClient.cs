@@ -54,9 +54,9 @@ internal sealed class FloodClient
             }
 
             Interlocked.Increment(ref _tried);
-            // Closes with RST, or the lab would run out of ports.
+            // Close with RST, because sockets in TIME_WAIT would use up the client's ports.
             var socket = new Socket(_target.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { LingerState = new LingerOption(true, 0) };
-            // Not awaited: a rejected client may never get a reply.
+            // Do not wait for the connect to finish, because a rejected client may never get a reply.
             _ = socket.ConnectAsync(new SocketAsyncEventArgs { RemoteEndPoint = _target });
             open.Enqueue(socket);
             if (open.Count > MaxInFlight)

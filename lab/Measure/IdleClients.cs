@@ -7,7 +7,8 @@ namespace HaActors.Lab.Measure;
 /// <summary>Clients that connect and never send anything. The kernel keeps retrying connections that are not yet accepted.</summary>
 public sealed class IdleClients : IDisposable
 {
-    // The accept queue holds 4096 connections (net.core.somaxconn), so they must not all arrive together.
+    // The number of connections opened at a time. The accept queue holds only 4096 (net.core.somaxconn), so they must not all arrive
+    // together.
     private const int Batch = 50;
 
     private readonly List<Socket> _clients = [];

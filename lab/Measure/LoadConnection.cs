@@ -54,7 +54,7 @@ internal sealed class LoadConnection : IDisposable
 
     public void Dispose() => _stream.Dispose();
 
-    /// <summary>The pages are one line each.</summary>
+    /// <summary>True if the whole response has arrived. The body of each test page is a single line.</summary>
     private static bool IsComplete(ReadOnlySpan<byte> response)
     {
         var head = response.IndexOf("\r\n\r\n"u8);

@@ -61,7 +61,7 @@ public sealed class PingProbe
                 }
                 catch (SocketException)
                 {
-                    // No route or no neighbour: this echo stays unanswered, which is what is measured.
+                    // There is no route or neighbour entry. The echo gets no reply, so it correctly counts as lost.
                 }
             }
 

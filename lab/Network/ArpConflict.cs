@@ -17,8 +17,9 @@ public sealed record ArpConflict(
     string Address, (string, string) Hosts, TimeSpan Duration, int LostAdverts, TimeSpan AdvertLossDuration, TimeSpan ExtraDelay)
 {
     /// <summary>
-    /// If one of the two hosts runs a third-party router, the longest time in this period in which it sent no advert. More than one
-    /// interval means that the router stalled: its kernel still replies to ARP, but the router neither defends nor releases the address.
+    /// If one of the two hosts runs a third-party router, the longest time during the conflict in which that router sent no advert. More
+    /// than one interval means that the router stalled: its kernel still replies to ARP, but the router neither defends nor releases the
+    /// address.
     /// </summary>
     public TimeSpan ExternalRouterSilence { get; init; }
 

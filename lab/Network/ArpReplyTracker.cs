@@ -34,7 +34,9 @@ internal sealed class ArpReplyTracker(
             _externalAdvertAt[id] = now;
     }
 
-    /// <summary>Records that an advert did not reach a host. It counts only if it would have ended a conflict.</summary>
+    /// <summary>
+    /// Records that an advert did not reach a host. The loss is counted only if receiving the advert would have ended a conflict.
+    /// </summary>
     public void OnAdvertLost(byte id, int from, int to, long rank, long now)
     {
         foreach (var (key, open) in _open)
@@ -58,7 +60,7 @@ internal sealed class ArpReplyTracker(
     /// <summary>Ends a round.</summary>
     /// <param name="now">The time at which its probes were sent.</param>
     /// <param name="arePartitioned">
-    /// Returns true if two hosts are cut off in both directions, in which case both are right to reply.
+    /// Returns true if two hosts are cut off in both directions, from each other, in which case it is not a conflict if both reply.
     /// </param>
     public void EndRound(long now, Func<int, int, bool> arePartitioned)
     {
@@ -90,7 +92,8 @@ internal sealed class ArpReplyTracker(
     }
 
     /// <summary>
-    /// Returns all conflicts, including ongoing ones, and resets the tracker. The current round began earlier and is discarded.
+    /// Returns all conflicts, including ongoing ones, and resets the tracker. The probe round in progress is discarded, because it began
+    /// before the reset.
     /// </summary>
     public List<ArpConflict> DrainConflicts()
     {

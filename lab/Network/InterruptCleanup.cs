@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Lab.Network;
 
-/// <summary>Removes the lab when a signal ends this process. The nodes have sessions of their own and would keep running.</summary>
+/// <summary>
+/// Removes the lab when a signal ends this process. The nodes run in their own process sessions (setsid), so they do not get the signal and
+/// would keep running.
+/// </summary>
 internal sealed class InterruptCleanup : IDisposable
 {
     private readonly List<PosixSignalRegistration> _registrations =

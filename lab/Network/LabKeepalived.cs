@@ -21,7 +21,8 @@ public static class LabKeepalived
             }
 
             """);
-        // A killed keepalived leaves its pid files. If the pid has been reused, a new one would conclude that it is already running.
+        // A killed keepalived leaves its pid files. If the pid has been reused, a new keepalived process would conclude that keepalived is
+        // already running.
         File.Delete($"{path}.pid");
         File.Delete($"{path}-vrrp.pid");
         return LabRouter.Start(host, "keepalived", "-n", "-l", "-P", "-f", $"{path}.conf", "-p", $"{path}.pid", "-r", $"{path}-vrrp.pid");

@@ -30,7 +30,8 @@ internal static partial class LabNative
     public static void Signal(int process, int signal) => _ = kill(process, signal);
 
     /// <summary>
-    /// Schedules the calling thread ahead of normal threads but below a node's redundancy thread. Has no effect without the privilege.
+    /// Schedules the calling thread ahead of normal threads but below a node's redundancy thread. Has no effect if the process may not use
+    /// real-time scheduling.
     /// </summary>
     public static void SetRealTimePriority() => _ = sched_setscheduler(0, 1, 40);      // SCHED_FIFO, linux/sched.h
 

@@ -51,7 +51,7 @@ public static class LabNetwork
             throw new LabException("a lab already exists: remove it with ./ha lab down");
     }
 
-    /// <summary>Makes the switch and one host per entry, with one interface <c>eth0</c> each.</summary>
+    /// <summary>Creates the switch and one host for each dictionary entry. Each host has one interface, <c>eth0</c>.</summary>
     public static void Create(IReadOnlyDictionary<string, string> addressByHost)
     {
         EnsureNoLabExists();
@@ -68,7 +68,9 @@ public static class LabNetwork
 
     /// <summary>Adds an interface with an address to a host and connects it to a switch.</summary>
     /// <param name="networkInterface"><c>eth0</c>, or <c>eth1</c> if there is a second network.</param>
-    /// <param name="network">The interface whose switch to use; null for the new interface's own.</param>
+    /// <param name="network">
+    /// The name of the interface whose switch to connect to; null to use the switch that belongs to the new interface's name.
+    /// </param>
     public static void Connect(string host, string networkInterface, string address, string? network = null)
     {
         var port = PortOf(host, networkInterface);
@@ -117,7 +119,7 @@ public static class LabNetwork
             Directory.Delete(StateFolder, recursive: true);
     }
 
-    /// <summary>The name becomes part of a path that is deleted recursively.</summary>
+    /// <summary>Rejects an unsafe lab name, because the name becomes part of a path that is deleted recursively.</summary>
     private static void ValidateName()
     {
         if (Name.Any(c => !char.IsAsciiLetterOrDigit(c)))
@@ -155,8 +157,9 @@ public static class LabNetwork
     }
 
     /// <summary>
-    /// Returns the state that a planned move could leave on a host: rules, routes, loopback addresses, interface filters and the ARP
-    /// settings of eth0. Excludes the addresses of eth0, the routes derived from them, and the state that a node keeps while it runs.
+    /// Returns the network state that a planned VIP move could leave behind on a host: rules, routes, loopback addresses, interface filters
+    /// and the ARP settings of eth0. Excludes the addresses of eth0, the routes derived from them, and the state that a node keeps while it
+    /// runs.
     /// </summary>
     public static string DumpHandoverState(string host) => string.Join(
         '\n',
@@ -215,8 +218,8 @@ public static class LabNetwork
     private static string PortOf(string host, string networkInterface) =>
         networkInterface == FirstInterface ? host : $"{host}-{networkInterface}";
 
-    // With br_netfilter loaded, a bridge passes each frame to the packet filter. A real switch does not, and the CPU time would be charged
-    // to the hosts' programs.
+    // Turns off bridge filtering. With br_netfilter loaded, a bridge passes each frame to the packet filter. A real switch does no such
+    // work, and its CPU time would be charged to the hosts' programs.
     private static void DisableBridgeNetfilter() =>
         Shell.Run(
             "ip",

@@ -27,7 +27,9 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <summary>The folder that contains haactors and pbm. A change takes effect at the next start.</summary>
     public string Programs { get; set; } = programs;
 
-    /// <summary>True if the programs are an earlier version that supports fewer keys. Affects the next <see cref="WriteConfig"/>.</summary>
+    /// <summary>
+    /// True if the programs are an earlier version that supports fewer configuration keys. Affects the next <see cref="WriteConfig"/>.
+    /// </summary>
     public bool IsEarlierVersion { get; set; }
 
     /// <summary>The path of the node's output, across all its starts.</summary>
@@ -42,7 +44,7 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <summary>The path of the node's own configuration.</summary>
     public string Config => Path.Combine(LabNetwork.StateFolder, $"{name}.conf");
 
-    /// <summary>Writes the node's own file; everything shared is in the included one.</summary>
+    /// <summary>Writes the node's own configuration file, which includes the file with the settings that all nodes share.</summary>
     /// <param name="own">More lines for this node only.</param>
     public void WriteConfig(string shared, string own = "") => File.WriteAllText(Config, $$"""
         include "{{shared}}"
@@ -61,7 +63,8 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <param name="wrapper">A program and its arguments through which to start the node; empty for none.</param>
     public void Start(params string[] wrapper)
     {
-        // The lab may have been started with SIGHUP ignored, as by nohup, and .NET keeps ignoring such a signal.
+        // Reset SIGHUP to its default action. The lab may have been started with SIGHUP ignored (for example by nohup), and .NET keeps
+        // ignoring a signal that was ignored at startup.
         _process = Shell.Start(
             Log,
             "ip",
@@ -98,7 +101,8 @@ public sealed class LabNode(string name, string address, string programs, string
     }
 
     /// <summary>
-    /// Like <see cref="Stop"/>, but runs the hand-over command of another version of the program, which keeps the connections open.
+    /// Like <see cref="Stop"/>, but stops the node with the hand-over command of another version of the program. That command keeps the
+    /// connections open.
     /// </summary>
     /// <param name="programs">The folder of that version.</param>
     public int HandOver(string programs)
@@ -125,7 +129,7 @@ public sealed class LabNode(string name, string address, string programs, string
 
     /// <summary>
     /// Returns the rows that <c>pbm … show -o json</c> would print; empty while the node does not respond. Uses the status pages, because
-    /// callers poll and each pbm run costs as much CPU as several seconds of a node.
+    /// callers poll and each pbm run costs as much CPU time as a node uses in several seconds.
     /// </summary>
     public IReadOnlyList<IReadOnlyDictionary<string, string>> ShowTable(string palette)
     {

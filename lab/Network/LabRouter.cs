@@ -34,8 +34,8 @@ public sealed class LabRouter : IDisposable
     /// <summary>Sends SIGKILL to the program and its children. No peer is notified, and the address stays configured.</summary>
     public void Kill()
     {
-        // Suspend the parent first. Otherwise it would restart a killed child, or, if killed first, its child would notify the peers while
-        // shutting down.
+        // Suspend the parent before killing anything. A running parent would restart a killed child, and if the parent were killed first,
+        // its child would notify the peers while shutting down.
         LabNative.Signal(_process.Id, LabNative.SigStop);
         foreach (var child in File.ReadAllText($"/proc/{_process.Id}/task/{_process.Id}/children")
             .Split(' ', StringSplitOptions.RemoveEmptyEntries))

@@ -45,8 +45,9 @@ public static class Shell
         text.Wait(TimeSpan.FromSeconds(1)) && text.Result.Trim() is { Length: > 0 } printed ? $"; it printed: {printed}" : "";
 
     /// <summary>
-    /// Starts a program that outlives this one and appends its output to a file. Like a service, the program gets its own session. The
-    /// kernel divides CPU time between sessions, so all of the lab's programs would otherwise get only one share together.
+    /// Starts a program that outlives this one and appends its output to a file. Like a service, the program gets its own process session
+    /// (setsid). The kernel divides CPU time evenly between sessions, so in a common session all of the lab's programs together would get
+    /// only one share.
     /// </summary>
     /// <returns>The process. The wrapping shell and setsid replace themselves with the program.</returns>
     public static Process Start(string log, string program, params string[] arguments)

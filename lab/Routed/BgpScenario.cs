@@ -5,7 +5,9 @@ using static HaActors.Lab.Routed.RoutedSite;
 
 namespace HaActors.Lab.Routed;
 
-/// <summary><c>./ha lab bgp</c>: each node runs BIRD with the manual's configuration, and the router follows the owner.</summary>
+/// <summary>
+/// <c>./ha lab bgp</c>: each node runs BIRD with the manual's configuration, and the router's route to the VIP must follow the VIP's owner.
+/// </summary>
 /// <param name="isShort">True for the test variant: one host loss, slow adverts and BFD for a busy machine, and no time limits.</param>
 internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bool isShort)
 {

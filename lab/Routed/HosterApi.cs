@@ -12,7 +12,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace HaActors.Lab.Routed;
 
-/// <summary>How the stand-in API refuses calls.</summary>
+/// <summary>The ways in which the mock provider API can refuse calls.</summary>
 internal enum ApiFault
 {
     None,

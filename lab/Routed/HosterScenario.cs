@@ -129,8 +129,8 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         AwaitUnserved(from, "HTTP 503");
         reporter.Check(from.Pbm("vip", "explain", "-vip", "web").Output.Contains("has not confirmed"), "vip explain names the cause");
         Reload("ha.vips.web.garp-repeat = 4");
-        // Wait for as long as a previous owner without connections would normally keep the address. With a provider, it must keep the
-        // address longer.
+        // Wait for the time after which a previous owner without connections would normally release the address. With a provider, the
+        // previous owner must still have the address afterwards, because the route has not moved.
         Thread.Sleep(TimeSpan.FromSeconds(2));
         reporter.Await(MaxWait, "the previous owner still serves", () => site.NextHop == from && LabSite.Fetch(Vip) is not null);
         api.Fault = ApiFault.None;

@@ -33,7 +33,7 @@ internal sealed class RoutedCommand(string name, string description, int nodes, 
         }
     }
 
-    /// <returns>The ends of the nodes' logs and the failed checks; empty if all checks passed.</returns>
+    /// <returns>The last lines of the nodes' logs and the failed checks; empty if all checks passed.</returns>
     public string RunScenario(ScenarioReporter reporter, RoutedSite site, bool isShort)
     {
         try

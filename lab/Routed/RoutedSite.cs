@@ -5,8 +5,8 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Routed;
 
 /// <summary>
-/// Nodes with /32 addresses that reach the client and each other only through a router, as at a hoster. A VXLAN between them is their
-/// handover interface. The router also runs the backend server.
+/// Nodes with /32 addresses that reach the client and each other only through a router, as at a hosting provider. During a VIP move, the
+/// nodes forward traffic to each other over a VXLAN. The router also runs the backend server.
 /// </summary>
 internal sealed class RoutedSite : IDisposable
 {
@@ -41,10 +41,10 @@ internal sealed class RoutedSite : IDisposable
 
     public IReadOnlyList<LabNode> Nodes { get; }
 
-    /// <summary>Null unless exactly one node has the VIP on its interface.</summary>
+    /// <summary>The node that has the VIP on its interface; null unless there is exactly one.</summary>
     public LabNode? Owner => Nodes.Where(HoldsVip).ToArray() is [var only] ? only : null;
 
-    /// <summary>The node to which the router's kernel sends the VIP.</summary>
+    /// <summary>The node to which the router currently forwards packets for the VIP.</summary>
     public LabNode? NextHop
     {
         get

@@ -7,22 +7,26 @@ namespace HaActors.Lab.Scenarios;
 
 /// <summary>Injects network faults between running nodes and records every period in which two of them replied for one address.</summary>
 /// <param name="interval">Returns the advert interval of an address.</param>
-/// <param name="stalls">Queried at the start of each step and when a bound appears to be exceeded; null if nodes cannot stall.</param>
+/// <param name="stalls">
+/// Queried at the start of each step and when a conflict appears to have lasted too long; null if nodes cannot stall.
+/// </param>
 public sealed class ChaosRun(FaultInjectingSwitch network, Func<string, TimeSpan> interval, NodeStallMonitor? stalls = null)
 {
     private readonly List<(string Step, ArpConflict Seen)> _conflicts = [];
 
-    /// <summary>One message, including the bound, for each conflict that lasted longer than the protocol allows.</summary>
+    /// <summary>
+    /// One message for each ARP conflict that lasted longer than the protocol allows. The message includes the allowed duration.
+    /// </summary>
     public IReadOnlyList<string> Violations =>
     [
         .. _conflicts.Where(one => one.Seen.Duration > MaxAllowedDuration(one.Seen))
             .Select(one => $"{one.Step}: {one.Seen}; the bound is {MaxAllowedDuration(one.Seen).TotalMilliseconds:0} ms"),
     ];
 
-    /// <summary>The longest node stall that was added to a bound; zero if there was none.</summary>
+    /// <summary>The longest node stall by which the allowed duration of a conflict was extended; zero if there was none.</summary>
     public TimeSpan LongestStall { get; private set; }
 
-    /// <summary>Describes the number of conflicts, the longest one, and the one closest to its bound.</summary>
+    /// <summary>Describes the number of conflicts, the longest one, and the one closest to its allowed duration.</summary>
     /// <param name="step">Filters by step.</param>
     /// <param name="address">Filters by address.</param>
     public string Summarize(string? step = null, string? address = null)
@@ -85,6 +89,7 @@ public sealed class ChaosRun(FaultInjectingSwitch network, Func<string, TimeSpan
         return rounds;
     }
 
-    // A frame that was delayed when the faults ended may still be in flight.
+    // Returns the allowed duration of a conflict. It always includes the jitter, because a frame that was delayed in an earlier step may
+    // still be in flight.
     private TimeSpan MaxAllowedDuration(ArpConflict seen) => seen.MaxAllowedDuration(interval(seen.Address), ChaosStep.Jitter);
 }

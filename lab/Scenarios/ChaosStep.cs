@@ -23,7 +23,8 @@ public sealed record ChaosStep(string Name, Func<string, string, LinkFault> Faul
     ];
 
     /// <summary>
-    /// Steps that affect one host: it receives nothing, its frames reach no host, it misses the frames of one host, or it is isolated.
+    /// Returns four steps that affect one host: it receives no frames, its frames reach no other host, it receives no frames from one
+    /// particular host, or it is completely isolated.
     /// </summary>
     /// <param name="other">The host from which it is cut off in one direction.</param>
     public static IReadOnlyList<ChaosStep> ForHost(string host, string other) =>

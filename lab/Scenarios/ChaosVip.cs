@@ -8,7 +8,10 @@ public sealed record ChaosVip(string Description, string Settings, TimeSpan Inte
 {
     private static readonly TimeSpan DefaultInterval = TimeSpan.FromMilliseconds(50);     // the default advert interval for VRRP version 3
 
-    /// <summary>In the order of the lab's addresses. The first two use the lab's defaults, and keepalived joins the first.</summary>
+    /// <summary>
+    /// The VIPs, in the same order as the lab's addresses. The first two use the lab's default settings, and keepalived also runs for the
+    /// first.
+    /// </summary>
     public static IReadOnlyList<ChaosVip> All { get; } =
     [
         new("adverts every 50 ms", "", DefaultInterval),
@@ -18,7 +21,7 @@ public sealed record ChaosVip(string Description, string Settings, TimeSpan Inte
         new("virtual MAC", "virtual-mac = on", DefaultInterval),
     ];
 
-    /// <summary>Lines for every node's file.</summary>
+    /// <summary>The VIPs' configuration lines, which are added to every node's file.</summary>
     public static string Lines =>
         string.Join('\n', All.Select((vip, i) => vip.Settings.Length == 0 ? "" : $"ha.vips.v{i + 1} {{ {vip.Settings} }}"));
 

@@ -5,8 +5,9 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Forms clusters from scratch: all nodes together, ten times; ten random subsets in random order with random pauses, often without the
-/// first seed; and two groups that start partitioned. HA_LAB_SEED reproduces the random trials.
+/// Forms clusters from scratch in three ways: by starting all nodes together (ten trials); by starting a random subset in random order with
+/// random pauses, often without the first seed node (ten trials); and by starting two partitioned groups. HA_LAB_SEED reproduces the random
+/// trials.
 /// </summary>
 internal static class ColdStart
 {

@@ -3,7 +3,9 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Scenarios;
 
-/// <summary><c>pbm config apply</c> on three nodes: good changes, bad ones, and a coordinator that dies.</summary>
+/// <summary>
+/// Tests <c>pbm config apply</c> on three nodes with valid changes, invalid changes, and a crash of the node that coordinates the rollout.
+/// </summary>
 internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
 {
     public const int Nodes = 3;
@@ -23,7 +25,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
 
     public static void Run(ScenarioReporter reporter, LabSite site) => new ConfigApply(reporter, site).Run(Steps);
 
-    /// <summary>Kills the coordinator at one step only.</summary>
+    /// <summary>Runs the short variant, which kills the coordinating node at only one step of the rollout.</summary>
     public static void RunShort(ScenarioReporter reporter, LabSite site) => new ConfigApply(reporter, site).Run(["h2: activated"]);
 
     private void Run(string[] killSteps)
@@ -99,7 +101,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
             survivors.Select(node => (ReadWeight(node), Config(node, "history").Text)).Distinct().Count() == 1);
 
         ExpectCommandResult(0, "Applied cluster revision", survivors[0], "apply", "-file", file, "-watch", "no");
-        // The returning node must get the certificate from its peers.
+        // Delete the certificate file, so that the restarted node has to get the certificate from its peers.
         File.Delete(Path.Combine(LabNetwork.StateFolder, "lab.pem"));
         Coordinator.Start();
         string? first = null;
@@ -135,7 +137,8 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
             Timeout, $"all nodes run the change with weight {weight}", () => nodes.All(node => ReadWeight(node) == $"{weight}"));
 
     /// <summary>
-    /// Writes a changed configuration. Each change sets a different weight, which reveals the configuration that a node is running.
+    /// Writes a changed configuration. Each change sets a different server weight, so the weight shows which configuration a node is
+    /// running.
     /// </summary>
     private string WriteChange(string lines)
     {

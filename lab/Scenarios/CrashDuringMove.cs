@@ -15,7 +15,8 @@ internal static class CrashDuringMove
     private const int Trials = 20;
     private const int Connections = 20;
 
-    // Slightly more than a move takes on an idle machine, from when the first node applies the new plan.
+    // The longest delay before the kill, counted from when the first node applies the new placement plan. It is slightly more than a move
+    // takes on an idle machine.
     private static readonly TimeSpan MaxKillDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 

@@ -23,12 +23,12 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Addresses by name.</summary>
+    /// <summary>The lab hosts that this trial needs, with their addresses.</summary>
     public static IReadOnlyDictionary<string, string> Hosts { get; } =
         new Dictionary<string, string> { [Node] = $"{NodeAddress}/24", [Client] = $"{ClientAddress}/24" };
 
     /// <param name="duration">How long the idle clients stay connected.</param>
-    /// <returns>How long the first client after them waited for its response.</returns>
+    /// <returns>How long the first client that connected after the idle clients waited for its response.</returns>
     /// <exception cref="LabException">The trial failed.</exception>
     public TimeSpan Run(int clients, TimeSpan duration)
     {
@@ -46,7 +46,7 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
             """);
         node.WriteConfig(shared);
         var hardLimit = descriptors.ToString(CultureInfo.InvariantCulture);
-        // The node raises its soft limit to the hard limit.
+        // Start with a lower soft descriptor limit, which the node must raise to the hard limit.
         node.Start("prlimit", $"--nofile={descriptors / 2}:{hardLimit}");
         Await(() => Fetch() is not null, "the node serves its address");
 

@@ -62,7 +62,8 @@ internal static class FiveNodes
             reporter.Step($"{victim.Name} crashes");
             living.Remove(victim);
             victim.Kill();
-            // Check as soon as every address is held: the successors were chosen in advance, without a new plan.
+            // Check as soon as every address is held: each address's successor was chosen before the failure, so the takeover does not wait
+            // for a new placement plan.
             reporter.Require(
                 TimeSpan.FromSeconds(5),
                 "the others hold every address",

@@ -5,16 +5,16 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Replaces a pair of routers that share an address machine by machine, and reverts the same way, following docs/moving.md. Covers
-/// keepalived with both VRRP versions, and ucarp.
+/// Migrates a pair of routers that share an address to HaActors, one machine at a time, and then migrates back, following docs/moving.md.
+/// Covers keepalived with both VRRP versions, and ucarp.
 /// </summary>
 internal static class Migration
 {
     public const int Nodes = 2;
     public const int Addresses = 1;
 
-    // The allowed outage when a legacy router takes over. It advertises, the previous owner yields, and only then does it add the address.
-    // ucarp removes the address with a script.
+    // The allowed outage when keepalived or ucarp takes over. The new owner first advertises, then the previous owner yields, and only then
+    // does the new owner add the address. ucarp removes the address with a script.
     private static readonly TimeSpan MaxHandoverGap = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxScriptDelay = TimeSpan.FromSeconds(1);
 

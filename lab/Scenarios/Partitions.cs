@@ -16,7 +16,8 @@ internal static class Partitions
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
-    // Far shorter than the lifetime of a stale neighbour entry that is not corrected, which is most of a minute.
+    // The time within which the client must be served again. It is far shorter than the lifetime of a stale neighbour entry (most of a
+    // minute), so the check fails unless the nodes correct that entry.
     private static readonly TimeSpan ClientRecoveryTimeout = TimeSpan.FromSeconds(10);
 
     public static void Run(ScenarioReporter reporter, LabSite site)
@@ -112,7 +113,9 @@ internal static class Partitions
             WaitTimeout, "no rule, route, loopback address, filter or setting is left", () => site.DumpHandoverState() == handoverState);
     }
 
-    /// <summary>The VIP network is intact, so no outage may be longer than after a node failure.</summary>
+    /// <summary>
+    /// Runs an action that leaves the VIP network intact, and checks that no outage is longer than the one allowed after a node failure.
+    /// </summary>
     private static void RunAndCheckGap(ScenarioReporter reporter, LabSite site, Action action)
     {
         var pings = LabSite.StartPing(site.Addresses);

@@ -14,7 +14,7 @@ internal static class Pool
 
     private const int Connections = 300;
 
-    // Enough that every node almost certainly gets one.
+    // Enough clients that every node almost certainly serves at least one.
     private const int Clients = 12;
     private const int FirstPort = 20001;
 
@@ -22,8 +22,8 @@ internal static class Pool
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    // Well below the six seconds for which a stopping node waits for its connections with the default shutdown-timeout, because the clients
-    // may be slow.
+    // A stopping node waits six seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
+    // even slow clients close in time.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 
     public static void Run(ScenarioReporter reporter, LabSite site)

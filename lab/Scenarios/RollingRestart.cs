@@ -11,8 +11,8 @@ internal static class RollingRestart
 {
     private const int Rounds = 2;
 
-    // Well below the six seconds for which a stopping node waits for its connections with the default shutdown-timeout, because the clients
-    // may be slow.
+    // A stopping node waits six seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
+    // even slow clients close in time.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
@@ -87,6 +87,6 @@ internal static class RollingRestart
         reporter.Check(status == 0, $"node {string.Join(' ', command)}{(status == 0 ? "" : $": {output.Trim()} {error.Trim()}")}");
     }
 
-    // Each node gives up its share of the addresses and gets as many back.
+    // The fewest VIP moves in a rolling restart: each node gives up its share of the addresses and later gets the same number back.
     private static int MinMoves(LabSite site) => site.Nodes.Sum(_ => site.Addresses.Count / site.Nodes.Count * 2);
 }

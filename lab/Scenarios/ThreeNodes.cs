@@ -18,11 +18,12 @@ internal static class ThreeNodes
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>The time after the last node starts within which every node must have its share.</summary>
+    /// <summary>Every node must have its share of the addresses within this time after the last node starts.</summary>
     private static readonly TimeSpan MaxBalanceTimeAfterStart = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The time within which a restarted node must have its share, while the others still list its previous process as a member.
+    /// The time within which a restarted node must have its share of the addresses, even though the other nodes still list its previous
+    /// process as a member.
     /// </summary>
     private static readonly TimeSpan MaxBalanceTimeAfterRestart = TimeSpan.FromSeconds(6);
 
@@ -68,14 +69,14 @@ internal static class ThreeNodes
         var others = site.Nodes.Where(node => node != lost).ToList();
         reporter.Step($"The cable of {lost.Name} is cut");
         CheckFailover(reporter, site, others, lost, () => LabNetwork.SetCable(lost.Name, plugged: false));
-        // The cut-off node's web servers get requests until their checks fail. Wait for that, so that those errors are not blamed on the
-        // node's return.
+        // The other nodes send requests to the disconnected node's web servers until the health checks fail. Wait until those servers are
+        // down, so that the failed requests are not blamed on the node's return.
         reporter.Await(
             StartTimeout,
             $"the servers of {lost.Name} are out of use",
             () => others.All(node => node.ShowTable("lb").Count(row => row["state"] == "down") == ServersPerNode));
-        // Wait for a plan without the lost node. If it returned just as the cluster removed it, it could take an address under its old plan
-        // and cause an extra move.
+        // Wait for a placement plan that excludes the lost node. If that node returned just as the cluster removed it, it could take an
+        // address under its old plan and cause an extra move.
         reporter.Await(StartTimeout, $"the others plan without {lost.Name}", () => others.All(node => PlanExcludesNode(node, lost)));
 
         reporter.Step($"{lost.Name} is plugged in again");

@@ -18,7 +18,7 @@ internal static class TwoNodes
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        // This scenario tests connections, not timing, so a busy machine must not appear dead.
+        // This scenario tests connections, not timing, so use a long advert interval to keep a node on a busy machine from appearing dead.
         site.Configure("ha.vip-defaults.advert-interval = 300ms");
         ThreeNodes.Start(reporter, site);
         reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));

@@ -5,7 +5,9 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Scenarios;
 
-/// <summary>The operator commands of an <see cref="Upgrade"/>, and the check that every acknowledged one holds on every node.</summary>
+/// <summary>
+/// Runs the operator commands of an <see cref="Upgrade"/>, and checks that every acknowledged command is in effect on every node.
+/// </summary>
 /// <param name="newPrograms">The folder of the new programs.</param>
 internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, string newPrograms)
 {
@@ -15,7 +17,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
     private readonly CommandLedger _ledger = new();
     private LabNode? _staysDrained;
 
-    /// <summary>The frontend that a command closes.</summary>
+    /// <summary>The configuration of a spare frontend, which one of the operator commands closes.</summary>
     public static string Config => $"ha.frontends.{Spare.Frontend} {{ bind = [\"*:{Spare.Port}\"], backend = app }}";
 
     public void SetBeforeUpgrade()
@@ -46,7 +48,10 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
         CheckSettingsPersist();
     }
 
-    /// <summary>If the drain is refused, the SIGTERM that follows hands the addresses over.</summary>
+    /// <summary>
+    /// Drains a node and waits for the drain to finish. A refused drain is tolerated, because the SIGTERM that follows also hands the
+    /// addresses over.
+    /// </summary>
     public void DrainAndWait(LabNode node) => Run(node, new Drain(node.Name), "yes", "-wait", "yes", "-timeout", "50s");
 
     public void Undrain(LabNode node)
@@ -67,7 +72,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
             reporter.Log(reading.ToString());
     }
 
-    /// <summary>The new version must be able to undo what the earlier one has set.</summary>
+    /// <summary>Resets all settings, to check that the new version can undo commands that the earlier version ran.</summary>
     public void ResetAll()
     {
         foreach (var reading in _ledger.Read(site.Nodes).Where(reading => reading.AgreedValue != reading.Setting.Default))

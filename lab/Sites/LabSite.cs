@@ -98,7 +98,7 @@ public sealed class LabSite : IDisposable
     /// <summary>Appends lines to the file that all nodes share. A node's own file overrides it.</summary>
     public static void AppendSharedConfig(string lines) => File.AppendAllText(SharedConfigPath, $"{lines}\n");
 
-    /// <summary>Adds lines to every node's own file; for the next start.</summary>
+    /// <summary>Adds lines to every node's own configuration file. They take effect when the node next starts.</summary>
     public void Configure(string lines)
     {
         foreach (var node in Nodes)
@@ -117,7 +117,7 @@ public sealed class LabSite : IDisposable
             + $"tls.certificates = [\"{file}\"] }}";
     }
 
-    /// <summary>Adds lines to one node's own file; for its next start or reload.</summary>
+    /// <summary>Adds lines to one node's own configuration file. They take effect when the node next starts or reloads.</summary>
     public static void Configure(string lines, LabNode node) => node.WriteConfig(SharedConfigPath, lines);
 
     /// <summary>Returns the IPv6 address paired with an IPv4 address of the lab.</summary>
@@ -134,7 +134,8 @@ public sealed class LabSite : IDisposable
     /// <summary>Returns the addresses on a node's interfaces, excluding the loopback interface.</summary>
     public static IReadOnlySet<string> InterfaceAddresses(LabNode node)
     {
-        // Callers poll 20 times per second. Running ip each time would take a CPU from the nodes.
+        // Read the addresses without running ip: callers poll 20 times per second, and that many processes would take a whole CPU from the
+        // nodes.
         HashSet<string> present = [];
         NamespaceThread.Start(node.Name, () => present = [.. NetworkInterface.GetAllNetworkInterfaces()
             .Where(link => link.NetworkInterfaceType != NetworkInterfaceType.Loopback)
@@ -156,7 +157,9 @@ public sealed class LabSite : IDisposable
         return string.Join('/', nodes.Select(node => holders.Values.Count(name => name == node.Name)));
     }
 
-    /// <summary>True if every address has one holder and the machines' shares differ by one at most.</summary>
+    /// <summary>
+    /// True if every address is on exactly one node, and the numbers of addresses on the given nodes differ by at most one.
+    /// </summary>
     public bool IsBalanced(IReadOnlyCollection<LabNode> nodes)
     {
         var holders = ReadHolders();
@@ -174,10 +177,10 @@ public sealed class LabSite : IDisposable
     /// <summary>Like <see cref="DescribeDistribution"/>, for nodes that are partitioned from the others.</summary>
     public string DescribeDistributionAmong(IEnumerable<LabNode> nodes) => string.Join('/', nodes.Select(node => VipsOn(node).Count));
 
-    /// <summary>True if every address has a holder, or several, on these machines.</summary>
+    /// <summary>True if every address is on at least one of the given nodes.</summary>
     public bool HoldAllVips(IEnumerable<LabNode> nodes) => nodes.SelectMany(VipsOn).Distinct().Count() == Addresses.Count;
 
-    /// <summary>True if each of the machines sees exactly all of them as members.</summary>
+    /// <summary>True if each of the given nodes lists exactly the given nodes as cluster members.</summary>
     public static bool IsOneCluster(IReadOnlyCollection<LabNode> nodes) => nodes.All(node =>
         ReadLiveMembers(node) is var rows && rows.Count == nodes.Count && rows.All(row => row["status"] == "up"));
 
@@ -194,16 +197,17 @@ public sealed class LabSite : IDisposable
             holders.TryGetValue(address, out var holder) && sentTo.GetValueOrDefault(address) == hardware[holder]);
     }
 
-    /// <summary>Returns the state that planned moves could leave on any node.</summary>
+    /// <summary>Returns the network state that planned VIP moves could leave behind, for all nodes.</summary>
     public string DumpHandoverState() => string.Join('\n', Nodes.Select(node => LabNetwork.DumpHandoverState(node.Name)));
 
-    /// <summary>Cuts the cluster's port between two sets of nodes, and nothing else.</summary>
+    /// <summary>Blocks the cluster port between two sets of nodes. All other traffic still passes.</summary>
     public static void BlockClusterPort(IReadOnlyCollection<LabNode> some, IReadOnlyCollection<LabNode> others)
     {
         var list = string.Join(", ", others.Select(node => node.ClusterAddress));
         foreach (var node in some)
         {
-            // Block both directions: a node that learned that the others had downed it would leave the cluster instead of continuing alone.
+            // Block both directions. If a node received the message that the others had marked it as down, it would leave the cluster
+            // instead of continuing alone.
             RunNft(node, "add table ip lab\n" + DropChain("entrance", "input", "saddr") + DropChain("exit", "output", "daddr"));
         }
 
@@ -223,7 +227,7 @@ public sealed class LabSite : IDisposable
     /// <param name="host">The client, or another lab host.</param>
     public static string? Fetch(string address, string host = Client) => ConnectProbe.Fetch(host, address, ServicePort);
 
-    /// <summary>Connections to the service that a machine has at this moment.</summary>
+    /// <summary>Returns the number of connections to the service port that are currently open on a node.</summary>
     public static int CountConnections(LabNode node) => Shell.Run(
         "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "ss", "-Htn", "state", "established", "(", "sport", "=",
         $":{ServicePort}", "or", "sport", "=", $":{SecurePort}", ")")

@@ -8,7 +8,7 @@ internal static class NoDisruptionCheck
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     /// <param name="lifetime">The time after which a long-lived connection is closed and reopened; null to keep it until the end.</param>
-    /// <param name="moves">The minimum number of moves that the operation needs. No more are allowed.</param>
+    /// <param name="moves">The number of VIP moves that the operation needs. The check fails if there are more.</param>
     public static void Run(ScenarioReporter reporter, LabSite site, TimeSpan? lifetime, int moves, Action action)
     {
         var load = LabSite.StartLoad(site.Addresses, LongConnections, lifetime);

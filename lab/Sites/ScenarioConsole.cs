@@ -13,7 +13,7 @@ public sealed class ScenarioConsole
 
     public ScenarioConsole()
     {
-        // Disable wrapping: the terminal wraps long lines itself, and files should keep them whole.
+        // Disable the console library's line wrapping: a terminal wraps long lines itself, and in a file they should stay whole.
         _console.Profile.Width = short.MaxValue;
         _console.Profile.Capabilities.Ansi &= !Console.IsOutputRedirected;
     }

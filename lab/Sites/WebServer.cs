@@ -11,7 +11,7 @@ internal static class WebServer
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
-        // Tests hold connections open in the middle of a request.
+        // Extend the header timeout, because tests hold connections open in the middle of a request.
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Limits.RequestHeadersTimeout = TimeSpan.FromMinutes(10));
         builder.WebHost.UseUrls(endpoints.Select(endpoint => $"http://{endpoint}").ToArray());
         var app = builder.Build();

@@ -30,8 +30,8 @@ internal sealed record AppliedConfig() : Setting("applied configuration", "none"
         : null;
 
     /// <summary>
-    /// Lines for each node's own file. They mark the keys that a reload replaces as node-local, so that reloads still take effect after an
-    /// apply.
+    /// Returns the lines for each node's own configuration file. They mark the keys that a reload changes as node-local, so that reloads of
+    /// the shared file still take effect after <c>config apply</c>.
     /// </summary>
     public static string BuildNodeLocalConfig(int revision) => $$"""
         ha.admin.apply { enabled = on, watch = 1s }

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Explore.Commands;
 
-/// <summary>The values that each setting may have after the commands so far. Thread-safe.</summary>
+/// <summary>Tracks which values each setting may have, given the operator commands that have run so far. Thread-safe.</summary>
 internal sealed class CommandLedger
 {
     private readonly Dictionary<Setting, Expectation> _expected = [];
@@ -23,7 +23,7 @@ internal sealed class CommandLedger
         }
     }
 
-    /// <summary>Reads from every node each setting for which a command was recorded.</summary>
+    /// <summary>Reads the current value, on every node, of each setting that a recorded command has changed.</summary>
     public List<SettingReading> Read(IReadOnlyList<LabNode> nodes) => Read([.. nodes.Select(node => node.Name)], (setting, name) =>
         setting.Read(nodes.First(node => node.Name == name)));
 
@@ -40,8 +40,8 @@ internal sealed class CommandLedger
     }
 
     /// <summary>
-    /// Takes the value that all nodes agree on as the expected value of each setting. This settles whether unacknowledged commands took
-    /// effect, and a lost command is reported only once.
+    /// Takes the value that all nodes agree on as the expected value of each setting. This resolves whether unacknowledged commands took
+    /// effect, and ensures that a lost command is reported only once.
     /// </summary>
     public void AdoptReadings(IEnumerable<SettingReading> readings)
     {

@@ -25,10 +25,10 @@ internal abstract record Setting(string Name, string Default)
     protected static string? ReadCell(LabNode node, string table, string column, params (string Column, string Value)[] key) =>
         node.ShowTable(table).FirstOrDefault(row => key.All(part => row[part.Column] == part.Value))?[column];
 
-    /// <summary>
-    /// Whether the node serves a client on a port. Distinguishes a rejected client from a node that serves no client at all.
-    /// </summary>
-    /// <returns>Null if the node does not serve the ordinary client on the ordinary port either.</returns>
+    /// <summary>Tests whether the node serves the given client on the given port.</summary>
+    /// <returns>
+    /// False if the node rejects this client or port; null if it does not even serve the default client on the default port.
+    /// </returns>
     protected static bool? ServesClient(LabNode node, string client, int port) =>
         ConnectProbe.Fetch(client, node.Address, port, FetchTimeout) is not null ? true
         : ConnectProbe.Fetch(LabSite.Client, node.Address, SiteLayout.ServicePort, FetchTimeout) is not null ? false
@@ -85,7 +85,7 @@ internal sealed record FrontendState(string Frontend, int Port) : Setting($"stat
         ServesClient(node, LabSite.Client, Port) is { } served ? (served ? "ready" : "drain") : null;
 }
 
-/// <summary>A ban of the watcher host, observed by its effect.</summary>
+/// <summary>A ban of the address of the lab's spare host (the watcher), observed by whether a node still serves that host.</summary>
 internal sealed record Ban() : Setting($"ban of {LabSite.WatcherAddress}", "no")
 {
     public override IReadOnlyList<string> PossibleValues(IReadOnlyList<string> nodes) => ["no", "yes"];

@@ -1,7 +1,7 @@
 namespace HaActors.Lab.Explore.Faults;
 
 /// <summary>
-/// A failure or operator action that a schedule injects. A new kind also needs a line in <see cref="ScheduleGenerator"/>.
+/// A failure or operator action that a schedule injects. A new kind of fault must also be added to <see cref="ScheduleGenerator"/>.
 /// </summary>
 internal abstract record Fault
 {
@@ -9,8 +9,8 @@ internal abstract record Fault
     public abstract string Description { get; }
 
     /// <summary>
-    /// The nodes whose process, or whose network path for client traffic and adverts, is impaired. The invariants tolerate failures of
-    /// these nodes.
+    /// The nodes that this fault impairs, either in their process or in their network path for client traffic and adverts. The invariants
+    /// tolerate failures of these nodes.
     /// </summary>
     public virtual IReadOnlyList<string> Disturbs => [];
 

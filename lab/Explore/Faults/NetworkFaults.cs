@@ -7,7 +7,7 @@ namespace HaActors.Lab.Explore.Faults;
 /// <summary>Frames that the switch drops. The hosts keep their carrier, and their own packet filters are not touched.</summary>
 internal abstract record SwitchFault : Fault
 {
-    /// <summary>nftables matches for the frames to drop. A port of the switch has the name of its host.</summary>
+    /// <summary>nftables matches for the frames to drop. Each switch port is named after the host that is connected to it.</summary>
     protected abstract IEnumerable<string> Matches { get; }
 
     /// <summary>Each fault has its own nftables table, so that overlapping faults can be removed independently.</summary>
@@ -61,7 +61,8 @@ internal sealed record OneWayPartition(IReadOnlyList<string> Nodes, Direction Dr
 }
 
 /// <summary>
-/// Blocks the cluster port between two sets of nodes. Adverts, heartbeats and client traffic still pass, so no node counts as disturbed.
+/// Blocks the cluster port between two sets of nodes. Adverts, heartbeats and client traffic still pass, so no node counts as impaired by
+/// this fault.
 /// </summary>
 internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyList<string> Others) : SwitchFault
 {
@@ -73,7 +74,10 @@ internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyL
         MatchTrafficBetween(Some, Others).SelectMany(path => new[] { $"{path} tcp sport 4053", $"{path} tcp dport 4053" });
 }
 
-/// <summary>Random loss between a node and its peers. Clients lose no frames, because no node could report or prevent that.</summary>
+/// <summary>
+/// Drops random frames between a node and its peers. Frames to and from clients are not dropped, because no node could report or prevent
+/// such a loss.
+/// </summary>
 internal sealed record PacketLoss(string Node, IReadOnlyList<string> Peers, int Percent) : SwitchFault
 {
     public override string Description => $"lose {Percent} % of the frames between {Node} and its peers";

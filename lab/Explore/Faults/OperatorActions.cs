@@ -3,7 +3,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Explore.Faults;
 
-/// <summary>A new revision of the shared file, and SIGHUP for every node that is running.</summary>
+/// <summary>Writes a new revision of the shared configuration file and sends SIGHUP to every running node.</summary>
 internal sealed record Reload(int Revision) : Fault
 {
     public override string Description => $"reload revision {Revision}";
@@ -15,7 +15,7 @@ internal sealed record Reload(int Revision) : Fault
     }
 }
 
-/// <summary>A <c>pbm</c> command on one node. Exit status 0 is the acknowledgement.</summary>
+/// <summary>Runs a <c>pbm</c> command on one node. The command counts as acknowledged if its exit status is 0.</summary>
 internal sealed record OperatorCommand(string Via, Setting Setting, string Value) : Fault
 {
     public override string Description => $"on {Via}: pbm {Setting.FormatCommand(Value)}";

@@ -31,7 +31,7 @@ internal sealed record Restart(string Node) : ProcessFault([Node])
 /// <summary>Sends SIGKILL to every node at the same time. Healing starts them again.</summary>
 internal sealed record PowerCut(IReadOnlyList<string> Nodes) : ProcessFault(Nodes)
 {
-    /// <summary>Nodes that start together wait briefly for their first plan before they take any address.</summary>
+    /// <summary>Nodes that start together wait briefly for their first VIP placement plan before they take any address.</summary>
     private static readonly TimeSpan MaxWaitForPlan = TimeSpan.FromSeconds(5);
 
     public override string Description => "kill all nodes";

@@ -2,7 +2,9 @@ using HaActors.Lab.Routed;
 
 namespace HaActors.Lab.Explore.Faults;
 
-/// <summary>The provider's API refuses calls. All nodes count as disturbed, because none can move a route meanwhile.</summary>
+/// <summary>
+/// Makes the hosting provider's API refuse calls. All nodes count as impaired, because none of them can move a route during the fault.
+/// </summary>
 internal sealed record ProviderFault(ApiFault Kind, IReadOnlyList<string> Nodes) : Fault
 {
     public override string Description => $"fail the provider's API ({Kind})";

@@ -2,7 +2,10 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>While no node is disturbed, no request fails. Commands, reloads and a blocked cluster port are invisible to clients.</summary>
+/// <summary>
+/// Invariant: no request fails while no node is impaired by a fault. Operator commands, reloads and a blocked cluster port must not affect
+/// clients.
+/// </summary>
 internal sealed class ClientsServed() : Invariant("clients are served")
 {
     public override IEnumerable<Violation> Check(RoundRecord round) =>

@@ -1,6 +1,8 @@
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>After the recovery every node has the value of each setting's last acknowledged command, and all nodes agree.</summary>
+/// <summary>
+/// Invariant: after the cluster has recovered, all nodes agree on each setting and have the value that its last acknowledged command set.
+/// </summary>
 internal sealed class CommandsPersist() : Invariant("no acknowledged command is lost")
 {
     public override IEnumerable<Violation> Check(RoundRecord round) =>

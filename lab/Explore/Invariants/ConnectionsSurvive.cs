@@ -3,15 +3,18 @@ using HaActors.Lab.Explore.Probes;
 namespace HaActors.Lab.Explore.Invariants;
 
 /// <summary>
-/// Invariant: a connection may be lost in only two cases. A fault hit the node that serves it, or the address's owner, which forwards its
-/// packets. Or the connection was opened on a successor while the owner was briefly absent.
+/// Invariant: a connection may be lost in only two cases. (1) A fault hit the node that proxies the connection, or the VIP's owner, which
+/// forwards its packets. (2) The connection was opened on a node that held the VIP only while the owner was briefly absent.
 /// </summary>
 internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
 {
-    /// <summary>Owners are only sampled, so a node counts as the owner if a sample within this time of the fault shows it.</summary>
+    /// <summary>
+    /// VIP ownership is known only from periodic samples, so a node counts as the owner during a fault if a sample within this time of the
+    /// fault shows it as the owner.
+    /// </summary>
     private static readonly TimeSpan SamplingError = OwnerProbe.Interval * 2;
 
-    /// <summary>The client notices a reset with its next request.</summary>
+    /// <summary>The time allowed for the client to notice a connection reset, which it does only when it sends its next request.</summary>
     private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>

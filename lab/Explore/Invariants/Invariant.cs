@@ -43,6 +43,6 @@ internal abstract class Invariant(string name)
     }
 }
 
-/// <summary>One way in which a round broke an invariant.</summary>
+/// <summary>Describes one violation of an invariant in a round.</summary>
 /// <param name="Margin">The total time for which the test machine would have to stall to explain the violation.</param>
 internal sealed record Violation(string Invariant, DateTime From, DateTime To, TimeSpan Margin, string Evidence);

@@ -3,7 +3,8 @@ using HaActors.Lab.Explore.Probes;
 namespace HaActors.Lab.Explore.Invariants;
 
 /// <summary>
-/// Exactly one node replies to ARP for each address whenever no node is disturbed, that is, from one second after healing.
+/// Invariant: exactly one node replies to ARP for each address, except while a fault impairs a node and for one second after that fault is
+/// removed.
 /// </summary>
 internal sealed class OneOwner() : Invariant("one owner")
 {

@@ -2,14 +2,15 @@ using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>After healing, every node's status becomes good and stays good.</summary>
+/// <summary>Invariant: after all faults are removed, every node's status becomes good and stays good.</summary>
 internal sealed class Recovery() : Invariant("status is good after healing")
 {
-    /// <summary>The explorer waits this long after the healing.</summary>
+    /// <summary>How long the explorer waits for the cluster to recover after the faults are removed.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(45);
 
     /// <summary>
-    /// Longer than the cluster's failure detector needs, so that the effects of a short fault do not spill into the next round.
+    /// How long the status must stay good. This exceeds the cluster's failure detection time, so that the delayed effects of a short fault
+    /// do not spill into the next round.
     /// </summary>
     private static readonly TimeSpan StableFor = TimeSpan.FromSeconds(3);
 

@@ -1,6 +1,9 @@
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>Once every request to an address has failed for more than a second, no undisturbed node reports a good status.</summary>
+/// <summary>
+/// Invariant: once all requests to an address have been failing for more than a second, no node reports a good status, except nodes that a
+/// fault impairs.
+/// </summary>
 internal sealed class StatusShowsOutage() : Invariant("status is not good while clients fail")
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);

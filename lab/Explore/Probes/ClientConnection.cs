@@ -5,7 +5,8 @@ using System.Text;
 namespace HaActors.Lab.Explore.Probes;
 
 /// <summary>
-/// A non-blocking connection to the <see cref="BackendServer"/> through a virtual address. It begins with a request pending.
+/// A non-blocking connection to the <see cref="BackendServer"/> through a virtual address. Its first request is sent as soon as it
+/// connects.
 /// </summary>
 internal sealed class ClientConnection : IDisposable
 {

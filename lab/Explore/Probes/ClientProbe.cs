@@ -1,13 +1,17 @@
 namespace HaActors.Lab.Explore.Probes;
 
 /// <summary>
-/// The client. For each address it makes five requests a second on new connections and keeps a few long connections busy.
+/// Simulates the client. For each VIP it makes five requests per second on new connections, and keeps sending requests on a few long-lived
+/// connections.
 /// </summary>
 internal sealed class ClientProbe(IReadOnlyList<string> addresses)
 {
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>TCP doubles its retransmission timeout, so a connection can be silent for twice as long as the longest fault.</summary>
+    /// <summary>
+    /// TCP doubles its retransmission timeout after each attempt, so a working connection can be silent for twice as long as the longest
+    /// fault.
+    /// </summary>
     private static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(40);
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
@@ -32,7 +36,7 @@ internal sealed class ClientProbe(IReadOnlyList<string> addresses)
     /// <summary>True if a request has failed or was slow within the last second.</summary>
     public bool IsFailing => Clock.Now.Ticks - Volatile.Read(ref _lastFailureTicks) < TimeSpan.TicksPerSecond;
 
-    /// <summary>Every long connection is known to have worked at this time or later.</summary>
+    /// <summary>The latest time up to which every long-lived connection is known to have worked.</summary>
     public DateTime VerifiedUntil => new(Volatile.Read(ref _verifiedTicks), DateTimeKind.Utc);
 
     public void Run(CancellationToken stop)

@@ -16,7 +16,7 @@ internal sealed record RequestSample(DateTime Time, string Address, string? Erro
 internal sealed record LostConnection(DateTime Opened, DateTime Lost, string Address, string Node, string Error);
 
 /// <summary>One reading of a node's <c>/status.json</c>.</summary>
-/// <param name="IsGood">The node responded, and every row has the level good or wanted.</param>
+/// <param name="IsGood">The node responded, and every row of its status has the level "good" or "wanted".</param>
 internal sealed record StatusSample(DateTime Requested, DateTime Received, string Node, bool IsGood, string Text);
 
 /// <summary>A period in which a runnable thread got no CPU time.</summary>

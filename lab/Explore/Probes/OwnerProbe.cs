@@ -7,8 +7,8 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Explore.Probes;
 
 /// <summary>
-/// Sends an ARP request for each address ten times a second and records which nodes reply. It runs on the watcher host: on the client,
-/// the replies would refresh the neighbour table and hide a missing announcement.
+/// Sends an ARP request for each address ten times a second and records which nodes reply. It runs on a separate host (the watcher). If it
+/// ran on the client, the replies would refresh the client's neighbour table and hide a missing gratuitous ARP.
 /// </summary>
 internal sealed class OwnerProbe(IReadOnlyList<LabNode> nodes, IReadOnlyList<string> addresses)
 {
@@ -43,7 +43,8 @@ internal sealed class OwnerProbe(IReadOnlyList<LabNode> nodes, IReadOnlyList<str
         var frame = new byte[128];
         while (socket.Poll(TimeSpan.Zero, SelectMode.SelectRead))
         {
-            // RFC 826: the operation ends at byte 21; then the sender's MAC (22) and address (28), and the target's (32, 38).
+            // The offsets are from RFC 826: the operation ends at byte 21, the sender's MAC and IP addresses start at 22 and 28, and the
+            // target's at 32 and 38.
             if (socket.Receive(frame) >= 42 && frame[21] == 2 && new IPAddress(frame[38..42]).Equals(Own)
                 && _nodeByMac.TryGetValue(Convert.ToHexString(frame, 22, 6), out var node))
             {

@@ -18,7 +18,7 @@ internal sealed class Recording<T>
             return [.. _items];
     }
 
-    /// <summary>Returns the observations and starts the next round.</summary>
+    /// <summary>Returns the recorded observations and clears them for the next round.</summary>
     public List<T> Drain()
     {
         lock (_lock)

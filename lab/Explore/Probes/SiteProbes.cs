@@ -34,7 +34,9 @@ internal sealed class SiteProbes : IDisposable
 
     public StallProbe Stalls { get; }
 
-    /// <summary>A probe that has failed records nothing, which must not look like a round without violations.</summary>
+    /// <summary>
+    /// Throws if a probe has failed. A failed probe records nothing, so the round would otherwise appear to have no violations.
+    /// </summary>
     /// <exception cref="LabException">A probe has failed.</exception>
     public void ThrowIfFailed() => _threads.ForEach(thread => thread.ThrowIfFailed());
 

@@ -29,8 +29,8 @@ internal sealed class StallProbe(Func<IEnumerable<int>> nodeProcesses)
             if (now - lastReading < SchedulerInterval)
                 continue;
 
-            // Short waits are normal. A thread is starved if it spent most of the interval in the run queue. The kernel does not
-            // record when within the interval it waited, so the whole interval counts.
+            // Short waits are normal. A thread is starved if it spent most of the interval in the run queue. The kernel does not record
+            // when within the interval it waited, so the whole interval counts as a stall.
             if (PollLongestWait() > (now - lastReading) / 2)
                 Stalls.Add(new MachineStall(lastReading, now, OfProbes: false));
             lastReading = now;

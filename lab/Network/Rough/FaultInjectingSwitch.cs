@@ -17,7 +17,7 @@ public sealed class FaultInjectingSwitch : IDisposable
     private const int Burst = 64;               // frames read from one port before moving to the next
     private const string ProbeAddress = "10.77.0.250";
 
-    // Locally administered; belongs to no interface.
+    // The source MAC address of the ARP probes. It is locally administered and belongs to no interface.
     private static readonly byte[] ProbeMac = [0x02, 0x48, 0x41, 0, 0, 0xfe];
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(10);
 
@@ -50,7 +50,7 @@ public sealed class FaultInjectingSwitch : IDisposable
         _started.Wait(TimeSpan.FromSeconds(10));
     }
 
-    /// <summary>Takes over lab hosts from the bridge. Call it before their programs start.</summary>
+    /// <summary>Moves lab hosts from the kernel bridge to this switch. Call it before starting any program on those hosts.</summary>
     /// <param name="probed">The addresses to probe, each with its VRID or VHID.</param>
     /// <param name="seed">The random seed for loss and delay.</param>
     /// <param name="externalRouter">The host that runs a router other than HaActors; null if there is none.</param>

@@ -2,7 +2,9 @@ using System.Buffers.Binary;
 
 namespace HaActors.Lab.Network.Rough;
 
-/// <summary>The fields of an IPv4 VRRP (RFC 9568 section 5.2, RFC 3768) or CARP advert that decide between two Masters.</summary>
+/// <summary>
+/// The fields of an IPv4 VRRP (RFC 9568 section 5.2, RFC 3768) or CARP advert that decide which of two Masters keeps the address.
+/// </summary>
 /// <param name="Id">The VRID or VHID.</param>
 /// <param name="Rank">The higher rank stays Master; 0 means that the sender releases the address.</param>
 internal readonly record struct ParsedAdvert(byte Id, long Rank)
@@ -29,7 +31,7 @@ internal readonly record struct ParsedAdvert(byte Id, long Rank)
         var message = packet[header..length];
         if (message.Length == CarpSize && message[3] == CarpAuthLength)
         {
-            // advbase and advskew: the router that advertises more often wins, and the lower address breaks a tie.
+            // CARP ranks routers by advbase and advskew: the router that advertises more often wins, and on a tie the lower address wins.
             var frequencyRank = MaxCarpInterval - (256 * message[5]) - message[2];
             advert = new ParsedAdvert(
                 message[1], message[5] == 255 ? 0 : (frequencyRank << 32) | ~BinaryPrimitives.ReadUInt32BigEndian(packet[12..]));

@@ -19,10 +19,10 @@ public sealed class SteppedClock
                 .FirstOrDefault(File.Exists)
             : null;
 
-    /// <summary>The longest time until the process sees a step.</summary>
+    /// <summary>The longest time until the process notices that its clock was stepped.</summary>
     public static TimeSpan Delay { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Gives a node a stepped clock from its next start.</summary>
+    /// <summary>Makes a node use a clock that the lab can step, beginning with the node's next start.</summary>
     /// <exception cref="LabException">libfaketime is not installed.</exception>
     public static SteppedClock AttachTo(LabNode node)
     {
