@@ -37,7 +37,7 @@ public enum BalanceAlgorithm
 /// <param name="Binds">Local endpoints; <c>*:80</c> is <see cref="IPAddress.Any"/>. Bound on every node, with IP_FREEBIND.</param>
 /// <param name="Backend">The default backend. If empty, only HTTP rules select one, and other requests get 503.</param>
 /// <param name="MaxConnections">
-/// Open connections per node, 1-1000000; above it new ones wait in the accept queue (HAProxy <c>maxconn</c>).
+/// Open connections per node, 1-1000000; above this limit, new connections wait in the accept queue (HAProxy <c>maxconn</c>).
 /// </param>
 /// <param name="Timeouts">Inactivity timeouts.</param>
 public sealed record FrontendSettings(
@@ -69,8 +69,8 @@ public sealed record FrontendSettings(
     public ImmutableArray<ServerNameRule> ServerNames { get; init; } = [];
 
     /// <summary>
-    /// Evaluated in order, once per connection. They decide whether a client may connect and, in mode tcp, to which backend (HAProxy
-    /// <c>tcp-request connection</c>, <c>use_backend</c>).
+    /// Evaluated in order, once per connection. These rules decide whether a client may connect and, in mode tcp, which backend it is sent
+    /// to (HAProxy <c>tcp-request connection</c>, <c>use_backend</c>).
     /// </summary>
     public ImmutableArray<HttpRule> ConnectionRules { get; init; } = [];
 
@@ -96,7 +96,7 @@ public sealed record FrontendSettings(
     /// <summary>Enables TCP keep-alive on client connections (HAProxy <c>option clitcpka</c>).</summary>
     public bool TcpKeepAlive { get; init; }
 
-    /// <summary>True if the frontend's sessions are written to the session log, if there is one.</summary>
+    /// <summary>True if the frontend's sessions are written to the session log. Has no effect unless a session log is configured.</summary>
     public bool Log { get; init; } = true;
 
     /// <summary>
@@ -107,10 +107,14 @@ public sealed record FrontendSettings(
     /// <summary>A disabled frontend is validated like the others, but never opened.</summary>
     public bool Disabled { get; init; }
 
-    /// <summary>Whether this frontend can route to a backend. Scans all rules; use <see cref="ServedBackends"/> for many.</summary>
+    /// <summary>
+    /// Whether this frontend can route to a backend. Scans all rules; use <see cref="ServedBackends"/> to test many backends.
+    /// </summary>
     public bool Serves(string backend) => ServedBackends().Contains(backend);
 
-    /// <summary>The backends that this frontend can route to: by default, by a rule, or by TLS server name in mode tcp.</summary>
+    /// <summary>
+    /// The backends that this frontend can route to: its default backend, and those selected by a rule or, in mode tcp, by TLS server name.
+    /// </summary>
     public IEnumerable<string> ServedBackends()
     {
         yield return Backend;
@@ -174,7 +178,7 @@ public sealed record BackendSettings(
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;
 
-    /// <summary>The source of further servers, or null.</summary>
+    /// <summary>The source from which servers are discovered in addition to the configured ones; null if there is none.</summary>
     public DiscoverySettings? Discovery { get; init; }
 
     /// <summary>True until the first lookup of <see cref="Discovery"/> has ended. <see cref="Servers"/> is incomplete until then.</summary>
@@ -183,13 +187,17 @@ public sealed record BackendSettings(
     /// <summary>The settings of servers that are discovered or added at run time, except for name and address.</summary>
     public ServerSettings ServerDefaults { get; init; } = new("", "", 0, 100, false);
 
-    /// <summary>False for a backend without servers or discovery, whose rules generate all responses.</summary>
+    /// <summary>
+    /// False if the backend has neither servers nor discovery. The rules of such a backend generate all of its responses.
+    /// </summary>
     public bool NeedsServers => !Servers.IsEmpty || Discovery is not null;
 
     /// <summary>The check that probes a server; null for none.</summary>
     public CheckSettings? CheckOf(ServerSettings server) => server.Health.Track.IsEmpty ? server.Health.Check ?? Check : null;
 
-    /// <summary>Whether a check determines the server's state, either its own or that of a tracked server.</summary>
+    /// <summary>
+    /// Whether the server's state comes from a health check: either its own check or the check of a server that it tracks.
+    /// </summary>
     public bool IsChecked(ServerSettings server) => CheckOf(server) is not null || !server.Health.Track.IsEmpty;
 }
 
@@ -221,7 +229,7 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>The name passed to the resolver.</summary>
     public string Lookup => IsUnixSocket ? "127.0.0.1" : AddressPosition == 0 ? Host : $"{Host}/{AddressPosition}/{TemplateSize}";
 
-    /// <summary>Identifies the server across reloads. It keeps its health state as long as these values stay the same.</summary>
+    /// <summary>Identifies the server across reloads. The server keeps its health state as long as these values stay the same.</summary>
     public (string Name, string Host, int Port) Identity() => (Name, Host, Port);
 
     /// <summary>Concurrent sessions per node, 1-1000000; further sessions are queued (HAProxy <c>maxconn</c>). 0 means no limit.</summary>

@@ -42,7 +42,7 @@ public sealed class UserList
             return name;
         var user = Find(credentials);
         var password = credentials[(credentials.IndexOf((byte)':') + 1)..];
-        // An unknown user costs a hash too, so that the response time does not reveal which names exist.
+        // Compute a hash even for an unknown user, so that the response time does not reveal which names exist.
         if ((user?.Hash ?? _decoyHash) is not { } hash || !matches(password, hash) || user is null)
             return null;
         var digest = new byte[SHA256.HashSizeInBytes];

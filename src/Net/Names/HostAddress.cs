@@ -14,8 +14,8 @@ public sealed record HostAddress(IPAddress? Address, string Failure)
     public bool IsPending => this == Pending;
 
     /// <summary>
-    /// Returns the state after a lookup. Keeps the current address while it is among the results, because name servers rotate their order.
-    /// Otherwise picks the first IPv4 address, and an IPv6 address only if there is none.
+    /// Returns the state after a lookup. Keeps the current address while it is among the results, because name servers rotate the order of
+    /// their records. If the current address is gone, picks the first IPv4 address, or an IPv6 address if no IPv4 address was found.
     /// </summary>
     /// <param name="found">At least one address.</param>
     internal HostAddress AfterLookup(IPAddress[] found) => new(

@@ -6,15 +6,15 @@ namespace HaActors.Net.Names;
 
 /// <summary>
 /// Resolves one host name and keeps its last address, which stays in use while no name server responds. Lookups run one at a time on a
-/// dedicated thread. The system resolver blocks for ten seconds or more when a name server does not respond, and the health checks and the
-/// cluster depend on the thread pool.
+/// dedicated thread. They avoid the thread pool, which health checks and the cluster depend on, because the system resolver blocks for ten
+/// seconds or more when a name server does not respond.
 /// </summary>
 internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, TimeProvider time)
 {
     /// <summary>The time between lookups while there is no address, for example at startup before the network is up.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    // Most server names are in /etc/hosts and never change. The others are resolved again at this interval.
+    // The interval at which a resolved name is looked up again. Most server names are in /etc/hosts and never change.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();

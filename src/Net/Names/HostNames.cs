@@ -16,7 +16,7 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ConcurrentDictionary<string, HostName> _names = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Which address of its name each template server has.</summary>
+    /// <summary>Records which of its host name's addresses is assigned to each server of a server template.</summary>
     public TemplateRegistry Templates { get; } = new(time ?? TimeProvider.System);
 
     public HostAddress Find(string host)

@@ -4,7 +4,8 @@ using System.Net;
 namespace HaActors.Net.Names;
 
 /// <summary>
-/// Maps the servers of a server template to the addresses of its host name. Nodes exchange and store it; its properties are JSON keys.
+/// Maps the servers of a server template to the addresses of its host name. Nodes exchange and store this record, and its properties are
+/// JSON keys.
 /// </summary>
 /// <param name="Host">The template's host name, in lower case.</param>
 /// <param name="Addresses">
@@ -12,7 +13,7 @@ namespace HaActors.Net.Names;
 /// needs it.
 /// </param>
 /// <param name="CreatedUnixMs">When a node first assigned the name's addresses.</param>
-/// <param name="Version">Counts the changes since then.</param>
+/// <param name="Version">The number of changes since the assignment was created.</param>
 public sealed record TemplateAssignment(string Host, ImmutableArray<string> Addresses, long CreatedUnixMs, long Version, long ChangedUnixMs)
 {
     /// <summary>The maximum number of servers in one template.</summary>
@@ -37,9 +38,9 @@ public sealed record TemplateAssignment(string Host, ImmutableArray<string> Addr
         : string.CompareOrdinal(string.Join(' ', Addresses), string.Join(' ', other.Addresses)) < 0;
 
     /// <summary>
-    /// Assigns the addresses that this node has resolved to servers. An address keeps its server in this assignment, or else the server
-    /// that it had on this node. The remaining addresses go, in order, to servers that were never used and then to servers whose address
-    /// DNS no longer returns.
+    /// Assigns the addresses that this node has resolved to servers. An address that is listed in this assignment keeps its server. An
+    /// unlisted address keeps the server that it previously had on this node. The remaining addresses go, in order, to servers that were
+    /// never used and then to servers whose address DNS no longer returns.
     /// </summary>
     /// <param name="previous">
     /// This node's last result. It differs from the shared assignment if this node's name server returns other addresses.

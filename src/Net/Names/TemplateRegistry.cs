@@ -86,7 +86,7 @@ public sealed class TemplateRegistry(TimeProvider time)
         if (_templates.TryGetValue((host, size), out var known))
             return known;
 
-        // A reload that changes the number of servers leaves the remaining ones at their addresses.
+        // If a reload changes the number of servers in a template, the remaining servers keep their addresses.
         var former = _templates.Values.Select(each => each.Shared).Where(each => each.Host == host).MaxBy(each => each.ChangedUnixMs);
         var addresses = Enumerable.Range(0, size).Select(i => former?.Addresses.ElementAtOrDefault(i) ?? "");
         return _templates[(host, size)] = new Template(new TemplateAssignment(host, [.. addresses], Now, 0, Now));

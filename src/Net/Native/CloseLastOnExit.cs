@@ -14,7 +14,8 @@ namespace HaActors.Net.Native;
 /// </remarks>
 internal sealed unsafe partial class CloseLastOnExit(int fd) : IDisposable
 {
-    // Higher than any descriptor that a node opens before its first client, and below the usual limit of 1024.
+    // The lowest number for the duplicate descriptor. It is higher than any descriptor that a node opens before its first client connects,
+    // and below the usual limit of 1024.
     private const int MinCopyDescriptor = 900;
 
     private int _copy = FileDescriptor.Duplicate(fd, MinCopyDescriptor);

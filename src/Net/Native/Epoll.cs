@@ -74,7 +74,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// <returns>How many events to read; 0 on a timeout or a signal.</returns>
     public int Wait(int timeoutMilliseconds)
     {
-        // Only a call that cannot block may suppress the GC transition.
+        // Suppress the GC transition only for a zero timeout, because a call that can block must not suppress it.
         return CheckEventCount(timeoutMilliseconds == 0
             ? epoll_poll(_fd, _events, _capacity, 0)
             : epoll_wait(_fd, _events, _capacity, timeoutMilliseconds));
@@ -127,7 +127,9 @@ internal sealed unsafe partial class Epoll : IDisposable
         return errno == Errno.Interrupted ? 0 : throw new LinuxException("epoll_wait", errno);
     }
 
-    /// <summary>Older systems lack the call, and a sandbox may reject calls that it does not know.</summary>
+    /// <summary>
+    /// Tests whether epoll_pwait2 is usable. Older systems lack it, and a sandbox may reject system calls that it does not know.
+    /// </summary>
     private static bool DetectPwait2()
     {
         try

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native;
 
-/// <summary>A non-blocking eventfd(2): any thread signals, the thread that watches the descriptor wakes and drains.</summary>
+/// <summary>
+/// A non-blocking eventfd(2). Any thread can signal it, which wakes the thread that polls the descriptor. That thread then drains it.
+/// </summary>
 internal sealed unsafe partial class EventFd : IDisposable
 {
     private const int CloseOnExec = 0x80000;    // EFD_CLOEXEC = O_CLOEXEC

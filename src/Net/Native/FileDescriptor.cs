@@ -20,8 +20,8 @@ internal static unsafe partial class FileDescriptor
 
     /// <summary>
     /// Opens a file so that every write goes to its current end, even after another process truncates it. <see cref="FileMode.Append"/>
-    /// seeks to the end only once. A missing file is created for the owner and read-only for the group, because logs contain client
-    /// addresses. May block on the disk.
+    /// seeks to the end only once. A missing file is created writable only by its owner and readable only by its owner and group, because
+    /// logs contain client addresses. May block on the disk.
     /// </summary>
     /// <exception cref="IOException">The file cannot be opened; the message has its path and the reason.</exception>
     public static SafeFileHandle OpenToAppend(string path)

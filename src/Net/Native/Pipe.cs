@@ -68,7 +68,7 @@ internal sealed unsafe partial class Pipe : IDisposable
     [SuppressGCTransition]
     private static partial int fcntl(int fd, int command, int value);
 
-    // One call may move a megabyte: too long to keep the garbage collector waiting.
+    // This call does not suppress the GC transition, because it may move a megabyte and would keep the garbage collector waiting too long.
     [LibraryImport(FileDescriptor.Libc)]
     private static partial nint splice(int from, long* fromOffset, int to, long* toOffset, nuint size, uint flags);
 }

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace HaActors.Net.Passwords;
 
 /// <summary>
-/// Verifies passwords on one thread for the whole process, so that guessing can occupy at most one processor. The client with the fewest
-/// waiting checks goes first. The thread starts with the first check.
+/// Verifies passwords on one thread for the whole process, so that password guessing can occupy at most one processor. The client with the
+/// fewest waiting checks goes first. The thread starts with the first check.
 /// </summary>
 internal sealed class PasswordVerifier
 {
@@ -30,7 +30,7 @@ internal sealed class PasswordVerifier
     {
         var rank = Interlocked.Increment(ref _waitingByClient[check.Client]);
         var waiting = Interlocked.Increment(ref _waiting);
-        // Half of the queue is reserved for clients that have nothing else in it.
+        // Half of the queue is reserved for clients that have no other check waiting.
         if (rank > MaxWaitingPerClient || waiting > (rank == 1 ? MaxWaiting : MaxWaiting / 2))
         {
             DecrementWaiting(check);

@@ -1,8 +1,9 @@
 namespace HaActors.Net.Providers;
 
 /// <summary>
-/// A token bucket that limits the calls to one provider. It holds half of the hourly limit and refills by the other half each hour, so
-/// no hour exceeds the limit. Routine calls leave half of the bucket for takeovers. Thread-safe.
+/// A token bucket that limits the calls to one provider. Its capacity is half of the hourly limit, and it refills by the same amount each
+/// hour, so the calls in any hour never exceed the limit. Routine calls may use only half of the bucket; the rest is reserved for
+/// takeovers. Thread-safe.
 /// </summary>
 internal sealed class CallBudget(int callsPerHour, TimeProvider time)
 {

@@ -9,7 +9,7 @@ internal interface IAddressProvider
 {
     Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel);
 
-    /// <summary>Requests the route to this node. Only a later query proves that it has changed.</summary>
+    /// <summary>Asks the provider to route the address to this node. Only a later query proves that the route has changed.</summary>
     Task ClaimAsync(IPAddress address, CancellationToken cancel);
 }
 

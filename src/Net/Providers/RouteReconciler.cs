@@ -9,7 +9,7 @@ internal sealed record ProviderAccount(ProviderSettings Settings, IAddressProvid
 /// <summary>Makes the calls that the <see cref="RouteState"/> of one address requests, one at a time. Thread-safe.</summary>
 internal sealed class RouteReconciler : IDisposable
 {
-    // Competing adverts less than this far apart count as one conflict, so that they do not each trigger a query.
+    // Adverts from a competing Master count as one conflict if they are less than this far apart, so that they do not each trigger a query.
     private static readonly TimeSpan ConflictGap = TimeSpan.FromSeconds(1.5);
 
     private readonly Lock _lock = new();
@@ -141,7 +141,7 @@ internal sealed class RouteReconciler : IDisposable
 
     /// <summary>
     /// Makes one call and returns the action that applies its result. A claim is not cancelled when the VIP is lost, because the provider
-    /// would complete it anyway and peers must learn when it has ended.
+    /// would complete it anyway and peers must learn when the claim has ended.
     /// </summary>
     private async Task<Action> CallAsync(ProviderCall call, ProviderAccount account)
     {

@@ -6,13 +6,17 @@ namespace HaActors.Net.Providers;
 /// <param name="IsUrgent">True if clients may be waiting for the call. It may then use the reserve of the <see cref="CallBudget"/>.</param>
 internal readonly record struct ProviderCall(TimeSpan At, bool IsClaim, bool IsUrgent);
 
-/// <summary>Decides when to query and when to claim one address. It has no clock or I/O: times are offsets from any fixed start.</summary>
+/// <summary>
+/// Decides when to query the provider's route for one address, and when to claim the address (request that it be routed to this node). It
+/// has no clock or I/O: times are offsets from any fixed start.
+/// </summary>
 internal sealed class RouteState(ProviderSettings provider)
 {
     // A backup also queries, at a longer interval, so that an expired API token is noticed before a failover needs it.
     private const int BackupIntervalFactor = 10;
 
-    // The back-off stays short, because it delays the recovery from an API outage. The call budget limits a long outage.
+    // Limits the back-off, because a long one would delay the recovery from an API outage. During a long outage, the call budget limits the
+    // call rate instead.
     private const int MaxRetryDoublings = 2;
     private const int MaxClaimDoublings = 6;
 
@@ -33,8 +37,8 @@ internal sealed class RouteState(ProviderSettings provider)
     private TimeSpan _claimExpiresAt;
 
     /// <summary>
-    /// The progress of this node's last claim. It is tracked until the claim can no longer route clients to this node after it has lost the
-    /// VIP.
+    /// The progress of this node's last claim (its request to move the route). A claim is tracked even after this node has lost the VIP,
+    /// until it can no longer route clients here.
     /// </summary>
     private enum ClaimProgress
     {
@@ -81,8 +85,8 @@ internal sealed class RouteState(ProviderSettings provider)
 
     private ProviderTimings Timings => Provider.Timings;
 
-    // After errors, wait as long as calls have been failing. This doubles the delay each time, yet clears the warning soon after a short
-    // outage.
+    // After errors, the delay equals the time for which calls have been failing. This doubles the delay each time, yet clears the warning
+    // soon after a short outage.
     private TimeSpan RoutineDelay => Error.Length > 0
         ? TimeSpan.FromTicks(Math.Min((_lastCallAt - _failingSince + Timings.RetryInterval).Ticks, Timings.Interval.Ticks))
         : Timings.Interval * (_isOwner ? 1 : BackupIntervalFactor);
@@ -173,7 +177,7 @@ internal sealed class RouteState(ProviderSettings provider)
         if (!call.IsClaim)
             return;
 
-        // A claim that timed out may still have effect.
+        // A claim that timed out may still take effect.
         OnClaimEnded(now);
         (_nextClaimAt, _recentClaims) = (default, Math.Max(0, _recentClaims - 1));
     }

@@ -19,7 +19,7 @@ internal static class BackupState
         if (!Preempts(p, s) || CompareRank(p, s, e) >= 0)
             return FollowMaster(p, updated, ref effects);
 
-        // Among several lower-priority senders only the highest is the Master. Any other has just yielded to it.
+        // If several lower-priority nodes send adverts, treat only the highest of them as the Master. The others have just yielded to it.
         var fromMaster = s.Master.IsNone
             || s.Master == e.Source
             || p.Election.Compare(e.Priority, e.Interval, s.MasterPriority, p.Interval) > 0;
@@ -33,7 +33,8 @@ internal static class BackupState
     }
 
     /// <summary>
-    /// Another host has the address, but no advert has arrived from it yet. Its adverts are infrequent or use another protocol.
+    /// Handles another host that has the address but has not sent an advert yet. That host advertises infrequently or uses another
+    /// protocol.
     /// </summary>
     public static RedundancyState OnUnknownOwner(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
@@ -44,9 +45,9 @@ internal static class BackupState
     }
 
     /// <summary>
-    /// Shortens Master_Down_Timer when the plan raises this node's priority and no Master is known. With many VIPs the advert interval is
-    /// long, but the ARP probe for the address got no reply, so there is no owner to wait for. Skew_Time is still based on the long
-    /// interval, because a new plan does not reach all nodes at the same time.
+    /// Shortens Master_Down_Timer when the cluster's placement plan raises this node's priority and no Master is known. With many VIPs the
+    /// advert interval, and thus the timer, is long. Waiting that long is pointless, because the ARP probe for the address got no reply and
+    /// so there is no owner. Skew_Time is still based on the long interval, because a new plan does not reach all nodes at the same time.
     /// </summary>
     public static RedundancyState OnPromotedWithoutMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
@@ -72,7 +73,7 @@ internal static class BackupState
 
     /// <summary>
     /// Takes over from a Master whose host is dead, regardless of protocol and interval. Priority decides the successor: each Backup waits
-    /// for an advert from the higher-priority ones.
+    /// just long enough to receive an advert from any higher-priority Backup.
     /// </summary>
     public static RedundancyState OnMasterDead(in RedundancyState s, ref EffectList effects)
     {
@@ -111,8 +112,8 @@ internal static class BackupState
     }
 
     /// <summary>
-    /// Starts the preempt delay against a live lower-priority Master. With no delay, or after it, Skew_Time decides which Backup goes
-    /// first.
+    /// Starts the preempt delay against a live lower-priority Master. If no delay is configured, or once it has elapsed, Skew_Time decides
+    /// which Backup goes first.
     /// </summary>
     public static RedundancyState BeginPreemption(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {

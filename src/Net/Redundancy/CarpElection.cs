@@ -21,9 +21,9 @@ internal sealed class CarpElection : Election
     public static byte AdvSkew(byte priority) => (byte)(MaxSkew - priority);
 
     /// <summary>
-    /// Converts a CARP advert to a state machine event. The event has priority 0 (a release) in three cases. The sender resigns. The sender
-    /// is demoted: OpenBSD compares the demotion counter first, and ours is always 0. Or the sender advertises so slowly that it would time
-    /// out: ucarp and FreeBSD replace such a Master immediately.
+    /// Converts a CARP advert to a state machine event. The event has priority 0 (a release) if the sender resigns, is demoted, or
+    /// advertises so slowly that it would time out. A demoted sender loses because OpenBSD compares the demotion counter first, and ours is
+    /// always 0. A slow sender loses because ucarp and FreeBSD replace such a Master immediately.
     /// </summary>
     /// <param name="interval">The local advbase, in microseconds.</param>
     public static RedundancyEvent ToEvent(in CarpAdvert advert, long interval)
@@ -38,7 +38,7 @@ internal sealed class CarpElection : Election
 
     public override long SkewTime(byte priority, long masterInterval) => SkewMicroseconds(AdvSkew(priority));
 
-    /// <summary>Uses the local advbase, because CARP does not learn the Master's.</summary>
+    /// <summary>Uses the local advbase, because a CARP Backup does not adopt the Master's advbase.</summary>
     public override long MasterDownInterval(byte priority, long interval, long masterInterval) =>
         DeadRatio * interval + SkewMicroseconds(AdvSkew(priority));
 

@@ -28,7 +28,8 @@ public interface IRedundancyEngine : IDisposable
     void SuspectOwner(string vip);
 
     /// <summary>
-    /// Reports that a node's process seems to have exited, which shortens its heartbeat timeout (<see cref="WatchNodes"/>).
+    /// Reports that a node's process seems to have exited, which shortens the timeout for that node's heartbeats
+    /// (<see cref="WatchNodes"/>).
     /// </summary>
     /// <param name="address">One of that node's own addresses on a VIP segment.</param>
     void SuspectNode(IPAddress address);
@@ -40,8 +41,8 @@ public interface IRedundancyEngine : IDisposable
     void ExpectNodes(int others);
 
     /// <summary>
-    /// Sets the current effect of a track on the VIPs that reference it. A fault releases them immediately (priority 0) until it clears. A
-    /// weight is added to this node's priority, within 2-254.
+    /// Sets the current effect of a track on the VIPs that reference it. A fault releases those VIPs immediately (priority 0) until it
+    /// clears. A weight is added to this node's priority, within 2-254.
     /// </summary>
     /// <param name="detail">The observation, reported with the resulting transitions.</param>
     void SetTrack(string track, TrackEffect effect, string detail);
@@ -80,8 +81,8 @@ public enum VipState
 }
 
 /// <summary>
-/// A transition of a VIP's state machine. On subscription, and when only the priority has changed, it carries the current state
-/// (<paramref name="From"/> equals <paramref name="To"/>).
+/// A transition of a VIP's state machine. On subscription, and when only the priority has changed, the record only reports the current
+/// state (<paramref name="From"/> equals <paramref name="To"/>).
 /// </summary>
 /// <param name="Vip">Name of the VIP.</param>
 /// <param name="Priority">The local priority at that time.</param>
@@ -108,7 +109,8 @@ public sealed record VipTransition(
     public bool IsReturn { get; init; }
 
     /// <summary>
-    /// For a takeover from a lost or releasing Master: how long it had been silent, and so how long the VIP had no owner. Otherwise null.
+    /// For a takeover from a lost or releasing Master: how long that Master had been silent, which is how long the VIP had no owner. Null
+    /// for other transitions.
     /// </summary>
     public TimeSpan? OwnerSilence { get; init; }
 
@@ -126,8 +128,8 @@ public sealed record VipTransition(
 
     /// <summary>
     /// If not null, this is not a transition but a warning about an address that this node holds as Master. For example, another host
-    /// claims the address by ARP or neighbour advertisement without sending adverts. The text then has both MAC addresses, the address has
-    /// been announced again, and the warning is reported at most once a second.
+    /// claims the address by ARP or neighbour advertisement without sending adverts. In that case the text contains both MAC addresses, and
+    /// this node has announced the address again. That warning is reported at most once a second.
     /// </summary>
     public string? Remark { get; init; }
 }

@@ -59,7 +59,9 @@ internal static class MasterState
         };
     }
 
-    /// <summary>Sends an advert after a change or a received advert. The next ones use the short interval, in case one is lost.</summary>
+    /// <summary>
+    /// Sends an advert after a change or in reply to a received advert. The following adverts use the short interval, in case one is lost.
+    /// </summary>
     public static RedundancyState Advertise(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
         SendNextAdvert(p, s with { FastAdvertsLeft = FastAdvertCount }, ref effects);
 
@@ -72,16 +74,17 @@ internal static class MasterState
     }
 
     /// <summary>
-    /// Handles a peer's request for adverts. Many peers may send one at the same time, so if fast adverts are already being sent, only
-    /// their count is reset. Without throttling the request is ignored, because the next advert is due soon anyway.
+    /// Handles a peer's request for adverts. Many peers may send one at the same time, so if fast adverts are already being sent, this only
+    /// restarts the count of remaining fast adverts. If adverts are not throttled, the request is ignored, because the next advert is due
+    /// soon anyway.
     /// </summary>
     public static RedundancyState OnAdvertRequested(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
         !p.IsThrottled ? s : s.FastAdvertsLeft > 0 ? s with { FastAdvertsLeft = FastAdvertCount } : Advertise(p, s, ref effects);
 
     /// <summary>
     /// Responds to an address conflict with an advert and gratuitous ARP; the conflict itself does not change the ranking. The advert makes
-    /// a lower-priority Master yield and a higher-priority one reply. The gratuitous ARP counters a host that sends no adverts and so is
-    /// not a Master.
+    /// a lower-priority Master yield and makes a higher-priority Master reply. The gratuitous ARP counters a host that sends no adverts and
+    /// so is not a Master.
     /// </summary>
     public static RedundancyState OnAddressConflict(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {

@@ -7,8 +7,8 @@ namespace HaActors.Net.Redundancy;
 /// <param name="Addresses">That node's own addresses on the segment, IPv4 first.</param>
 /// <param name="Phase">
 /// <see cref="PeerPhase.Alive"/>, <see cref="PeerPhase.Stalled"/> or <see cref="PeerPhase.Dead"/>; <see cref="PeerPhase.Gone"/> if the node
-/// is stalled and its connections have closed since its last heartbeat; or <see cref="PeerPhase.Unproven"/> if its failure could not be
-/// detected.
+/// is stalled and its connections have closed since its last heartbeat; or <see cref="PeerPhase.Unproven"/> if it has never answered a
+/// probe, so that a failure of its host would not be detectable.
 /// </param>
 public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase Phase)
 {

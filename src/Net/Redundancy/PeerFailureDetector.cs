@@ -14,21 +14,21 @@ namespace HaActors.Net.Redundancy;
 internal static class PeerFailureDetector
 {
     /// <summary>
-    /// Maximum time between heartbeats. Each costs a wake-up, so incoming heartbeats are read only when one is sent. All times in this
-    /// class are in microseconds.
+    /// Maximum time between heartbeats. Waking the thread for each incoming heartbeat would be costly, so they are read only when this node
+    /// sends its own. All times in this class are in microseconds.
     /// </summary>
     public const long HeartbeatInterval = 24_000;
 
     /// <summary>The shortest silence that makes a peer suspect. One heartbeat may be half an interval late.</summary>
     public const long MinSuspectTimeout = HeartbeatInterval * 3 / 2;
 
-    /// <summary>Timeout for an ARP probe. A live kernel replies in less than a tenth of it.</summary>
+    /// <summary>Timeout for an ARP probe. A live kernel replies in less than a tenth of this time.</summary>
     public const long ProbeTimeout = 2_000;
 
     /// <summary>Number of unanswered probes after which a host is declared dead.</summary>
     public const int MaxProbes = 3;
 
-    /// <summary>Upper bound on the silence allowed to a host that pauses occasionally.</summary>
+    /// <summary>The longest silence that is tolerated from a host that is known to pause occasionally.</summary>
     public const long MaxPause = 1_000_000;
 
     private const int MaxMissedHeartbeats = 20;
@@ -42,7 +42,8 @@ internal static class PeerFailureDetector
 
     private const long InitialProbeInterval = 1_000_000;
 
-    // A host with a stalled process may still die, so it is probed again. The timeout stops probing a node that has shut down normally.
+    // The interval between probes of a host whose process is stalled, because the host may still die. Probing stops after a timeout, so
+    // that a node that has shut down normally is not probed forever.
     private const long StallProbeInterval = 20_000;
     private const long StallTimeout = 10_000_000;
 
@@ -103,8 +104,9 @@ internal static class PeerFailureDetector
     }
 
     /// <summary>
-    /// Updates the pause and loss estimates. If the sequence continues after a silence, the host was paused (for example by live migration)
-    /// and may pause again. If numbers are missing, heartbeats were lost: a few to packet loss, or all of them to a link outage.
+    /// Updates the pause and loss estimates. If the sequence numbers continue without a gap after a silence, the host was paused (for
+    /// example by live migration) and may pause again. If numbers are missing, heartbeats were lost: a few missing numbers indicate packet
+    /// loss, and the loss of all heartbeats in that time indicates a link outage.
     /// </summary>
     private static PeerState UpdateEstimates(in PeerState s, long at, int lost)
     {

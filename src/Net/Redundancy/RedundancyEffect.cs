@@ -54,7 +54,7 @@ public readonly record struct RedundancyEffect(
 /// <summary>The ordered effects of one step, in a buffer of fixed size so that a step allocates nothing.</summary>
 public struct EffectList
 {
-    // Becoming Master produces the most effects: 9.
+    // The maximum number of effects per step. The transition to Master produces the most, which is 9.
     private const int Capacity = 10;
 
     private Buffer _items;

@@ -87,7 +87,7 @@ public enum RedundancyTimer
     /// <summary>Initialize only: retry after a failed effect.</summary>
     Retry,
 
-    /// <summary>Master only: another host has claimed an address, and no advert has followed.</summary>
+    /// <summary>Master only: fires if another host has claimed an address by ARP or NDP and no advert from it has followed.</summary>
     Claim,
 
     /// <summary>Master only, while closing: release the address because no node took over.</summary>
@@ -108,7 +108,7 @@ public readonly struct RedundancyEvent
     /// <summary>AdvertReceived: 0-255. PriorityChanged: 1-255.</summary>
     public byte Priority { get; private init; }
 
-    /// <summary>PriorityChanged: true if the cluster's plan caused the change, false if a dependency of the VIP did.</summary>
+    /// <summary>PriorityChanged: true if the cluster's placement plan caused the change, false if a dependency of the VIP did.</summary>
     public bool IsPlanned { get; private init; }
 
     /// <summary>AdvertReceived: the advert's source address.</summary>

@@ -42,8 +42,9 @@ public static class RedundancyMachine
     public const long MasterProbeTimeout = 4_000;
 
     /// <summary>
-    /// The interval from which Skew_Time is computed after a host dies, in microseconds. It makes consecutive backups in a plan take over 3
-    /// ms apart, which is enough to deliver an advert and wake the receiving threads.
+    /// The interval from which Skew_Time is computed after a host dies, in microseconds. With this value, the takeover times of backups
+    /// that are adjacent in the placement plan's ranking are 3 ms apart, which is enough to deliver an advert and wake the receiving
+    /// threads.
     /// </summary>
     public const long SuccessionInterval = 20_000;
 
@@ -54,7 +55,8 @@ public static class RedundancyMachine
     public const long UnknownOwnerInterval = 1_000_000;
 
     /// <summary>
-    /// Timeout for the owner's reply to the address probe of a joining node, in microseconds. Many times what a kernel needs.
+    /// Timeout for the owner's reply to the address probe of a joining node, in microseconds. It is many times longer than a kernel needs
+    /// to reply.
     /// </summary>
     public const long OwnerProbeTimeout = 150_000;
 
@@ -153,9 +155,9 @@ public static class RedundancyMachine
     }
 
     /// <summary>
-    /// A changed plan takes effect immediately. A promoted Backup preempts after Skew_Time and ignores the preempt delay, because both
-    /// sides are prepared now. A demoted Master stays Master and advertises its new priority, so a better Backup takes over while it still
-    /// serves.
+    /// A priority change from the cluster's placement plan takes effect immediately. A promoted Backup preempts after Skew_Time and ignores
+    /// the preempt delay, because both it and the current Master are ready for the move. A demoted Master stays Master and advertises its
+    /// new priority, so a better Backup takes over while it still serves.
     /// </summary>
     private static RedundancyState ChangePriority(
         in RedundancyParameters p, in RedundancyState s, in RedundancyEvent e, ref EffectList effects)

@@ -30,8 +30,8 @@ public readonly record struct RedundancyParameters(
     public long AdvertisedInterval => IsThrottled ? ThrottledInterval : Interval;
 
     /// <summary>
-    /// Replaces the throttled interval with the normal one. The result is used to time out a Master whose heartbeats are missing, and to
-    /// order its successors.
+    /// Returns the normal interval if the Master advertises the throttled one, and otherwise the advertised interval. The result is used to
+    /// time out a Master whose heartbeats are missing, and to order its successors.
     /// </summary>
     /// <param name="advertised">The interval in the Master's adverts.</param>
     public long UnthrottledInterval(long advertised) => advertised == ThrottledInterval ? Interval : advertised;
@@ -143,7 +143,7 @@ public readonly record struct RedundancyState(
     int FastAdvertsLeft,
     TransitionCause Cause)
 {
-    /// <summary>Backup only: another host replies for the address, although no Master has advertised.</summary>
+    /// <summary>Backup only: another host answers ARP or NDP probes for the address, although no Master has advertised.</summary>
     public bool HasUnknownOwner { get; init; }
 
     public bool DiffersIgnoringCounters(in RedundancyState before) => this != before with

@@ -83,8 +83,8 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     public void Dispose() => _socket.Dispose();
 
     /// <summary>
-    /// Returns the address flags. The prefix route is kept in two cases: a link-local address needs it, and a dedicated virtual MAC link
-    /// has no other address that provides it.
+    /// Returns the address flags. Only a link-local address on a dedicated virtual MAC link adds a prefix route. It needs that route, and
+    /// the link has no other address that provides one.
     /// </summary>
     private static uint FlagsOf(in InterfaceAddress address) =>
         !address.Address.IsV6 ? 0 : NoDetection | (address.IsOnOwnLink && address.Address.IsLinkLocal ? 0 : NoPrefixRoute);

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace HaActors.Net.Model.Tls;
 
-/// <summary>The expiry of a certificate that this node presents. Server certificates are covered by health checks.</summary>
+/// <summary>
+/// The expiry of a certificate that this node presents. The certificates of backend servers are monitored by health checks instead.
+/// </summary>
 /// <param name="Key">The configuration key that names it, such as <c>ha.frontends.www.tls.certificates</c>.</param>
 /// <param name="Subject">The frontend, backend or node that presents it.</param>
 /// <param name="ChainFile">The PEM file that it was loaded from, which may contain a renewed one by now.</param>
@@ -12,16 +14,22 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
 {
     private const string ReloadHint = "renew it and reload";
 
-    /// <summary>How long before expiry the warnings start, as for server certificates (<c>check-defaults.expiry-warning</c>).</summary>
+    /// <summary>
+    /// How long before expiry the warnings start. The same period is used for the certificates of backend servers
+    /// (<c>check-defaults.expiry-warning</c>).
+    /// </summary>
     private static readonly TimeSpan WarningPeriod = TimeSpan.FromDays(14);
 
     /// <summary>The start of its validity, UTC.</summary>
     public DateTime NotBefore { get; init; }
 
-    /// <summary>Null if the certificate is a file.</summary>
+    /// <summary>The ACME settings of the certificate; null if it was loaded from a file.</summary>
     public AcmeSettings? Acme { get; init; }
 
-    /// <summary>When the warnings start: at most a sixth of the lifetime before expiry, which is after any regular renewal.</summary>
+    /// <summary>
+    /// The time at which expiry warnings start. It is at most a sixth of the certificate's lifetime before expiry, so a regular renewal
+    /// happens before any warning.
+    /// </summary>
     public DateTime WarnsFrom => Time.AddTicks(-Math.Clamp((Time - NotBefore).Ticks / 6, 0, WarningPeriod.Ticks));
 
     /// <summary>The certificates of frontends, and the client certificates of backends.</summary>

@@ -8,7 +8,7 @@ namespace HaActors.Net.Model.Tls;
 /// <param name="Groups">For the key exchange (HAProxy <c>curves</c>).</param>
 public sealed record TlsAlgorithms(string Ciphers = "", string CipherSuites = "", string Groups = "")
 {
-    /// <summary>Only forward secrecy with authenticated encryption (RFC 9325 section 4.2).</summary>
+    /// <summary>Allows only algorithms that provide both forward secrecy and authenticated encryption (RFC 9325 section 4.2).</summary>
     public static TlsAlgorithms Modern { get; } = new(
         "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:"
         + "ECDHE-RSA-AES128-GCM-SHA256:ECDHE-RSA-AES256-GCM-SHA384:ECDHE-RSA-CHACHA20-POLY1305",

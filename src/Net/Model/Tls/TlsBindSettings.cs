@@ -19,7 +19,9 @@ public sealed record TlsBindSettings(
 {
     public TlsAlgorithms Algorithms { get; init; } = TlsAlgorithms.Modern;
 
-    /// <summary>The client's order of ciphers decides (HAProxy <c>prefer-client-ciphers</c>).</summary>
+    /// <summary>
+    /// True if the cipher is chosen by the client's order of preference instead of the server's (HAProxy <c>prefer-client-ciphers</c>).
+    /// </summary>
     public bool PrefersClientCiphers { get; init; }
 
     /// <summary>The handshake fails unless a certificate has the name that the client sends (HAProxy <c>strict-sni</c>).</summary>
@@ -31,7 +33,9 @@ public sealed record TlsBindSettings(
     /// <summary>Revocation lists for <see cref="ClientCaFile"/> (HAProxy <c>crl-file</c>); null: none.</summary>
     public string? ClientCrlFile { get; init; }
 
-    /// <summary>Names with their own client authentication (the options in an HAProxy <c>crt-list</c>).</summary>
+    /// <summary>
+    /// The server names that have their own client authentication settings (like the options in an HAProxy <c>crt-list</c>).
+    /// </summary>
     public ImmutableArray<NamedClientAuth> ClientAuthByName { get; init; } = [];
 
     /// <summary>The ACME settings; null if all certificates come from files.</summary>
@@ -60,7 +64,7 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
     /// <summary>The expiry time of the first certificate, UTC.</summary>
     public DateTime NotAfter { get; init; } = DateTime.MaxValue;
 
-    /// <summary>The OID of the key's algorithm. A name can have one certificate for each, such as RSA and ECDSA.</summary>
+    /// <summary>The OID of the key's algorithm. A name can have one certificate per algorithm, such as RSA and ECDSA.</summary>
     public string KeyAlgorithm { get; init; } = "";
 
     /// <summary>The certificates of frontends and backends that come from files.</summary>

@@ -25,10 +25,14 @@ public sealed record GarpSettings(int Repeat, TimeSpan Delay, TimeSpan Refresh)
     public int LowerPrioRepeat { get; init; } = 1;
 
     /// <summary>
-    /// Time from those rounds to a second, equal burst, 0-60 s; 0 sends none (garp_lower_prio_delay, which keepalived defaults to Delay).
+    /// Time from the rounds sent after a lower-priority advert to a second burst of the same size, 0-60 s; 0 sends none
+    /// (garp_lower_prio_delay, which keepalived defaults to Delay).
     /// </summary>
     public TimeSpan LowerPrioDelay { get; init; }
 
-    /// <summary>How many times known neighbours are probed after a takeover until they reply, 0-10; 0 disables the probes.</summary>
+    /// <summary>
+    /// The maximum number of probes sent to each known neighbour after a takeover, 0-10. Probing stops when the neighbour replies; 0
+    /// disables it.
+    /// </summary>
     public int Verify { get; init; }
 }

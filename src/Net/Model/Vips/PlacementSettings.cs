@@ -12,12 +12,15 @@ public sealed record PlacementSettings
     /// <summary>The period to which <see cref="MaxMoves"/> applies, from 100 ms to 1 hour.</summary>
     public TimeSpan MoveInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>If true, a VIP moves just to return to its home node. Otherwise it returns only when it has to move anyway.</summary>
+    /// <summary>
+    /// If true, a VIP is moved back to its home node even if there is no other reason to move it. If false, it returns only when it has to
+    /// move anyway.
+    /// </summary>
     public bool ReturnHome { get; init; }
 
     /// <summary>
-    /// The number of unplanned changes at which a node or VIP counts as flapping, 0-100; 0 disables detection. Each change decays with
-    /// <see cref="FlapHalfLife"/>.
+    /// The number of unplanned changes at which a node or VIP counts as flapping, 0-100; 0 disables detection. The weight of each change
+    /// decays according to <see cref="FlapHalfLife"/>.
     /// </summary>
     public int FlapThreshold { get; init; } = 3;
 

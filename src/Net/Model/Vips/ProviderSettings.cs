@@ -47,10 +47,13 @@ public sealed record ProviderSettings(string Name, ProviderType Type, string Ser
     public override int GetHashCode() => HashCode.Combine(Name, Type, Server);
 }
 
-/// <summary>When and how often a provider is called. <c>reference.conf</c> has the ranges.</summary>
+/// <summary>
+/// When and how often a provider is called. <c>reference.conf</c> lists the allowed ranges. A claim is a request to route an address to
+/// this node.
+/// </summary>
 /// <param name="Interval">The interval between the VIP owner's queries while the route is stable.</param>
 /// <param name="RetryInterval">The query interval while a route may be changing, and the first delay after a failure.</param>
-/// <param name="ClaimDelay">How long a node must have been the owner before it claims.</param>
+/// <param name="ClaimDelay">How long a node must have been the owner before it claims the address.</param>
 /// <param name="SwitchTime">How long a claim usually needs to take effect.</param>
 /// <param name="Timeout">The timeout of one call. It also bounds how late another node's claim can take effect.</param>
 /// <param name="CallsPerHour">This node's rate limit, across all addresses of the provider.</param>

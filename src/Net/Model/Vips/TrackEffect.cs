@@ -10,8 +10,8 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
 
     /// <summary>
     /// The effect of a script, process or interface track. keepalived adds a positive weight while the track passes. Planned priorities
-    /// already use the whole range up to 254, so the weight is subtracted while the track fails, which gives the same difference between
-    /// nodes.
+    /// already use the whole range up to 254, so this program instead subtracts the weight while the track fails. The priority difference
+    /// between nodes is the same.
     /// </summary>
     public static TrackEffect FromResult(TrackSettings track, bool passed) => (passed, track.Weight) switch
     {
@@ -20,7 +20,10 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
         _ => new(false, -Math.Abs(track.Weight)),
     };
 
-    /// <summary>The effect of a file track. Reverse negates the number. A product below -253 is a fault.</summary>
+    /// <summary>
+    /// The effect of a file track, computed as the file's number times the track's weight. <c>Reverse</c> negates the number. A product
+    /// below -253 is a fault.
+    /// </summary>
     public static TrackEffect FromNumber(TrackSettings track, long number)
     {
         if (track.Weight == 0)

@@ -17,7 +17,7 @@ namespace HaActors.Net.Model.Vips;
 /// applied to its number.
 /// </param>
 /// <param name="Reverse">Swaps success and failure, and negates a file's number.</param>
-/// <param name="InitFail">The track starts as failed until it has passed rise times. Otherwise the first probe decides.</param>
+/// <param name="InitFail">The track starts as failed until it has passed rise times. If false, the first probe sets its state.</param>
 public sealed record TrackSettings(
     string Name, TrackTarget Target, TimeSpan Interval, int Rise, int Fall, int Weight, bool Reverse, bool InitFail);
 

@@ -37,8 +37,8 @@ public enum VipSpread
 /// <param name="Name">Key of the entry, unique in the cluster.</param>
 /// <param name="Id">Virtual router id (vrid), 1-255, unique per interface and family.</param>
 /// <param name="Addresses">
-/// 1-20 addresses. The first determines the family of the virtual router. Adverts carry the addresses of that family, and the others move
-/// with them (keepalived's virtual_ipaddress_excluded).
+/// 1-20 addresses. The first determines the family of the virtual router. Adverts carry the addresses of that family, and addresses of the
+/// other family move with them (keepalived's virtual_ipaddress_excluded).
 /// </param>
 /// <param name="Interface">Name of the network interface that carries the addresses on this node.</param>
 /// <param name="AdvertInterval">
@@ -47,7 +47,8 @@ public enum VipSpread
 /// </param>
 /// <param name="Preempt">Whether a higher-priority node takes the address from a live lower-priority owner.</param>
 /// <param name="PreemptDelay">
-/// How long such a node waits after it returns, 0-1000 s (keepalived preempt_delay). A planned promotion does not wait.
+/// How long a higher-priority node waits after it returns before it preempts, 0-1000 s (keepalived preempt_delay). A planned promotion does
+/// not wait.
 /// </param>
 /// <param name="Home">The node that is preferred when balance allows it; null for none.</param>
 /// <param name="Eligible">Names of the nodes that may own it; empty for all nodes.</param>
@@ -70,8 +71,8 @@ public sealed record VipSettings(
     GarpSettings Garp)
 {
     /// <summary>
-    /// The advert interval while nodes receive each other's heartbeats, which detect a lost owner sooner than adverts do. Zero always uses
-    /// <see cref="AdvertInterval"/>.
+    /// The longer advert interval that is used while all nodes receive each other's heartbeats, because heartbeats then detect a lost owner
+    /// sooner than adverts do. If zero, <see cref="AdvertInterval"/> is always used.
     /// </summary>
     public TimeSpan ThrottledInterval { get; init; }
 
@@ -115,8 +116,8 @@ public sealed record VipSettings(
     public bool IsV6 => Addresses is [var first, ..] && first.Address.AddressFamily == AddressFamily.InterNetworkV6;
 
     /// <summary>
-    /// True if the addresses are the permanent addresses of <see cref="Home"/>. That node uses priority 255 regardless of the plan and of
-    /// balance (RFC 9568 section 6.1, IPvX address owner).
+    /// True if the addresses are the permanent addresses of <see cref="Home"/>. That node uses priority 255 regardless of the cluster's VIP
+    /// placement and load balance (RFC 9568 section 6.1, IPvX address owner).
     /// </summary>
     public bool AddressOwner { get; init; }
 
@@ -132,7 +133,7 @@ public sealed record VipSettings(
     /// <summary>Null to use the interface's own MAC address.</summary>
     public VirtualMacSettings? VirtualMac { get; init; }
 
-    /// <summary>The hardware address of the virtual router, whether it is used or not.</summary>
+    /// <summary>The virtual router's MAC address. It is defined even if the VIP does not use a virtual MAC.</summary>
     public MacAddress RouterMac => MacAddress.ForVirtualRouter(Id, IsV6 && Protocol != RedundancyProtocol.Carp);
 
     /// <summary>The delay from process start until the VIP joins the election, 0-1000 s (keepalived vrrp_startup_delay).</summary>
@@ -152,7 +153,9 @@ public sealed record VipSettings(
     /// <summary>The hosting provider that must route the addresses to the owner. Null if ARP or a routing daemon moves them.</summary>
     public ProviderSettings? Provider { get; init; }
 
-    /// <summary>The link on which a new owner forwards the previous owner's connections, if one is configured.</summary>
+    /// <summary>
+    /// The interface over which a new owner forwards packets of existing connections to the previous owner; null if none is configured.
+    /// </summary>
     public string? HandoverInterface { get; init; }
 
     /// <summary>True if a move takes so long that the VIP is not moved merely to balance the nodes.</summary>

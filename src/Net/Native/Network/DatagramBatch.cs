@@ -61,7 +61,7 @@ internal sealed unsafe partial class DatagramBatch : IDisposable
         NativeMemory.Free(_messages);
     }
 
-    // A batch takes too long to suppress the GC transition.
+    // This call does not suppress the GC transition, because sending a batch takes too long.
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
     private static partial int sendmmsg(int socket, Message* messages, uint count, int flags);
 

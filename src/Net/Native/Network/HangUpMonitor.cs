@@ -5,8 +5,8 @@ using HaActors.Net.Native.Processes;
 namespace HaActors.Net.Native.Network;
 
 /// <summary>
-/// Reports when the peer closes a TCP connection, as the kernel does for a process that dies. Its thread has real-time priority, because
-/// under CPU load the connection's reader would notice tens of milliseconds later.
+/// Reports when the peer closes a TCP connection, which the peer's kernel also does when the peer process dies. The monitor's thread has
+/// real-time priority, because under CPU load the connection's reader would notice tens of milliseconds later.
 /// </summary>
 public sealed class HangUpMonitor : IDisposable
 {
@@ -53,7 +53,7 @@ public sealed class HangUpMonitor : IDisposable
             _stop.Signal();
         }
 
-        // A callback may dispose the monitor.
+        // Wait for the monitor thread only if this is another thread, because a callback on the monitor thread may call Dispose.
         if (Thread.CurrentThread != _thread)
             _thread.Join();
     }

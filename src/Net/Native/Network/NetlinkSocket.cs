@@ -129,7 +129,7 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int getsockopt(int fd, int level, int option, int* value, int* size);
 
-    // Takes the kernel's rtnl lock, which may block for a moment, so the garbage collector must not wait for it.
+    // This call does not suppress the GC transition, because it takes the kernel's rtnl lock and may block for a moment.
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
     private static partial nint send(int fd, void* data, nuint length, int flags);
 

@@ -11,10 +11,13 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 {
     private const string Library = "libnftables.so.1";
 
-    /// <summary>Below the select(2) limit of 1023, with a margin for descriptors that other threads open concurrently.</summary>
+    /// <summary>
+    /// The highest acceptable descriptor number. It is below the select(2) limit of 1023, with a margin for descriptors that other threads
+    /// open concurrently.
+    /// </summary>
     private const int MaxDescriptor = 960;
 
-    // The library keeps some state, such as interface names, per process.
+    // Serializes all calls, because the library keeps some state, such as interface names, for the whole process.
     private static readonly Lock Gate = new();
 
     private nint _context;
@@ -24,9 +27,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
     {
         lock (Gate)
         {
-            // The library terminates the process if it cannot open a socket, or gets one above 1023, the limit of select(2). This probe
-            // gets about the same descriptor number as the library will. The library keeps its socket, so create this object before clients
-            // connect.
+            // The library terminates the process if it cannot open a socket, or gets one above 1023, the limit of select(2). Opening this
+            // socket first tests for both problems, because it gets about the same descriptor number as the library will. The library keeps
+            // its socket, so create this object before clients connect.
             QuerySocket = new NetlinkSocket(protocol: NetlinkSocket.Netfilter);
             if (QuerySocket.Fd > MaxDescriptor)
             {

@@ -30,8 +30,8 @@ internal sealed unsafe partial class PacketSocket : IDisposable
     }
 
     /// <summary>
-    /// Stops another packet socket from receiving the interface's outgoing frames: copies of all payload traffic, and our own frames sent
-    /// through a different socket. Requires Linux 4.20.
+    /// Stops another packet socket from receiving the interface's outgoing frames. These would include copies of all payload traffic, and
+    /// our own frames sent through a different socket. Requires Linux 4.20.
     /// </summary>
     public static void IgnoreOutgoingFrames(int fd)
     {

@@ -127,7 +127,7 @@ internal static unsafe partial class Sockets
 
     /// <summary>
     /// Makes a listening socket deliver connections only after data arrives or the given seconds have passed; 0 disables it. Do not use it
-    /// if the server sends first.
+    /// for protocols in which the server sends first.
     /// </summary>
     public static void SetDeferAccept(int fd, int seconds) => SetOption(fd, LevelTcp, DeferAccept, seconds);
 
@@ -144,7 +144,7 @@ internal static unsafe partial class Sockets
     public static void SetQuickAck(int fd)
     {
         var on = 1;
-        // A connection that broke meanwhile has nothing to acknowledge.
+        // Ignore errors, because a connection that has broken in the meantime has nothing to acknowledge.
         _ = setsockopt(fd, LevelTcp, QuickAck, &on, sizeof(int));
     }
 

@@ -67,7 +67,7 @@ internal sealed unsafe partial class ChildProcess : IDisposable
 
         var child = new ChildProcess(id, output);
         Running[id] = child;
-        // It may have exited before it was registered.
+        // The child may have exited before it was registered.
         child.ReapIfExited();
         return child;
     }
@@ -77,7 +77,7 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     {
         lock (_gate)
         {
-            // The ID of a reaped process may be reused.
+            // Do not signal a reaped process, because its ID may have been reused.
             if (!_isReaped)
                 kill(-Id, signal);
         }

@@ -13,13 +13,14 @@ internal static unsafe partial class MemoryLock
     private const int MaxAttempts = 5;
 
     /// <summary>
-    /// Locks every readable mapping: code, stacks and the committed managed heap. Unlike mlockall(2), it leaves out reserved ranges, and
-    /// future mappings, which would then fail without CAP_IPC_LOCK. Thread-safe.
+    /// Locks every readable mapping: code, stacks and the committed managed heap. Unlike mlockall(2), it does not lock reserved ranges or
+    /// future mappings. If future mappings were locked, creating them would fail without CAP_IPC_LOCK. Thread-safe.
     /// </summary>
     /// <returns>0, or the errno of a failed mapping: EPERM or ENOMEM without CAP_IPC_LOCK or a large RLIMIT_MEMLOCK.</returns>
     public static int TryLock()
     {
-        // A mapping that another thread shrank or removed after the listing also fails (ENOMEM), but not repeatedly.
+        // Locking also fails with ENOMEM if another thread shrank or removed a mapping after it was listed. Such a failure does not recur
+        // on a retry.
         var errno = 0;
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {

@@ -28,7 +28,8 @@ internal static unsafe partial class RealtimeThread
     {
         const int process = 0, nice = -15;              // PRIO_PROCESS, whose 0 is the calling thread: linux/resource.h, setpriority(2)
         var none = 0;
-        // The thread pool may start a worker from this thread, which would otherwise keep the high priority.
+        // Set the reset-on-fork flag. The thread pool may start a worker from this thread, and that worker must not inherit the high
+        // priority.
         _ = sched_setscheduler(0, Ordinary | ResetOnFork, &none);
         _ = setpriority(process, 0, nice);
     }

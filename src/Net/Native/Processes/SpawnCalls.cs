@@ -62,7 +62,8 @@ internal static unsafe partial class SpawnCalls
                 Check(posix_spawn_file_actions_adddup2(actions, inherited, 3), "posix_spawn_file_actions_adddup2");
             CloseOthers(actions, first: inherited >= 0 ? 4 : 3);
 
-            // The runtime ignores SIGPIPE and may block signals on this thread. The program must inherit neither.
+            // The runtime ignores SIGPIPE and may block signals on this thread. The program must inherit neither the ignored SIGPIPE nor
+            // the blocked signals.
             new Span<byte>(signals, SignalSetSize).Clear();
             Check(posix_spawnattr_setsigmask(attributes, signals), "posix_spawnattr_setsigmask");
             new Span<byte>(signals, 8).Fill(0xff);
@@ -98,7 +99,7 @@ internal static unsafe partial class SpawnCalls
         }
     }
 
-    /// <summary>These functions return the error number itself.</summary>
+    /// <summary>Throws on an error. The posix_spawn functions return the error number instead of setting errno.</summary>
     private static void Check(int error, string operation)
     {
         if (error != 0)

@@ -11,7 +11,7 @@ internal static unsafe partial class TimeSlice
     private const uint Ordinary = 0;        // SCHED_NORMAL, linux/sched.h
     private const ulong ResetOnFork = 1;    // SCHED_FLAG_RESET_ON_FORK
 
-    // The kernel's default is at least 700 µs.
+    // The requested time slice. The kernel's default slice is at least 700 µs.
     private const ulong ShortNanoseconds = 500_000;
 
     // sched_setattr and sched_getattr, which glibc wraps only since 2.41: asm/unistd_64.h and asm-generic/unistd.h.

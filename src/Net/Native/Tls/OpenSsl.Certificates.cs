@@ -31,7 +31,7 @@ internal static unsafe partial class OpenSsl
         }
     }
 
-    /// <summary>The length-prefixed ALPN protocols in the ClientHello, or empty. Only valid in its callback.</summary>
+    /// <summary>The length-prefixed ALPN protocols in the ClientHello, or empty. Only valid during the ClientHello callback.</summary>
     public static ReadOnlySpan<byte> ClientHelloProtocols(nint connection)
     {
         const int alpnExtension = 16, listStart = 2;    // RFC 7301 section 3.1
@@ -68,7 +68,7 @@ internal static unsafe partial class OpenSsl
                 return false;
         }
 
-        // OpenSSL reports the end of the PEM text as an error.
+        // Reaching the end of the PEM text is reported by OpenSSL as an error, which is harmless if a certificate has been read.
         if (count > 0)
             ERR_clear_error();
         return count > 0;

@@ -3,7 +3,7 @@ using HaActors.Net.Model.Tls;
 
 namespace HaActors.Net.Native.Tls;
 
-// Algorithms and revocation lists, which clients and servers configure alike.
+// Configures algorithms and revocation lists. The same calls serve TLS clients and TLS servers.
 internal static unsafe partial class OpenSsl
 {
     /// <returns>Null on success, otherwise OpenSSL's reason.</returns>

@@ -22,7 +22,7 @@ internal static unsafe partial class OpenSsl
     public static void SetClientHelloCallback(nint context, delegate* unmanaged<nint, int*, nint, int> callback, nint argument) =>
         SSL_CTX_set_client_hello_cb(context, (nint)callback, argument);
 
-    /// <summary>The server name in the ClientHello, or empty. Only valid in its callback.</summary>
+    /// <summary>The server name in the ClientHello, or empty. Only valid during the ClientHello callback.</summary>
     public static ReadOnlySpan<byte> ClientHelloName(nint connection)
     {
         // RFC 6066 section 3: the list's length (2 bytes), the name's type (1) and length (2). OpenSSL rejects other contents later.

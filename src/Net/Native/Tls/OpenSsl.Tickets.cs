@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native.Tls;
 
-// Session tickets with keys of the application: SSL_CTX_set_tlsext_ticket_key_evp_cb(3).
+// Support for session tickets that are encrypted with keys supplied by the application; see SSL_CTX_set_tlsext_ticket_key_evp_cb(3).
 internal static unsafe partial class OpenSsl
 {
     /// <summary>Lengths in bytes for AES-256-CBC and HMAC-SHA256, the algorithms of OpenSSL's own tickets.</summary>

@@ -23,12 +23,12 @@ internal enum TlsResult
 }
 
 /// <summary>
-/// TLS with OpenSSL 3 on non-blocking sockets. .NET's SslStream would need a task and buffers for each connection. A connection (SSL)
-/// belongs to one thread, and a context (SSL_CTX) may be shared. No call blocks.
+/// TLS with OpenSSL 3 on non-blocking sockets. .NET's SslStream is not used, because it would need a task and buffers for each connection.
+/// A connection (SSL) belongs to one thread, and a context (SSL_CTX) may be shared. No call blocks.
 /// </summary>
 /// <remarks>
-/// Methods on the data path are not inlined. The runtime sets up a native call frame on method entry, which would also slow the path
-/// without TLS.
+/// Methods on the data path are not inlined. If they were, the runtime would set up a native call frame on entry to the calling method,
+/// which would also slow connections without TLS.
 /// </remarks>
 internal static unsafe partial class OpenSsl
 {
@@ -266,7 +266,8 @@ internal static unsafe partial class OpenSsl
         return connection;
     }
 
-    // The thread's error queue must be empty before the next call, or its result would be misread (SSL_get_error(3)).
+    // Converts a return value and leaves the thread's error queue empty. A leftover error would make the next call's result be misread
+    // (SSL_get_error(3)).
     private static TlsResult ToTlsResult(nint connection, int result)
     {
         switch (SSL_get_error(connection, result))

@@ -4,8 +4,8 @@ using HaActors.Net.Native.Network;
 namespace HaActors.Net.Native.Tls;
 
 /// <summary>
-/// The socket under a TLS connection, as a custom BIO (BIO_meth_new(3)). OpenSSL's own socket BIO sends each record in a packet of its own
-/// and hides whether a read has drained the socket. Lives in unmanaged memory and is freed with its BIO.
+/// The socket under a TLS connection, as a custom BIO (BIO_meth_new(3)). OpenSSL's own socket BIO is not used, because it sends each record
+/// in a packet of its own and hides whether a read has drained the socket. Lives in unmanaged memory and is freed with its BIO.
 /// </summary>
 internal unsafe partial struct TlsSocket
 {
@@ -27,7 +27,10 @@ internal unsafe partial struct TlsSocket
     /// <summary>True if the last record was sent with MSG_MORE. The owner clears it when it flushes the socket.</summary>
     public bool IsCorked { get; set; }
 
-    /// <summary>True if the last read was short. The owner clears it on each event, because more data may have arrived.</summary>
+    /// <summary>
+    /// True if the last read returned fewer bytes than requested. The owner clears this flag on each socket event, because more data may
+    /// have arrived.
+    /// </summary>
     public bool IsDrained { get; set; }
 
     /// <summary>Returns a BIO for a socket, or 0 if out of memory. Freeing it does not close the socket.</summary>

@@ -15,8 +15,8 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// </summary>
 internal sealed class EngineLink
 {
-    // One second of 10 ms adverts from ten state machines, or four adverts for each of 250 addresses. A longer queue means that the thread
-    // is far behind.
+    // The queue holds one second of 10 ms adverts from ten state machines, or four adverts for each of 250 addresses. A longer queue would
+    // mean that the redundancy thread is far behind.
     private const int MaxQueuedFrames = 1024;
 
     private const int Ids = 256;
@@ -67,7 +67,7 @@ internal sealed class EngineLink
     /// <summary>The result of the last neighbour lookup. Notifier thread only.</summary>
     public IReadOnlyList<NeighbourEntry> Neighbours { get; set; } = [];
 
-    /// <summary>Stopwatch time of that lookup; 0 for never. Notifier thread only.</summary>
+    /// <summary>Stopwatch time of the last neighbour lookup; 0 for never. Notifier thread only.</summary>
     public long NeighboursAt { get; set; }
 
     /// <summary>Addresses of the open VIPs. The array is replaced, never modified, because the capture thread reads it.</summary>
@@ -128,8 +128,8 @@ internal sealed class EngineLink
 
     /// <summary>
     /// Returns the advert source address for a family, which for IPv6 is the link-local address. With unicast peers, returns the local
-    /// address that is in the peer list. If there is none and the peers have global IPv6 addresses, returns the first local global address.
-    /// Returns default if there is no address yet.
+    /// address that is in the peer list. If no local address is in that list and the peers have global IPv6 addresses, returns the first
+    /// local global address. Returns default if there is no address yet.
     /// </summary>
     public WireAddress SelectSource(bool v6, params ReadOnlySpan<WireAddress> peers)
     {
@@ -142,7 +142,9 @@ internal sealed class EngineLink
         return !v6 ? _source : peers.IsEmpty || peers[0].IsLinkLocal ? LinkLocal : _globals.FirstOrDefault();
     }
 
-    /// <summary>Why VIPs of a family cannot run here; null if they can, or if only the carrier is missing.</summary>
+    /// <summary>
+    /// The reason why VIPs of an address family cannot run on this interface. Null if they can run, or if only the carrier is missing.
+    /// </summary>
     public string? UnavailableReason(bool v6) =>
         Index == 0 ? _missingInterfaceMessage : !v6 && (_source.IsNone || !LostV4.IsNone) ? MissingV4Message : null;
 

@@ -16,7 +16,8 @@ internal interface IBackgroundWork
     void FindLinkLocal(EngineLink link);
 
     /// <summary>
-    /// After a link comes up, makes the kernel immediately resolve neighbours, such as servers, that failed while it was down.
+    /// After a link comes up, makes the kernel immediately retry address resolution for neighbours, such as servers, that it could not
+    /// resolve while the link was down.
     /// </summary>
     void ResetFailedNeighbours(EngineLink link);
 

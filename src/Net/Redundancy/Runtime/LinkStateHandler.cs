@@ -20,7 +20,8 @@ internal sealed class LinkStateHandler(
     Func<string, InterfaceInfo?> find,
     Action<TimeSpan, Action> schedule)
 {
-    // Queries fail while no file descriptor is available. One may be free after this delay.
+    // The delay before an interface query is retried. Queries fail while no file descriptor is available, and one may be free after this
+    // delay.
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Handles an interface change. After lost notifications, refreshes all interfaces.</summary>
@@ -59,7 +60,8 @@ internal sealed class LinkStateHandler(
     }
 
     /// <summary>
-    /// Installs a reopened port. Rechecks the carrier, which may have been lost since, with its notification already consumed.
+    /// Installs a reopened port. Checks the carrier again, because it may have been lost after the port was opened, and the notification of
+    /// that loss may already have been consumed.
     /// </summary>
     /// <param name="info">The interface at the time the port was opened.</param>
     public void Restore(EngineLink link, InterfaceInfo info, ILinkPort port)
@@ -190,8 +192,8 @@ internal sealed class LinkStateHandler(
             OnCaptureStopped(link);
     }
 
-    // The port's filter and the announcements use the MAC address, so both restart when it changes. Otherwise the kernel's own ARP replies
-    // would look like conflicts and be countered with the old address.
+    // The port's filter and the announcements use the MAC address, so both are restarted when that address changes. Without the restart,
+    // the kernel's own ARP replies would look like conflicts and be countered with the old address.
     private static bool HasMacChanged(EngineLink link, MacAddress mac) => mac != default && mac != link.Mac;
 
     private void SetCarrier(EngineLink link, bool carrier)

@@ -52,7 +52,7 @@ internal readonly record struct Notification
     /// <summary>The event of a traced step; null for other notifications.</summary>
     public RedundancyEvent? Event { get; init; }
 
-    /// <summary>The state before that event.</summary>
+    /// <summary>The state before the traced event.</summary>
     public RedundancyState Before { get; init; }
 
     public RedundancyState State { get; init; }

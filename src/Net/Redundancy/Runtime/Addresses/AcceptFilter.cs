@@ -35,7 +35,9 @@ internal sealed class AcceptFilter(CrashCleanupList vips, Notifier notifier, Nft
         return false;
     }
 
-    /// <summary>Removes the rules of a closed VIP, delayed until its addresses have been removed.</summary>
+    /// <summary>
+    /// Schedules the removal of a closed VIP's rules. The removal is delayed until the VIP's addresses have been removed.
+    /// </summary>
     public void ScheduleUpdate()
     {
         if (_hasRules)

@@ -30,7 +30,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
 
     /// <summary>
     /// Probes addresses with a recent conflict, so that status shows the other host for as long as it replies. Other addresses are not
-    /// probed, because a proxy ARP router would reply for them too.
+    /// probed, because a proxy ARP router would answer such probes and look like a conflicting host.
     /// </summary>
     public void ProbeConflicts(long now)
     {
@@ -51,7 +51,10 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
         }
     }
 
-    /// <summary>Starts the timer after which a claim is reported and countered, unless an advert explains it.</summary>
+    /// <summary>
+    /// Starts a timer when another host claims an address. When it expires, the claim is reported and countered by an announcement, unless
+    /// an advert from that host has arrived.
+    /// </summary>
     public void OnClaim(EngineLink link, in AddressClaim claim)
     {
         var now = Ticks.Now;
@@ -85,7 +88,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
         }
     }
 
-    /// <summary>Reports a conflict that no advert has explained.</summary>
+    /// <summary>Reports an address conflict if the other host's claim was not followed by an advert.</summary>
     public void ReportConflict(VipMachine machine)
     {
         if (machine.State.State != VipState.Master || IsTransientConflict(machine))

@@ -13,8 +13,8 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
     private static readonly long Interval = Ticks.PerSecond / 4;
 
     // A wake-up that is later than this means that the thread was stopped or starved. The value is roughly the Master_Down_Interval for 10
-    // ms adverts, so another node may have taken the address. Renewal then waits for the capture thread to deliver pending frames, but only
-    // MaxDeferrals times, because a thread that is always late must still renew.
+    // ms adverts, so another node may have taken the address. Renewal then waits for the capture thread to deliver pending frames, but at
+    // most MaxDeferrals times, because a thread that is always late must still renew.
     private static readonly long StallThreshold = Ticks.PerSecond / 40;
     private static readonly long CatchUpDelay = Ticks.PerSecond / 100;
     private const int MaxDeferrals = 3;
@@ -25,7 +25,7 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
     /// <summary>When the next renewal is due; <see cref="TimerTable.Never"/> if no VIP is open.</summary>
     public long Next { get; private set; } = TimerTable.Never;
 
-    /// <summary>True if no address can have expired.</summary>
+    /// <summary>True if the last renewal was so recent that no address can have expired.</summary>
     public bool IsWithinLifetime => Ticks.Now - _renewedAt < NetlinkAddressTable.LifetimeSeconds * Ticks.PerSecond;
 
     /// <summary>Starts renewals when a VIP is opened.</summary>
@@ -57,7 +57,7 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
         if (addresses.TryRenew())
             return;
 
-        // Iterate by slot, because a closing VIP is removed as soon as its addresses fail.
+        // Iterate by slot index, because the collection can change: a closing VIP is removed as soon as renewing its addresses fails.
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State.State: VipState.Master } machine && !addresses.TryAdd(machine))

@@ -68,7 +68,9 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         SendProbes(machine, isRetry: false);
     }
 
-    /// <summary>Handles a reply to our MAC address, which proves that the sender has learned the address.</summary>
+    /// <summary>
+    /// Handles a probe reply that is addressed to our MAC address, which proves that the sender has learned where the VIP address is.
+    /// </summary>
     /// <param name="destination">The reply's destination MAC address.</param>
     public void OnProbeReply(EngineLink link, in AddressClaim reply, MacAddress destination)
     {
@@ -86,7 +88,10 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         }
     }
 
-    /// <summary>Reports only gateways. Ordinary neighbours come and go, but a silent gateway may cut off all clients behind it.</summary>
+    /// <summary>
+    /// Reports gateways that did not reply to the probes. Other neighbours are not reported, because they come and go, whereas a silent
+    /// gateway may cut off all clients behind it.
+    /// </summary>
     public void ReportSilentGateways(VipMachine machine)
     {
         for (var left = machine.Unanswered; left != 0; left &= left - 1)
@@ -99,7 +104,10 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         machine.Unanswered = 0;
     }
 
-    /// <summary>Sends every unanswered probe. A retry also repeats the announcement, because some hosts learn only from that.</summary>
+    /// <summary>
+    /// Sends every unanswered probe. A retry also repeats the announcement, because some hosts update their neighbour cache only from an
+    /// announcement.
+    /// </summary>
     private void SendProbes(VipMachine machine, bool isRetry)
     {
         var link = machine.Link;

@@ -91,7 +91,8 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
         lock (_gate)
         {
             _isUpdatePending = false;
-            // If the nftables tables are owned by this process, the kernel removes them when it exits, so the crash guard need not.
+            // If the nftables tables are owned by this process, the kernel removes them when it exits, so the crash guard does not have to
+            // remove them.
             string[] rules = nft.OwnsTables
                 ? []
                 : [.. _open.Values.Any(RejectsPackets) ? [$"inet:{AcceptScript.Table}"] : Array.Empty<string>(), $"arp:{ArpScript.Table}"];

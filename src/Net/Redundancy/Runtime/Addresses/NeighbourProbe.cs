@@ -12,7 +12,8 @@ internal readonly record struct NeighbourProbe(NeighbourEntry Neighbour, WireAdd
     /// <summary>Each probe of a VIP takes one bit in a 64-bit mask.</summary>
     public const int MaxPerVip = 64;
 
-    // All VIPs may take over at the same time. Each probe takes about 10 us to send and delays all adverts.
+    // The maximum number of probes for all VIPs together. All VIPs may take over at the same time, and each probe takes about 10 us to send
+    // and delays all adverts.
     private const int MaxPerNode = 512;
     private const int MinPerVip = 2;
 

@@ -89,8 +89,8 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         if (!TryFind(link, packet, advert.Vhid, RedundancyProtocol.Carp, out var machine, out reason))
         {
-            // A CARP advert carries the addresses only in its hash, so they cannot be compared. If the sender is a cluster node, the same
-            // ID is enough to identify the VIP.
+            // A CARP advert carries the addresses only in its hash, so they cannot be compared with the VIP's. If the sender is a cluster
+            // node, a matching ID is enough to identify the VIP.
             if (reason == DropReason.OtherProtocol && link.IsPeer(advert.Source))
             {
                 // Evaluate the advert with the sender's own interval. With our shorter interval, the sender would look so slow that its
@@ -108,8 +108,8 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             : RecordMismatch(machine, DropReason.BadAuthentication);
     }
 
-    // Records an advert with a different password or interval. Its sender ignores this node's adverts too, so it may hold the same
-    // addresses.
+    // Records an advert whose password or interval differs from the VIP's. Its sender ignores this node's adverts too, so the sender may
+    // hold the same addresses.
     private static DropReason RecordMismatch(VipMachine machine, DropReason reason)
     {
         machine.MismatchAt = Ticks.Now;

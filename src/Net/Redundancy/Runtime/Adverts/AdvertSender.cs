@@ -46,7 +46,10 @@ internal sealed class AdvertSender(Notifier notifier)
         }
     }
 
-    /// <summary>Sends an advert only to the Master's host if its heartbeats identify it. Otherwise sends a normal advert.</summary>
+    /// <summary>
+    /// Sends an advert to the Master's host alone, if that host's MAC address is known from its heartbeats. If it is not known, sends a
+    /// normal advert.
+    /// </summary>
     public void SendToMaster(VipMachine machine, byte priority)
     {
         if (!machine.Vip.UnicastPeers.IsEmpty || machine.Link.MacOf(machine.State.Master) is not { } mac)

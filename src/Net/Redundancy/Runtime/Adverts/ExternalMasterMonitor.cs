@@ -13,7 +13,8 @@ internal sealed class ExternalMasterMonitor(VipTable vips, Notifier notifier)
                 && machine.Link.Heartbeats is not null
                 && !machine.Link.IsPeer(machine.State.Master)
                 ? machine.State.Master : default;
-            // A node's first advert may arrive before its first heartbeat.
+            // Report a Master as external only when it is seen a second time, because a cluster node's first advert may arrive before its
+            // first heartbeat.
             var isSettled = master == machine.UnconfirmedExternalMaster;
             machine.UnconfirmedExternalMaster = master;
             var foreign = master.IsNone ? default

@@ -10,9 +10,9 @@ namespace HaActors.Net.Redundancy.Runtime.Adverts;
 internal readonly record struct ForeignAdvert(WireAddress Source, RedundancyProtocol Protocol, byte Priority, long Interval);
 
 /// <summary>
-/// Prevents two owners of an address that use different protocols and would ignore each other, for example during a migration. The node
-/// that can read the other's adverts yields. Cluster nodes with different VRRP versions read each other's adverts and compare priorities.
-/// Redundancy thread only.
+/// Prevents two nodes from both owning an address because they use different protocols and ignore each other's adverts, for example during
+/// a migration. The node that can read the other's adverts yields. Cluster nodes with different VRRP versions read each other's adverts and
+/// compare priorities. Redundancy thread only.
 /// </summary>
 internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifier)
 {

@@ -18,7 +18,7 @@ internal sealed class SegmentObserver
 
     private static readonly long SampleInterval = Ticks.PerSecond / 10;
 
-    // Longer than two advertisement intervals of VRRP version 2 and CARP.
+    // A conflict ends after this time without a competing advert. It is longer than two advertisement intervals of VRRP version 2 and CARP.
     private static readonly long ConflictTimeout = Ticks.PerSecond * 5 / 2;
 
     private readonly VipTable _vips;

@@ -5,11 +5,12 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// <summary>
 /// Slows adverts while heartbeats and ARP probes can detect the failure of every peer. Uses the normal interval with nodes of an older
 /// release or other routers, which send no heartbeats. Also uses it on a lossy network, where a live owner is sometimes declared dead and
-/// its next advert corrects that. Redundancy thread only.
+/// only its next advert corrects the mistake. Redundancy thread only.
 /// </summary>
 internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
 {
-    // How long a router outside the cluster is assumed to be present after its last advert. It sends nothing while it is a Backup.
+    // How long a router outside the cluster is assumed to be present after its last advert. Such a router sends nothing while it is a
+    // Backup, so silence does not prove that it is gone.
     private static readonly long ExternalRouterRetention = 3600 * Ticks.PerSecond;
 
     // Above this fraction of lost heartbeats, adverts are not slowed. It equals about six lost heartbeats within a few seconds.

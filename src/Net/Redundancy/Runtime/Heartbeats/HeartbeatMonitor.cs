@@ -18,7 +18,7 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 internal sealed class HeartbeatMonitor(
     VipTable vips, VipStepper stepper, StallMeter stalls, Notifier notifier, string cluster, Action<ImmutableArray<IPAddress>> ended)
 {
-    // More peers than this can only come from forged heartbeats.
+    // The maximum number of peers. A higher number could only result from forged heartbeats.
     private const int MaxPeers = 128;
 
     // At the onset of 30 % packet loss, three single probes all fail one time in eight. Sending each retry as several copies reduces that
@@ -27,7 +27,7 @@ internal sealed class HeartbeatMonitor(
 
     private const uint HeartbeatsPerReview = 33;
 
-    // With a single peer heartbeats are unicast, and one in this many is multicast.
+    // If there is only one peer, heartbeats are sent by unicast, except that one in this many is sent by multicast.
     private const uint HeartbeatsPerMulticast = 16;
 
     // A peer that returns after a longer silence may have missed too many adverts, so the local Masters advertise immediately. In
@@ -117,8 +117,8 @@ internal sealed class HeartbeatMonitor(
                 link.ReadBy = Math.Min(link.ReadBy, peer.State.Due * Ticks.PerMicrosecond);
                 Next = Math.Min(Next, link.ReadBy);
 
-                // If a peer's timeout is due before this node's next heartbeat, send the heartbeat early, at that time. The nodes soon send
-                // in alternation, and none needs an extra wake-up to check a timeout.
+                // If a peer's timeout is due before this node's next heartbeat, send the heartbeat early, at that time. One wake-up then
+                // serves both purposes. The nodes soon send in alternation, and no node needs an extra wake-up to check a timeout.
                 if (peer.State.Phase == PeerPhase.Alive)
                     _nextHeartbeat = Math.Min(_nextHeartbeat, peer.State.Due * Ticks.PerMicrosecond);
             }
@@ -172,8 +172,8 @@ internal sealed class HeartbeatMonitor(
             link.HeartbeatFrameLength = Heartbeat.Write(link.HeartbeatFrame, link.Mac, _cluster, _incarnation, link.OwnAddresses);
         Heartbeat.Update(link.HeartbeatFrame, _sequence, vips.AdvertRequestId, DestinationFor(link));
 
-        // List the silent peers in the heartbeat. A node that can send but not receive cannot report that on the cluster port, because TCP
-        // needs both directions.
+        // List the silent peers in the heartbeat. A node that can send but not receive cannot report the fault over its cluster
+        // connections, because TCP needs both directions.
         var length = link.HeartbeatFrameLength;
         foreach (var peer in link.Peers)
         {
@@ -321,9 +321,9 @@ internal sealed class HeartbeatMonitor(
     }
 
     /// <summary>
-    /// Probes a peer by ARP, which its kernel replies to immediately, regardless of packet filters and stalled processes. Nodes without
-    /// IPv4 use neighbour discovery. If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal its
-    /// failure.
+    /// Probes a peer by ARP, to which the peer's kernel replies immediately, regardless of packet filters and stalled processes. Nodes
+    /// without IPv4 use neighbour discovery. If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal
+    /// its failure.
     /// </summary>
     private void SendProbe(EngineLink link, Peer peer)
     {

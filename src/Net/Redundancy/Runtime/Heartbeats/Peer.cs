@@ -5,8 +5,8 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// <summary>Another cluster node, or one of its NICs, as seen on one local interface.</summary>
 internal sealed class Peer
 {
-    // The peer counts as lossy after this many gaps in its heartbeats, if each gap follows the previous one within the timeout
-    // (microseconds).
+    // The peer counts as lossy after this many gaps in its heartbeats, provided that each gap follows the previous one within the gap
+    // timeout (which is in microseconds).
     private const int MinGaps = 3;
     private const long GapTimeout = 3_000_000;
 
@@ -14,7 +14,8 @@ internal sealed class Peer
     // and long enough to ignore a scheduling delay.
     private const long SilentAfter = 400_000;
 
-    // This many missing heartbeats in a row are an outage: long enough for the peer to have taken an address and returned it.
+    // This many missing heartbeats in a row count as an outage. That is long enough for the peer to have taken over an address and given it
+    // back.
     private const int MinOutage = 4;
 
     // The time that two owners of one address need after an outage to decide which of them keeps it, in microseconds.
@@ -46,7 +47,7 @@ internal sealed class Peer
 
     public PeerState State { get; set; }
 
-    /// <summary>True if the peer's last heartbeat reported that it no longer receives those of this node.</summary>
+    /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
     /// <param name="now">Microseconds.</param>

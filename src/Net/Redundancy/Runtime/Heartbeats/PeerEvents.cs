@@ -5,7 +5,8 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 
 /// <summary>Publishes peer liveness changes. Redundancy thread only; observers are called on the notifier thread.</summary>
 /// <param name="ended">
-/// See <see cref="RedundancyOptions.NodeEnded"/>. Called only while there are observers, because they must do the follow-up work.
+/// See <see cref="RedundancyOptions.NodeEnded"/>. The callback is invoked only while there are observers, because the observers must
+/// complete the handling of the node's exit.
 /// </param>
 internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddress>> ended)
 {

@@ -101,7 +101,10 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         notifier.Delay(RetryInterval, () => ReopenPort(link));
     }
 
-    /// <summary>Checks whether a link has no own IPv4 address left, and if so polls for a new one. Runs on the notifier thread.</summary>
+    /// <summary>
+    /// Checks whether a link has lost the last of the node's own IPv4 addresses, and if so polls for a new one. Runs on the notifier
+    /// thread.
+    /// </summary>
     public void CheckV4(EngineLink link)
     {
         if (!_isClosed && _withoutV4.Add(link))
@@ -161,7 +164,10 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
             loop.Post(() => loop.Announcer.StartProbes(machine, probes));
     }
 
-    /// <summary>Makes the kernel immediately resolve neighbours that failed while the link was down. Runs on the notifier thread.</summary>
+    /// <summary>
+    /// Makes the kernel immediately retry address resolution for neighbours that it could not resolve while the link was down. Runs on the
+    /// notifier thread.
+    /// </summary>
     public static void ResetFailedNeighbours(EngineLink link)
     {
         try
@@ -170,7 +176,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         }
         catch (LinuxException)
         {
-            // The kernel retries within a second anyway.
+            // Ignore the failure, because the kernel retries address resolution within a second anyway.
         }
     }
 

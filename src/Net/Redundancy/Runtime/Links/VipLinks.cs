@@ -23,7 +23,7 @@ internal sealed class VipLinks(
             stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
     }
 
-    /// <summary>Restores a link that was set down while still needed, which also removed its IPv6 addresses.</summary>
+    /// <summary>Restores a link that was set down although it is still needed. Setting it down also removed its IPv6 addresses.</summary>
     public void RestoreLink(VipMachine machine)
     {
         if (!machine.IsRemoved && machine.State.State == VipState.Master && !addresses.TryAdd(machine))

@@ -6,9 +6,9 @@ namespace HaActors.Net.Redundancy.Runtime.Links;
 
 /// <summary>Creates, sets down and deletes the links of VIPs with virtual MACs. Runs on the notifier thread.</summary>
 /// <remarks>
-/// In a planned move, a late frame from the previous owner may briefly make the switch send traffic back to it. Two attempted fixes lost
-/// more pings: serving 4 ms longer on the previous owner (24 to 48 lost), and announcing only by ARP replies on the new owner (up to 38
-/// lost).
+/// In a planned move, a late frame from the previous owner may briefly make the switch send traffic back to it. Two alternatives lose more
+/// pings than this: letting the previous owner serve 4 ms longer (24 to 48 lost), and letting the new owner announce only by ARP replies
+/// (up to 38 lost).
 /// </remarks>
 internal sealed class VirtualMacManager(
     RedundancyLoop loop, CrashCleanupList cleanup, Notifier notifier, ArpSettings arp, KernelStateMonitor states)
@@ -16,7 +16,7 @@ internal sealed class VirtualMacManager(
     private static readonly TimeSpan ShortRetry = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongRetry = TimeSpan.FromSeconds(2);
 
-    // Setting a link down takes about 10 ms, during which the kernel blocks all other link and address changes.
+    // The pause between setting two links down. Each takes about 10 ms, during which the kernel blocks all other link and address changes.
     private static readonly TimeSpan SetDownInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly VirtualLinks _links = new(arp, states);
@@ -50,7 +50,7 @@ internal sealed class VirtualMacManager(
         cleanup.SetLink(machine.Vip.Name, []);
     }
 
-    /// <summary>Queues a link to be set down. It is skipped if it is needed again by then.</summary>
+    /// <summary>Queues a link to be set down. The link stays up if it is needed again before its turn comes.</summary>
     public void SetDown(VipMachine machine)
     {
         _lower.Enqueue(machine);
