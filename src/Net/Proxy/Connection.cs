@@ -32,7 +32,9 @@ internal unsafe class Connection(EventLoop loop, uint token)
 
     public EventLoop Loop => loop;
 
-    /// <summary>The socket, or -1. A stream uses its transport's socket, for address lookups.</summary>
+    /// <summary>
+    /// The socket descriptor, or -1. For an HTTP/2 stream, it is the socket of the underlying connection and is used for address lookups.
+    /// </summary>
     public int Fd { get; private set; } = -1;
 
     /// <summary>True if the connection receives events.</summary>
@@ -41,10 +43,14 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>True if a read may return data, end of stream or an error.</summary>
     public bool Readable { get; set; }
 
-    /// <summary>False from a write that would block until the next event.</summary>
+    /// <summary>
+    /// True if a write may succeed. It becomes false when a write would block, and stays false until epoll reports the socket as writable.
+    /// </summary>
     public bool Writable { get; private set; }
 
-    /// <summary>True if end of stream or an error follows the unread data, so a short read is not the last one.</summary>
+    /// <summary>
+    /// True if end of stream or an error follows the unread data. The caller must then keep reading even after a short read.
+    /// </summary>
     public bool HungUp { get; set; }
 
     /// <summary>True if an event reported an error. Data that arrived before it may still be read.</summary>
@@ -90,7 +96,10 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>True if the connection has just failed because TLS negotiation failed, rather than because the peer disconnected.</summary>
     public bool TlsHandshakeFailed => _tls != 0 && OpenSsl.HasProtocolError && !OpenSsl.IsHandshakeComplete(_tls);
 
-    /// <summary>Continues the TLS handshake. Reads and writes also do so; use this to wait for the handshake to complete first.</summary>
+    /// <summary>
+    /// Continues the TLS handshake. Reads and writes also advance the handshake; call this method when the handshake must complete before
+    /// any data is transferred.
+    /// </summary>
     public TlsResult Handshake()
     {
         var result = OpenSsl.Handshake(_tls);
@@ -145,7 +154,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>True for an HTTP/2 stream, which carries a single request.</summary>
     public bool IsStream => _stream is not null;
 
-    /// <summary>Null if the connection is a socket of its own.</summary>
+    /// <summary>The HTTP/2 stream that this connection represents; null if the connection has its own socket.</summary>
     public Http2Stream? Stream => _stream;
 
     private nint Tls => _transport is null ? _tls : _transport._tls;
@@ -170,7 +179,9 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// True if a shutdown follows. The FIN then shares a packet with the data and the peer wakes only once. If no shutdown follows, the
     /// caller must call <see cref="Uncork"/>.
     /// </param>
-    /// <param name="more">True if more data follows at once and may share a packet. Otherwise call <see cref="Uncork"/>.</param>
+    /// <param name="more">
+    /// True if more data follows at once and may share a packet. If no data follows after all, the caller must call <see cref="Uncork"/>.
+    /// </param>
     /// <returns>The bytes accepted, or a negative value with errno set.</returns>
     public int Send(byte* buffer, int size, bool last = false, bool more = false)
     {
@@ -183,7 +194,9 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return sent;
     }
 
-    /// <summary>Sends data that was held back for more data or a shutdown that did not follow.</summary>
+    /// <summary>
+    /// Sends data that the kernel is holding back because a send announced more data or a shutdown, which then did not follow.
+    /// </summary>
     public void Uncork()
     {
         if (!_isCorked)
@@ -208,8 +221,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     /// <summary>
-    /// Returns true if no data, end of stream or error is pending. The probe consumes what it finds. Needed after a splice, which does not
-    /// report whether it drained the socket.
+    /// Returns true if no data, end of stream or error is pending. The probe consumes what it finds. It is needed after a splice, because
+    /// splice does not report whether it drained the socket.
     /// </summary>
     public bool ProbeIdle()
     {
@@ -244,12 +257,13 @@ internal unsafe class Connection(EventLoop loop, uint token)
     public static bool WouldBlock() => Marshal.GetLastSystemError() == Errno.Again;
 
     /// <summary>
-    /// Returns true if the peer has accepted data since the last call. The kernel may buffer megabytes for a slow peer, which keeps reading
-    /// long after the last write.
+    /// Returns true if the peer has accepted data since the last call. The kernel may buffer megabytes for a slow peer, so the peer may
+    /// still be reading long after the last write.
     /// </summary>
     public bool PollSendProgress()
     {
-        // An HTTP/2 stream shares the socket's send queue with other streams, so the queue says nothing about its own progress.
+        // An HTTP/2 stream shares the socket's send queue with other streams, so the queue length does not show the progress of this
+        // stream.
         if (_stream is not null)
             return false;
         var before = Undelivered;
@@ -343,7 +357,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
         var result = OpenSsl.Read(_tls, buffer, size, out received);
         (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
         _awaitsFirstTlsData = result != TlsResult.Done;
-        // Only TLS 1.3 session tickets may be held back. The client is waiting for any other handshake message.
+        // Only TLS 1.3 session tickets may be held back. Any other handshake message must be sent now, because the client is waiting for
+        // it.
         if (_awaitsFirstTlsData || OpenSsl.GetTlsVersion(_tls) != (int)TlsVersion.Tls13)
             Uncork();
         return result;
@@ -379,7 +394,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
             (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (holdsBack || size - all > MaxTlsRecord, _isCorked);
             var result = OpenSsl.Write(_tls, buffer + all, size - all, out var sent);
             (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
-            // The write may have sent handshake messages, for which the peer is waiting.
+            // The write may have produced handshake messages. They must not be held back, because the peer is waiting for them.
             if (result != TlsResult.Done)
                 Uncork();
             if (result is TlsResult.WantsRead or TlsResult.WantsWrite && all > 0)

@@ -31,7 +31,7 @@ public sealed class DataPlane : IDataPlane
     // Matches HAProxy's rate, "over last elapsed second" (management.txt, section 9.1).
     private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
 
-    // Reading one kernel statistics file takes as long as sampling all rates.
+    // Kernel statistics are read less often than the rates, because reading one statistics file takes as long as sampling all rates.
     private static readonly TimeSpan KernelInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
@@ -51,7 +51,7 @@ public sealed class DataPlane : IDataPlane
     private bool _disposed;
 
     /// <param name="loops">The number of traffic threads, 1-64; null for one per processor.</param>
-    /// <param name="log">The log for ended sessions, or null. Its owner disposes of it after the data plane.</param>
+    /// <param name="log">The log for ended sessions, or null. The caller disposes of the log after disposing of the data plane.</param>
     /// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
     /// <param name="descriptors">The file descriptors shared by clients and the rest of the process; null for the process limit.</param>
     /// <param name="http2MemoryMegabytes">See <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
@@ -184,7 +184,8 @@ public sealed class DataPlane : IDataPlane
             if (pool.Tls is { Certificate: { } certificate } tls)
                 pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
             var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
-            // No need to wait: a connection that arrives meanwhile may still use a server of the previous pool.
+            // Do not wait for the loops to apply the new pool. It is acceptable that a connection arriving meanwhile uses a server of the
+            // previous pool.
             PostToEveryLoop((loop, _) => loop.GetBackend(pool.Name).ReplacePool(plan));
         }
     }
@@ -317,7 +318,10 @@ public sealed class DataPlane : IDataPlane
         return (buffers, pipes);
     }
 
-    /// <summary>Resets every session and closes every listener. Close frontends and let sessions end first where that matters.</summary>
+    /// <summary>
+    /// Resets every session and closes every listener. For a graceful shutdown, first close the frontends and wait for their sessions to
+    /// end.
+    /// </summary>
     public void Dispose()
     {
         lock (_lock)
@@ -402,7 +406,7 @@ public sealed class DataPlane : IDataPlane
             throw new TimeoutException($"an event loop did not apply a change within {ChangeTimeout.TotalSeconds} s");
     }
 
-    /// <summary>New handshakes use the renewed certificates. Listeners and open connections are not touched.</summary>
+    /// <summary>Loads renewed certificates for use in new handshakes. Listeners and open connections are not affected.</summary>
     private void RefreshCertificates()
     {
         lock (_lock)

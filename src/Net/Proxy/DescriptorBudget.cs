@@ -1,8 +1,9 @@
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// Limits the file descriptors that traffic may use. With none left, the runtime cannot start a thread and terminates the process, which
-/// loses its addresses. Excess clients must therefore wait instead. HAProxy also derives its global maxconn from this limit.
+/// Limits the file descriptors that traffic may use. If no descriptors are left, the .NET runtime cannot start a thread and terminates the
+/// process, and the node then loses its virtual IP addresses. Excess clients must therefore wait instead. HAProxy also derives its global
+/// maxconn from this limit.
 /// </summary>
 /// <param name="limit">The descriptor limit of the process.</param>
 /// <param name="loops">1-64.</param>

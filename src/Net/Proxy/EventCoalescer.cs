@@ -2,7 +2,8 @@ namespace HaActors.Net.Proxy;
 
 /// <summary>
 /// Decides whether a loop waits briefly to collect more events, like interrupt moderation in a NIC. A wake-up costs as much as processing a
-/// small request. Coalescing helps with many active clients but only delays a single one, so it is tried periodically.
+/// small request. Waiting (coalescing) saves CPU time when many clients are active, but only adds latency when there is a single client.
+/// The loop therefore tries it periodically and continues only if the batches are large enough.
 /// </summary>
 /// <param name="minBatchSize">The average number of events per batch at which coalescing pays off.</param>
 internal struct EventCoalescer(int minBatchSize)

@@ -33,7 +33,7 @@ internal interface IResumable
 }
 
 /// <summary>
-/// One thread with one epoll instance. The loop owns everything it accesses, so it takes no locks. Changes from other threads are queued
+/// One thread with one epoll instance. The loop owns all data that it accesses, so it takes no locks. Changes from other threads are queued
 /// and run between events.
 /// </summary>
 internal sealed class EventLoop
@@ -56,11 +56,11 @@ internal sealed class EventLoop
     private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
     private List<IResumable> _yielded = [];
     private List<IResumable> _resumed = [];
-    // Wait for more events only if batches average at least five. Up to four events may come from a single client, which would only be
-    // delayed.
+    // Wait for more events only if a batch has at least five events on average. Up to four events may come from a single client, and
+    // waiting would only delay that client.
     private EventCoalescer _coalescer = new(minBatchSize: 5);
-    // The coalescer for times when outgoing HTTP/2 frames are held back. Its threshold is one lower, because one of the client's requests
-    // already has its response.
+    // The coalescer that is used while outgoing HTTP/2 frames are held back for batching. Its threshold is one lower than that of
+    // _coalescer, because the request whose response is being held back produces no further event.
     private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
     private readonly Lock _stopLock = new();    // never taken by a loop
     private bool _isStopped;
@@ -109,7 +109,10 @@ internal sealed class EventLoop
     /// <summary>The number of idle <see cref="ServerConnections"/>.</summary>
     public int IdleConnections { get; set; }
 
-    /// <summary>True if another idle connection may be kept. Idle connections use descriptors, for which clients have priority.</summary>
+    /// <summary>
+    /// True if another idle connection may be kept. Their number is limited so that they do not use up the file descriptors that clients
+    /// need.
+    /// </summary>
     public bool CanKeepIdle => IdleConnections < _maxIdle;
 
     /// <summary>The requests that have failed since the failures were last collected.</summary>
@@ -121,7 +124,7 @@ internal sealed class EventLoop
     /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
     public RateTableRegistry Rates { get; init; } = new();
 
-    /// <summary>Shared by all loops.</summary>
+    /// <summary>The renewed or ACME-issued certificates that have replaced configured ones. Shared by all loops.</summary>
     public LiveCertificates Certificates { get; init; } = new();
 
     /// <summary>Milliseconds on the system's coarse monotonic clock, read once per iteration.</summary>
@@ -163,7 +166,7 @@ internal sealed class EventLoop
 
     /// <summary>
     /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
-    /// thread, but the result belongs to the loop.
+    /// thread, but the returned object may be used only on the loop's thread.
     /// </summary>
     public LoopBackend GetBackend(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), this);
 

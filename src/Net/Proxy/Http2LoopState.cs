@@ -22,7 +22,7 @@ internal sealed class Http2LoopState(EventLoop loop, MemoryBudget budget, Violat
 
     public ViolationLog Violations => violations;
 
-    /// <summary>Shared by all heads.</summary>
+    /// <summary>The cache of HPACK-encoded header lines, shared by all heads that this loop encodes.</summary>
     public EncodedFieldCache FieldCache { get; } = new();
 
     /// <summary>The requests in progress.</summary>
@@ -53,7 +53,7 @@ internal sealed class Http2LoopState(EventLoop loop, MemoryBudget budget, Violat
 
     /// <summary>Flushes the scheduled connections at the end of a loop iteration.</summary>
     /// <param name="mayHoldBack">
-    /// True if another iteration follows immediately. Connections that expect more frames then wait for it.
+    /// True if another iteration follows immediately. Connections that expect more frames then delay their flush until that iteration.
     /// </param>
     public void Flush(bool mayHoldBack)
     {

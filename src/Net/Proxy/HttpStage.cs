@@ -25,7 +25,9 @@ internal class HttpStage(HttpRuleSettings settings, EventLoop loop, bool seesCha
     /// <summary>Null if responses are not compressed.</summary>
     public Compression? Compression { get; } = Compression.Create(settings.Compression);
 
-    /// <summary>Creates the stage of a backend. Returns null if nothing is configured, so that it costs nothing.</summary>
+    /// <summary>
+    /// Creates the stage of a backend. Returns null if nothing is configured, so that requests can skip the stage entirely.
+    /// </summary>
     public static HttpStage? Create(HttpPoolSettings settings, EventLoop loop) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
             ? null

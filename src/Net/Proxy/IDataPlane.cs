@@ -11,8 +11,8 @@ using HaActors.Net.Proxy.Tracing;
 namespace HaActors.Net.Proxy;
 
 /// <summary>
-/// The control interface of the proxy. No payload crosses it. Every method may be called from any thread; changes are posted to the loops
-/// and apply from the next connection.
+/// The control interface of the proxy. No client or server data passes through this interface. Every method may be called from any thread;
+/// changes are posted to the loops and apply from the next connection.
 /// </summary>
 public interface IDataPlane : IDisposable
 {
@@ -83,7 +83,9 @@ public interface IDataPlane : IDisposable
     /// <summary>Resets the peak values and maximum times. Cumulative counters are not affected.</summary>
     void ResetPeaks();
 
-    /// <summary>Counters of every frontend, backend and server. Reads memory of the loops without stopping them.</summary>
+    /// <summary>
+    /// Returns the counters of every frontend, backend and server. The event loops keep running while their counters are read.
+    /// </summary>
     DataPlaneCounters ReadCounters();
 }
 
@@ -116,7 +118,7 @@ public sealed record DataPlaneCounters(
 
     public MemoryLoad Memory { get; init; }
 
-    /// <summary>Why the proxy has closed HTTP/2 connections since the start.</summary>
+    /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
     public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
 }
 
@@ -124,7 +126,10 @@ public sealed record DataPlaneCounters(
 /// <param name="Waiting">Sessions in the backend's queue.</param>
 public sealed record BackendCounters(string Backend, long Waiting)
 {
-    /// <summary>The counters of each server. Snapshots share one cached array until this node first uses one of the servers.</summary>
+    /// <summary>
+    /// The counters of each server. As long as this node has used none of the backend's servers, every snapshot returns the same cached
+    /// array.
+    /// </summary>
     public ImmutableArray<ServerCounters> Servers { get; init; } = [];
 
     /// <summary>The peak queue length.</summary>
@@ -136,7 +141,9 @@ public sealed record BackendCounters(string Backend, long Waiting)
     /// <summary>The peak number of sessions started per second.</summary>
     public long MostRate { get; init; }
 
-    /// <summary>Covers all servers, and the responses that the proxy sent in their place.</summary>
+    /// <summary>
+    /// The request statistics of all the backend's servers together, including error responses that the proxy sent instead of a server.
+    /// </summary>
     public ExchangeCounters Exchanges { get; init; } = ExchangeCounters.None;
 }
 

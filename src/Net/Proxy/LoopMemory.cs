@@ -9,9 +9,9 @@ namespace HaActors.Net.Proxy;
 /// idle sessions hold nothing. Used by one thread.
 /// </summary>
 /// <param name="maxPipes">
-/// The maximum number of pipes in use; further sessions copy instead (HAProxy: maxpipes). Each pipe takes two descriptors and up to
-/// <see cref="PipeSize"/> of kernel memory, which a stalled reader holds until its timeout. The limit keeps such readers from starving
-/// others.
+/// The maximum number of pipes in use; further sessions copy data through buffers instead of splicing (HAProxy: maxpipes). Each pipe takes
+/// two descriptors and up to <see cref="PipeSize"/> of kernel memory, which a stalled reader holds until its timeout. The limit keeps such
+/// readers from starving others.
 /// </param>
 /// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
 internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposable
@@ -34,8 +34,8 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
     private byte* _head = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
 
     /// <summary>
-    /// The buffer that receives every read. <see cref="BufferMargin"/> bytes precede it, so a longer head can be placed before the body
-    /// that arrived with it.
+    /// The buffer that receives every read. <see cref="BufferMargin"/> bytes precede it, so that a head that has grown by rewriting can
+    /// still be placed directly before the body bytes that arrived with it.
     /// </summary>
     public byte* Input => _inputWithMargin + BufferMargin;
 
@@ -51,7 +51,7 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
     /// <summary>Pipes that sessions hold now.</summary>
     public int HeldPipes { get; private set; }
 
-    /// <summary>A buffer of <see cref="BufferSize"/> and <see cref="BufferMargin"/> bytes.</summary>
+    /// <summary>Rents a buffer of <see cref="BufferSize"/> plus <see cref="BufferMargin"/> bytes.</summary>
     public byte* RentBuffer()
     {
         HeldBuffers++;

@@ -21,7 +21,8 @@ internal sealed unsafe class Pump
     // length is spliced from the start.
     private const int BulkAfterFullReads = 2;
 
-    // Below MinSpliceLength, splicing costs more than copying. A splice that moves less than MinSpliceResult was not worth its two calls.
+    // For fewer than MinSpliceLength bytes, splicing costs more than copying. A splice that moved fewer than MinSpliceResult bytes was not
+    // worth its two system calls.
     private const int MinSpliceLength = 2 * NodeSettings.MinBufferSize;
     private const int MinSpliceResult = NodeSettings.MinBufferSize / 2;
 
@@ -40,16 +41,16 @@ internal sealed unsafe class Pump
 
     public PumpState State { get; private set; }
 
-    /// <summary>Whether no more will be delivered.</summary>
+    /// <summary>True if the pump has finished or failed, so it will deliver no more data.</summary>
     public bool IsDone => State >= PumpState.Finished;
 
-    /// <summary>Whether bytes wait for the sink.</summary>
+    /// <summary>True if the pump holds bytes that the sink has not accepted yet.</summary>
     public bool IsBlocked => _end > _start || _pipe is { Length: > 0 };
 
     /// <summary>True once the whole body has been read from the source.</summary>
     public bool IsAllRead => _allRead;
 
-    /// <summary>True if the sink is shut down right after these bytes, in the same iteration. Set after <see cref="Begin"/>.</summary>
+    /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
     public bool IsLast { get; set; }
 
     /// <summary>Compresses the body; null forwards it unchanged. Set after <see cref="Begin"/>.</summary>
@@ -58,7 +59,9 @@ internal sealed unsafe class Pump
     /// <summary>Records the body, so it can be resent after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
     public BodyReplay? Replay { get; set; }
 
-    /// <summary>The whole body has passed between two HTTP/2 streams, and the source may still send trailers.</summary>
+    /// <summary>
+    /// True if the whole body has been forwarded from one HTTP/2 stream to another, and the source may still send trailers.
+    /// </summary>
     public bool AwaitsTrailers => _sink?.Stream is { AwaitsSource: true };
 
     /// <summary>Returns the number of bytes read since the last call.</summary>
@@ -68,7 +71,10 @@ internal sealed unsafe class Pump
         return moved;
     }
 
-    /// <summary>The offset of the bytes after the body in the loop's input buffer. Valid only directly after a call that read.</summary>
+    /// <summary>
+    /// The offset in the loop's input buffer of any bytes that follow the body. Valid only directly after a call that has read from the
+    /// source.
+    /// </summary>
     public ushort ExcessStart { get; private set; }
 
     public ushort ExcessLength { get; private set; }
@@ -105,7 +111,9 @@ internal sealed unsafe class Pump
 
     /// <summary>Processes body bytes that are already in the loop's input buffer.</summary>
     /// <param name="at">Their offset in <see cref="LoopMemory.InputWithMargin"/>.</param>
-    /// <param name="count">Their length. Bytes after the end of the body become the excess.</param>
+    /// <param name="count">
+    /// Their length. Bytes after the end of the body are not forwarded, and are reported in <c>ExcessStart</c> and <c>ExcessLength</c>.
+    /// </param>
     /// <param name="start">The offset of the bytes to forward, in the same buffer.</param>
     /// <param name="length">The length of the bytes to forward.</param>
     public void ConsumeInput(int at, int count, out int start, out int length)
@@ -329,7 +337,7 @@ internal sealed unsafe class Pump
             _start = _end = 0;
         }
 
-        // The source was blocked until now, so restart its timeout.
+        // The proxy did not read from the source while the sink was full, so restart the source's timeout now.
         if (!IsBlocked)
             _source.LastActive = _source.Loop.Now;
 

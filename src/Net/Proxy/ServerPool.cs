@@ -15,7 +15,7 @@ public sealed record ServerPool : BackendPolicy
     public ServerPool(string name, BalanceAlgorithm balance, ImmutableArray<PoolServer> servers)
         : base(name, balance) => Servers = servers;
 
-    /// <summary>In configuration order. Empty: new connections are refused (reset).</summary>
+    /// <summary>The usable servers, in configuration order. If there are none, new connections are reset.</summary>
     public ImmutableArray<PoolServer> Servers { get; init; }
 
     /// <summary>Servers that accept only sessions bound to them by persistence, because they are draining or have weight 0.</summary>
@@ -32,8 +32,8 @@ public sealed record ServerPool : BackendPolicy
 }
 
 /// <summary>
-/// One usable server: its settings, with the weight and maxconn that it has now. The owner of the pool has already applied health, admin
-/// state, backup and prefer-local rules.
+/// One usable server: its settings, with the weight and maxconn that it has now. The code that builds the pool has already filtered the
+/// servers by health, admin state, and the backup and prefer-local settings.
 /// </summary>
 public sealed record PoolServer : ServerSettings
 {

@@ -107,7 +107,8 @@ internal abstract class Session : WheelTimer, IResumable
     public abstract void Process();
 
     /// <summary>
-    /// Counts the session as an open connection of its client until it ends. Only the first table that tracks it applies.
+    /// Counts the session as an open connection of its client until the session ends. If several rules track the session, only the table of
+    /// the first one counts it.
     /// </summary>
     public void TrackConnection(OpenConnections open)
     {
@@ -198,8 +199,8 @@ internal abstract class Session : WheelTimer, IResumable
     }
 
     /// <summary>
-    /// True if the session belongs to the server or, if that is null, to any server of the backend. A session without a server belongs to
-    /// the backend that it is queued for or would use.
+    /// True if the session uses the given server or, if <c>server</c> is null, any server of the backend. A session that has no server yet
+    /// matches the backend that it is queued for or would use.
     /// </summary>
     private bool BelongsTo(string backend, string? server) =>
         Exchange.HasSlot
@@ -214,7 +215,7 @@ public sealed record SessionFilter(long? Id = null, string? Frontend = null, str
 
 /// <summary>One open session.</summary>
 /// <param name="Id">Unique in the process.</param>
-/// <param name="Server">Empty: it has none yet.</param>
+/// <param name="Server">Empty if the session has no server yet.</param>
 /// <param name="BytesIn">From the client.</param>
 public sealed record SessionInfo(
     long Id,

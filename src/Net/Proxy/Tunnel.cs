@@ -11,10 +11,11 @@ namespace HaActors.Net.Proxy;
 /// <param name="up">The pump from the client to the server.</param>
 internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
 {
-    // After a server failure, the interval for checking whether the client has received all data and can be reset.
+    // After a server failure, how often to check whether the client has received all data, so that its connection can be reset.
     private const long DrainPollMilliseconds = 100;
 
-    // How long a WebSocket client's end of stream is held back from the server. Chromium waits this long for the reply to its Close frame.
+    // How long the proxy delays forwarding a WebSocket client's end of stream to the server. Chromium waits this long for the reply to its
+    // Close frame.
     private const long CloseDelayMilliseconds = 2000;
 
     private SessionOutcome? _firstClosed;     // set when one direction has closed
@@ -33,8 +34,8 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         : exchange.TunnelTimeout() == 0 ? Math.Min(ClientDeadline, ServerDeadline)
         : Math.Max(Session.Client.LastActive, exchange.Connection!.LastActive) + exchange.TunnelTimeout();
 
-    // The client's timeout runs while data is waiting to be sent to the client, or while the client could send and the server is not
-    // blocking it. The server's timeout works the same way.
+    // The client's timeout runs while data is waiting to be sent to the client, or while the client could send and the proxy is not waiting
+    // for the server to accept earlier data. The server's timeout works the same way.
     private long ClientDeadline =>
         down.IsBlocked || (!up.IsDone && !up.IsBlocked) ? Session.Client.LastActive + Session.Frontend.ClientTimeout : long.MaxValue;
 

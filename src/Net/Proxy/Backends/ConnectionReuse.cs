@@ -17,7 +17,9 @@ internal sealed class ConnectionReuse
     /// <summary>True for the client's first request.</summary>
     public bool IsFirst { get; set; }
 
-    /// <summary>Returns the backend's server that the client is pinned to by connection-based authentication, or null.</summary>
+    /// <summary>
+    /// Returns the server of this backend to which connection-based authentication (NTLM, Negotiate) has pinned the client, or null.
+    /// </summary>
     public LoopServer? GetPinnedServer(LoopBackend backend) =>
         _private is { PinsClient: true, CanReuse: true } own && ReferenceEquals(own.Server.Backend, backend) ? own.Server : null;
 

@@ -1,8 +1,8 @@
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
-/// Counts failures since the last success, across all loops, so a loop with little traffic does not keep a stale count. Thread-safe. A
-/// healthy server's successes only read the count, which keeps the cache line shared.
+/// Counts failures since the last success. All loops share one count, because a per-loop count would go stale on a loop with little
+/// traffic. Thread-safe. A success does not write the count if it is already 0, so a healthy server causes no cache line contention.
 /// </summary>
 internal sealed class ConsecutiveFailures
 {

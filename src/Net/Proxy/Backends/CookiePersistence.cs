@@ -15,7 +15,7 @@ internal sealed class CookiePersistence(CookieSettings settings)
         + "\r\n" + (settings.NoCache ? "Cache-Control: private\r\n" : ""));
 
     /// <summary>Reads the persistence cookie and removes it from the request if the server must not see it.</summary>
-    /// <param name="writer">Receives the remaining cookies if it is removed.</param>
+    /// <param name="writer">Receives the remaining cookies if the persistence cookie is removed.</param>
     /// <param name="record">Receives the cookie's state for the log.</param>
     /// <returns>The server that the cookie names, or null.</returns>
     public LoopServer? ProcessRequest(
@@ -69,7 +69,7 @@ internal sealed class CookiePersistence(CookieSettings settings)
         if (ReferenceEquals(bound, server))
             return;
         record.ServerCookie = ResponseCookieState.Inserted;
-        // The session used another server because the bound one was unavailable.
+        // The client's cookie named a server that was unavailable, so the session used another one.
         if (bound is not null)
             record.ClientCookie = RequestCookieState.Down;
         writer.Add("Set-Cookie: "u8);

@@ -6,9 +6,10 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
-/// One exchange with a backend, and the only path to a server in both modes. It acquires a server slot and a connection, retries on
-/// failure, releases both, and holds the data for counters and logs. A TCP session has one exchange; an HTTP/1 session reuses the object
-/// for each request. Times are loop time in milliseconds; -1 means that the step was not reached. Used only on the loop's thread.
+/// The server side of one TCP session or HTTP request. Both mode tcp and mode http reach servers only through this class. It acquires a
+/// server slot and a connection, retries on failure, releases the slot and the connection, and holds the data for counters and logs. A TCP
+/// session has one exchange; an HTTP/1 session reuses the object for each request. Times are loop time in milliseconds; -1 means that the
+/// step was not reached. Used only on the loop's thread.
 /// </summary>
 /// <remarks>
 /// Transitions:
@@ -85,7 +86,8 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
     }
 
     /// <summary>
-    /// Acquires a server slot and a connection. The state shows any synchronous progress; the owner is notified of later progress.
+    /// Acquires a server slot and a connection. The caller reads <c>State</c> to see how far the call got. Progress after the call returns
+    /// is reported to the exchange's owner.
     /// </summary>
     /// <param name="bound">The server named by a persistence cookie, or null.</param>
     public void AcquireServer(ulong hash, LoopServer? bound = null)
@@ -128,7 +130,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         Connect(Server, SessionOutcome.NoServer, forceNew: true);
     }
 
-    /// <summary>True if the open connection is not the last attempt that the backend allows.</summary>
+    /// <summary>True if the backend's retry limit allows another attempt after the one that uses the open connection.</summary>
     public bool HasRetriesLeft => RequestAttempts <= Backend!.Settings.Balancing.Retries;
 
     /// <summary>Abandons the open connection and makes the next attempt. Requires <see cref="HasRetriesLeft"/>.</summary>
@@ -176,7 +178,8 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         ReleaseSlot();
     }
 
-    // The attempts to get a response. Unlike the count of connection attempts, it includes the use of an existing connection.
+    // The number of attempts made to get a response. Unlike <c>_attempts</c>, which counts only new connections, it also counts an attempt
+    // on a reused connection.
     private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
 
     private EventLoop Loop => session.Client.Loop;

@@ -5,19 +5,20 @@ namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
 /// An HTTP/2 connection to a server that carries the requests of many clients. Each request has a <see cref="ServerConnection"/> that runs
-/// over a stream. Without streams, the connection is idle like an HTTP/1 connection. Used only on the loop's thread.
+/// over a stream. While it has no streams, the connection is kept in the idle pool like an HTTP/1 connection. Used only on the loop's
+/// thread.
 /// </summary>
 internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(loop), IResumable
 {
-    // The minimum that RFC 9113 section 6.5.2 recommends. It applies until the server's SETTINGS specify a limit.
+    // The stream limit that is assumed until the server's SETTINGS specify one. It is the minimum that RFC 9113 section 6.5.2 recommends.
     private const uint DefaultMaxStreams = 100;
 
-    // The connection window is so large that only the stream windows limit the server. Otherwise clients that stop reading could exhaust it
-    // and stall all others.
+    // The connection window is so large that only the stream windows limit the server. Otherwise clients that stop reading could exhaust
+    // the connection window and stall all other clients.
     private const int InitialWindow = 1 << 30;
 
-    // A cancelled request stops further use of the connection only if the server has been silent for this long. An earlier cancellation
-    // does not indicate a dead server, and must not force other clients onto a new connection.
+    // When a client cancels a request, the connection stops taking new requests only if the server has been silent for this long. A shorter
+    // silence does not indicate a dead server, and must not force other clients onto a new connection.
     private const long MinSilenceMilliseconds = 250;
 
     private ServerConnection _socket = null!;
@@ -93,7 +94,7 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
         _isRetired |= !stream.HasHead && !stream.IsWebSocketDenied && Loop.Now - _silentSince >= MinSilenceMilliseconds;
         if (StreamCount == 0 && _isRetired)
             Output.Clear();
-        // Deferred, because this may run while frames are being read.
+        // Defer the close, because this method may run while frames are being read.
         if (IsDone)
             ScheduleFlush();
     }

@@ -3,7 +3,8 @@ using HaActors.Net.Common;
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
-/// A loop's idle connections to one server. The most recently used is reused first, so surplus connections expire. Used by one thread.
+/// A loop's idle connections to one server. The most recently used connection is reused first, so surplus connections stay idle and time
+/// out. Used by one thread.
 /// </summary>
 internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
 {

@@ -27,10 +27,13 @@ internal sealed class LoopBackend(EventLoop loop, string name)
 
     public EventLoop Loop => loop;
 
-    /// <summary>Indexed by <see cref="ExchangeCounter"/>. Counts made before the first pool arrives are lost.</summary>
+    /// <summary>
+    /// The backend's counters, indexed by <see cref="ExchangeCounter"/>. They are replaced when this loop receives the backend's first
+    /// server pool, so earlier counts are lost.
+    /// </summary>
     public CounterCell Counters { get; private set; } = new(ExchangeCounter.Count);
 
-    /// <summary>How the servers are used, as configured.</summary>
+    /// <summary>The backend's configured settings, such as its balancing algorithm.</summary>
     public BackendPolicy Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
 
     /// <summary>The number of servers that accept new sessions.</summary>
@@ -98,7 +101,8 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     /// <summary>
-    /// Finds a server that sessions may be bound to, including one that accepts only bound sessions. Returns null if it is not in the pool.
+    /// Finds a server by name for session persistence. The search includes servers that accept only sessions already bound to them. Returns
+    /// null if the server is not in the pool.
     /// </summary>
     public LoopServer? FindByName(string server) => _known.TryGetValue(server, out var local) && local.InPool ? local : null;
 
@@ -152,7 +156,9 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
     /// <param name="failed">The server of the previous, failed attempt. Its slot has already been released.</param>
     /// <param name="bound">The server required by persistence, or null.</param>
-    /// <param name="wanted">The full server that the session must wait for; null if any will do.</param>
+    /// <param name="wanted">
+    /// Receives the server that the session must wait for because it has no free slot; null if any server will do.
+    /// </param>
     /// <returns>Null if there is no server, or all eligible ones are full.</returns>
     public LoopServer? TryAcquireSlot(ulong hash, LoopServer? failed, LoopServer? bound, out LoopServer? wanted)
     {
@@ -168,7 +174,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
                 return null;
             if (next.TryAcquireSlot())
                 return next;
-            // Only a hashing algorithm returns a full server, so that the session waits for it.
+            // Only a hashing algorithm picks a server that has no free slot. The session must then wait for that particular server.
             wanted = next.HasFreeSlot ? null : next;
             if (wanted is not null)
                 return null;
@@ -178,7 +184,10 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     /// <summary>Queues an exchange after <see cref="TryAcquireSlot"/> found no slot.</summary>
-    /// <returns>The server, if a slot was acquired after all. Null if the exchange is queued or there is no server to wait for.</returns>
+    /// <returns>
+    /// The server, if a slot became free while the exchange was being queued. Null if the exchange is queued or there is no server to wait
+    /// for.
+    /// </returns>
     public LoopServer? EnqueueOrAcquire(Exchange exchange, LoopServer? failed, LoopServer? wanted)
     {
         if (wanted is null && ServerCount == 0)
@@ -209,7 +218,9 @@ internal sealed class LoopBackend(EventLoop loop, string name)
             server.Load.Release();
     }
 
-    /// <summary>Assigns a server slot, handed over by any loop, to this loop's oldest waiter.</summary>
+    /// <summary>
+    /// Gives a server slot to the session that has waited longest on this loop. The slot may have been released on any loop.
+    /// </summary>
     public void GrantSlot(LoopServer server)
     {
         var own = server.Queue.First;
@@ -275,7 +286,8 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         }
     }
 
-    // Acquires a slot on any server. A session in the backend's queue may use another server if its hash selects a full one.
+    // Acquires a slot on any server, for a session in the backend's queue. Such a session may use another server if the one that its hash
+    // selects is full.
     private LoopServer? TryAcquireAnySlot()
     {
         foreach (var server in _pool)

@@ -49,7 +49,8 @@ internal sealed class LoopServer
     public byte[]? UnixAddress { get; private set; }
 
     /// <summary>
-    /// Incremented when the address or protocol changes. An HTTP connection of an earlier generation finishes its work but is not reused.
+    /// Incremented when the address or protocol changes. An HTTP connection that was opened before the change finishes its work but is not
+    /// reused.
     /// </summary>
     public int Generation { get; private set; }
 
@@ -62,7 +63,7 @@ internal sealed class LoopServer
     /// <summary>The maximum number of concurrent sessions on this node, or <see cref="ServerLoad.NoLimit"/>.</summary>
     public int MaxConnections { get; private set; } = ServerLoad.NoLimit;
 
-    /// <summary>The value of the cookie that binds a client to it.</summary>
+    /// <summary>The value of the persistence cookie that binds a client to this server.</summary>
     public byte[] Cookie { get; private set; } = [];
 
     /// <summary>Mode http: true if each connection identifies one client to the server and so cannot be shared.</summary>
@@ -71,13 +72,15 @@ internal sealed class LoopServer
     /// <summary>The server's number in the backend's stick table, or -1.</summary>
     public int StickId { get; set; } = -1;
 
-    /// <summary>True if the server is in the pool, even if only for bound sessions.</summary>
+    /// <summary>True if the server is in the pool, even if it accepts only sessions that persistence has bound to it.</summary>
     public bool InPool { get; set; }
 
-    /// <summary>True if the server also accepts unbound sessions, including those in the backend's queue.</summary>
+    /// <summary>
+    /// True if the server also accepts sessions that persistence has not bound to it, including those in the backend's queue.
+    /// </summary>
     public bool AcceptsNewSessions { get; set; }
 
-    /// <summary>State of the smooth round robin.</summary>
+    /// <summary>The server's current score in the smooth weighted round robin algorithm.</summary>
     public int Score { get; set; }
 
     public bool HasFreeSlot => Load.Open < MaxConnections;
@@ -85,7 +88,7 @@ internal sealed class LoopServer
     /// <summary>The TLS client configuration; null without TLS.</summary>
     public TlsClientState? Tls { get; private set; }
 
-    /// <param name="tls">Null: without TLS.</param>
+    /// <param name="tls">Null if connections to the server do not use TLS.</param>
     public void Apply(PoolServer settings, TlsConnector? tls)
     {
         var former = Settings;
@@ -173,7 +176,9 @@ internal sealed class LoopServer
     /// <summary>Resets the count of consecutive connection errors.</summary>
     public void RecordSuccess() => Load.ConnectionErrors.RecordSuccess();
 
-    /// <summary>Records a request that did not get a good response.</summary>
+    /// <summary>
+    /// Records a request that the server did not accept, or whose response had a failure status, was invalid or timed out.
+    /// </summary>
     public void RecordBadResponse() => Load.BadResponses.RecordFailure();
 
     /// <summary>Records a response.</summary>

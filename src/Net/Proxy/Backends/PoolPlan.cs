@@ -7,7 +7,10 @@ using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Net.Proxy.Backends;
 
-/// <summary>A pool with the state that all loops share. Created once per replacement, on the caller's thread.</summary>
+/// <summary>
+/// A server pool together with the backend state that all loops share. Created each time the pool is replaced, on the thread that requests
+/// the replacement.
+/// </summary>
 /// <param name="Waiting">The state of the backend's queue, the same for all of its pools.</param>
 /// <param name="Cells">The backend's counters, by loop.</param>
 /// <param name="Table">The hash table of the primary servers; null for non-hashing algorithms.</param>
@@ -26,12 +29,12 @@ internal sealed record PoolPlan(
     MaglevTable? OverflowTable,
     ImmutableArray<HttpStage?> Http)
 {
-    /// <summary>Removed servers whose state the loops discard.</summary>
+    /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];
 }
 
 /// <summary>One server of a <see cref="PoolPlan"/>.</summary>
-/// <param name="OnlyBound">True if the server accepts only sessions that are bound to it.</param>
+/// <param name="OnlyBound">True if the server accepts only sessions that are bound to it by persistence.</param>
 /// <param name="Number">Its number in the stick table, or -1.</param>
 /// <param name="Cells">Its counters, by loop.</param>
 internal sealed record PlannedServer(PoolServer Settings, bool OnlyBound, ServerLoad Load, int Number, ImmutableArray<CounterCell> Cells);

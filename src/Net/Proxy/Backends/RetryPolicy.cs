@@ -15,7 +15,7 @@ internal enum NextAttempt
     SameServer,
 }
 
-/// <summary>How often a session tries to connect, and where.</summary>
+/// <summary>Decides whether a session retries a failed connection attempt, and on which server.</summary>
 internal static class RetryPolicy
 {
     /// <summary>

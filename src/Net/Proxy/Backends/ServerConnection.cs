@@ -31,8 +31,8 @@ internal enum ConnectResult
 
 /// <summary>
 /// A connection to a server, used by one <see cref="Exchange"/> at a time. Between requests it is either kept for its client
-/// (<see cref="ConnectionReuse"/>) or idle (<see cref="IdleConnectionPool"/>). An HTTP/2 connection carries other instances, each of which
-/// runs over a stream for one exchange. Reused for successive connections.
+/// (<see cref="ConnectionReuse"/>) or idle (<see cref="IdleConnectionPool"/>). With HTTP/2, one instance owns the socket, and each exchange
+/// uses a further instance that represents its stream. Instances are reused for successive connections.
 /// </summary>
 /// <param name="index">The index in <see cref="EventLoop.ServerConnections"/>.</param>
 internal sealed class ServerConnection(EventLoop loop, int index)
@@ -50,7 +50,8 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     public int Uses { get; private set; }
 
     /// <summary>
-    /// True if the connection belongs to one client, which the server knows by PROXY header, source address or authentication.
+    /// True if the connection belongs to one client, because the server identifies that client by the connection's PROXY header, source
+    /// address or authentication.
     /// </summary>
     public bool IsPrivate { get; private set; }
 
@@ -103,7 +104,8 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         return (Sockets.Connect(fd, server.Address) < 0 ? Marshal.GetLastSystemError() : 0) switch
         {
             0 or Errno.InProgress => TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources,
-            // The kernel may return either error (connect(2)). HAProxy reports "no free ports".
+            // When no source port is free, the kernel may return either of these errors (connect(2)). HAProxy reports this as "no free
+            // ports".
             Errno.AddressNotAvailable or Errno.Again => ConnectResult.NoPort,
             var error => Errno.IsOutOfResources(error) ? ConnectResult.NoResources : ConnectResult.Refused,
         };
@@ -254,7 +256,8 @@ internal sealed class ServerConnection(EventLoop loop, int index)
 
         if (user.State == ExchangeState.Connecting)
         {
-            // As in HAProxy, the PROXY header precedes TLS, because it is meant for the program that accepts the connection.
+            // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts
+            // the connection.
             var isEstablished = _isHandshaking
                 || (!TakeSocketError(events) && user.Session.Endpoints.TrySendProxyHeader(_server!, Fd, user.Session.Client));
             user.ContinueConnect(
@@ -267,8 +270,9 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <summary>Closes the connection if data or a close has arrived between requests.</summary>
     private void OnIdleEvent()
     {
-        // With TLS, an event need not mean payload: a server may send session tickets at any time (RFC 8446 section 4.6.1). The probe
-        // consumes what has arrived, including close_notify, so a connection that fails it must not be reused.
+        // With TLS, a read event does not always mean that payload has arrived: a server may send session tickets at any time (RFC 8446
+        // section 4.6.1). ProbeIdle consumes what has arrived, including close_notify, so the connection must not be reused if ProbeIdle
+        // returns false.
         var isQuiet = IsPlain ? !Readable && !HungUp : !HungUp && ProbeIdle();
         if (isQuiet)
             return;

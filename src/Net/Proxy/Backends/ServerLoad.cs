@@ -4,8 +4,8 @@ using HaActors.Net.Proxy.Backends.Queueing;
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
-/// The state of one server that all loops share: its slots in use and its recent failures. One atomic operation at each end of a session
-/// keeps maxconn exact for the node.
+/// The state of one server that all loops share: its slots in use and its recent failures. One atomic operation when a session starts and
+/// one when it ends keep maxconn exact for the node.
 /// </summary>
 /// <param name="isBackendUsed">Set when the first slot on any server of the backend is acquired.</param>
 internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
@@ -29,7 +29,9 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// <summary>Connections that were refused, reset or timed out.</summary>
     public ConsecutiveFailures ConnectionErrors { get; } = new();
 
-    /// <summary>Requests without a good response.</summary>
+    /// <summary>
+    /// Consecutive requests that the server did not accept, or whose response had a failure status, was invalid or timed out.
+    /// </summary>
     public ConsecutiveFailures BadResponses { get; } = new();
 
     /// <summary>The reason for the last failed TLS handshake, for the log; null if there was none.</summary>
@@ -62,8 +64,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     }
 
     /// <summary>
-    /// Acquires a connection slot. A failed attempt never raises the count, even briefly. Otherwise an event loop that has just released a
-    /// slot could see it as taken while the failed session starts to wait, and the slot would stay unused.
+    /// Acquires a connection slot. A failed attempt never raises the count, even briefly. If it did, a loop that has just released a slot
+    /// could see that slot as taken and not hand it to a waiting session, so the slot would stay unused.
     /// </summary>
     public bool TryAcquire(int max)
     {

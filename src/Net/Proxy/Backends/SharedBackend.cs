@@ -12,8 +12,8 @@ namespace HaActors.Net.Proxy.Backends;
 /// <summary>The state of a backend that all event loops share: the load and counters of its current and recent servers.</summary>
 internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops)
 {
-    // The number of removed servers whose state is kept. It is bounded because discovery can produce any number of names. Keeping them for
-    // a while also lets the loops finish using them.
+    // The maximum number of removed servers whose state is kept. A limit is needed because service discovery can produce any number of
+    // server names. The state is not discarded at once, because the loops may still be using it.
     private const int MaxRemovedServers = 256;
 
     // A pseudo-server whose name no real server can have. It accumulates the counts of discarded servers, so that the backend's totals
@@ -31,7 +31,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly SharedQueueState _waiting = new(loops.Length);
     private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
 
-    /// <summary>The latest pool, if it has a client certificate that may be renewed.</summary>
+    /// <summary>The backend's latest pool, kept only if the pool uses a TLS client certificate that may be renewed.</summary>
     public ServerPool? PoolWithCertificate { get; set; }
 
     /// <summary>Converts a pool to the form that the event loops use. A server that is added again keeps its counters.</summary>
@@ -41,7 +41,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     {
         if (pool.Tls != _tls?.Settings)
             _tls = pool.Tls is null ? null : new TlsConnector(pool.Name, pool.Tls);
-        // Rebuilt only on a change, because compiling regular expressions is slow.
+        // Rebuild the HTTP rules only if their settings have changed, because compiling regular expressions is slow.
         if (!ReferenceEquals(pool.Http, _http.Settings))
             _http = (pool.Http, [.. loops.Select(loop => HttpStage.Create(pool.Http, loop))]);
         ImmutableArray<PlannedServer> servers =
@@ -116,7 +116,10 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
         new([.. servers.Select(server => (server.Name, server.Weight))]);
 
-    /// <summary>Discards the oldest removed servers that have no sessions and were not in the previous plan.</summary>
+    /// <summary>
+    /// Discards the state of the servers that were removed longest ago. A server is kept if it has sessions or was part of the previous
+    /// <c>PoolPlan</c>.
+    /// </summary>
     private ImmutableArray<string> DiscardRemovedServers(ServerPool pool)
     {
         var previousPlan = _plans++ - 1;

@@ -16,10 +16,12 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
 
     public ImmutableArray<CounterCell> Cells { get; } = [.. Enumerable.Range(0, loops).Select(_ => new CounterCell(ServerCounter.Count))];
 
-    /// <summary>The number of the backend's last plan that included this server.</summary>
+    /// <summary>The sequence number of the last <c>PoolPlan</c> that included this server.</summary>
     public long LastPlan { get; set; }
 
-    /// <summary>Adds the counts, but not the times, of another server. No loop may be using either server.</summary>
+    /// <summary>
+    /// Adds another server's counters, except its timing statistics, to this server's. No loop may be using either server.
+    /// </summary>
     public void AddCountsOf(SharedServer other)
     {
         if (!other.Load.WasUsed)
@@ -55,8 +57,8 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
     }
 
     /// <summary>
-    /// Returns the current counters. For a server that this node has never used, as is typical with thousands of servers, it returns a
-    /// cached object.
+    /// Returns the current counters. Returns a cached object if this node has never used the server, which is common when there are
+    /// thousands of servers.
     /// </summary>
     public ServerCounters ReadCounters()
     {

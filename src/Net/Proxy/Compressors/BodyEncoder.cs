@@ -18,7 +18,9 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
     private const int ChunkHead = 6;
     private const int ChunkTail = 2 + 5;
 
-    /// <summary>The most that a part of a body can grow: the framing of either coding plus the chunk framing.</summary>
+    /// <summary>
+    /// The maximum number of bytes that encoding can add to one part of a body: the gzip or brotli framing plus the chunk framing.
+    /// </summary>
     public const int MaxOverhead = 128;
 
     private ContentCoding _coding;

@@ -19,7 +19,7 @@ internal sealed class Compression
     private Compression(ImmutableArray<ContentCoding> codings, ImmutableArray<string> types) =>
         (_codings, _types) = (codings, [.. types.Select(Encoding.ASCII.GetBytes)]);
 
-    /// <summary>Returns null if compression is off, so that it costs nothing.</summary>
+    /// <summary>Returns null if compression is off, so that responses can skip all compression checks.</summary>
     public static Compression? Create(CompressionSettings settings)
     {
         var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
@@ -48,7 +48,7 @@ internal sealed class Compression
         return wanted;
     }
 
-    /// <summary>Whether a response may be compressed, judged by its head as the response rules have left it.</summary>
+    /// <summary>True if a response may be compressed, based on its head after the response rules have been applied.</summary>
     /// <param name="added">The header lines that rules have added.</param>
     public bool CanCompress(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> added)
     {

@@ -4,8 +4,8 @@ using HaActors.Net.Native;
 namespace HaActors.Net.Proxy.Compressors;
 
 /// <summary>
-/// The one deflate and the one brotli compressor that all responses of an event loop share, so that memory does not grow with their
-/// number. Each call produces whole, byte-aligned blocks that refer to no other response. HAProxy's default, libslz, works the same way.
+/// The one deflate and the one brotli compressor that all responses of an event loop share, so that memory does not grow with the number of
+/// responses. Each call produces whole, byte-aligned blocks that refer to no other response. HAProxy's default, libslz, works the same way.
 /// </summary>
 internal sealed unsafe class SharedCompressors : IDisposable
 {
@@ -27,7 +27,9 @@ internal sealed unsafe class SharedCompressors : IDisposable
     private object? _windowOwner;
 
     /// <summary>Writes raw deflate blocks. They use the history of the same response if no other response came in between.</summary>
-    /// <param name="isFirst">True for the first part of a response. The owner object may have served an earlier one.</param>
+    /// <param name="isFirst">
+    /// True for the first part of a response. The flag is needed because the same owner object may have been used for an earlier response.
+    /// </param>
     public int Deflate(object owner, byte* bytes, int count, Span<byte> into, bool isFirst, bool isLast)
     {
         _deflate ??= new Zlib(DeflateLevel);

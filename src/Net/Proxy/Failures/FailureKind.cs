@@ -2,13 +2,15 @@ using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Failures;
 
-/// <summary>What a group of failed requests or connections has in common.</summary>
-/// <param name="Backend">Empty if none was selected, as is <paramref name="Server"/>.</param>
+/// <summary>The key by which failed requests or connections are grouped.</summary>
+/// <param name="Backend">Empty if no backend was selected. Likewise, <paramref name="Server"/> is empty if no server was selected.</param>
 /// <param name="Status">The HTTP status that the client received, or 0.</param>
 /// <param name="IsDenied">True if a rule or limit rejected a well-formed request.</param>
 public readonly record struct FailureKind(string Frontend, string Backend, string Server, int Status, SessionOutcome Outcome, bool IsDenied)
 {
-    /// <summary>The catch-all for failures whose kind no longer fits in a recorder.</summary>
+    /// <summary>
+    /// The kind under which new kinds of failure are counted once a <c>FailureRecorder</c> has reached its limit of distinct kinds.
+    /// </summary>
     public static readonly FailureKind Other = new("", "", "", 0, default, false);
 
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>

@@ -9,12 +9,14 @@ namespace HaActors.Net.Proxy.Failures;
 /// </summary>
 internal sealed class FailureRecorder
 {
-    /// <summary>Further kinds are counted as <see cref="FailureKind.Other"/>.</summary>
+    /// <summary>
+    /// The maximum number of distinct failure kinds. Failures of any further kind are counted as <see cref="FailureKind.Other"/>.
+    /// </summary>
     public const int MaxKinds = 63;
 
     private readonly Dictionary<FailureKind, Entry> _entries = new(MaxKinds + 1);
 
-    /// <summary>May be read from any thread.</summary>
+    /// <summary>True if no failure has been recorded. May be read from any thread.</summary>
     public bool IsEmpty => _entries.Count == 0;
 
     /// <summary>
@@ -41,5 +43,7 @@ internal sealed class FailureRecorder
     private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request);
 }
 
-/// <summary>The failures of one kind since the previous reading, with the ID, method and path of the latest.</summary>
+/// <summary>
+/// The number of failures of one kind since failures were last collected, with the ID, method and path of the latest failed request.
+/// </summary>
 public sealed record FailureCount(FailureKind Kind, long Count, string RequestId, string Request);

@@ -28,7 +28,7 @@ internal sealed class ClientLimits
 
     /// <summary>Counts a new connection and checks its client against the bans and limits.</summary>
     /// <param name="entered">
-    /// A bit for each limit that counts the connection while it is open. Pass it to <see cref="OnConnectionClosed"/>.
+    /// Receives a bit mask of the limits that now count this connection as open. Pass it to <see cref="OnConnectionClosed"/>.
     /// </param>
     public LimitDecision OnConnection(Session session, out uint entered)
     {
@@ -112,7 +112,7 @@ internal sealed class ClientLimits
         }
     }
 
-    /// <summary>A limit on this loop.</summary>
+    /// <summary>One configured client limit, as this loop applies it.</summary>
     private sealed class Limit
     {
         private readonly CompiledCondition? _when;

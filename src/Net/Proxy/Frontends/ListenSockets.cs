@@ -9,7 +9,8 @@ namespace HaActors.Net.Proxy.Frontends;
 /// <summary>Opens the listening sockets of a bind. Runs on the caller's thread, so that a failure reaches the caller.</summary>
 internal static class ListenSockets
 {
-    // After this time, a connection is accepted even without data, so that its timeouts start.
+    // With deferred accept, the kernel delivers a connection after this many seconds even if the client has sent no data, so that the
+    // session's timeouts start.
     private const int DeferSeconds = 3;
 
     /// <summary>Opens one socket per loop for an endpoint. The kernel distributes new connections among them by hash.</summary>
@@ -48,8 +49,9 @@ internal static class ListenSockets
     }
 
     /// <summary>
-    /// Checks that the port is free by binding without SO_REUSEPORT. With that option, the proxy could share the port with another process
-    /// of the same user and take half of its connections. The check also fails if the proxy itself already listens on the port.
+    /// Checks that the port is free by binding without SO_REUSEPORT. A bind with that option would succeed on a used port: the proxy could
+    /// share the port with another process of the same user and take half of its connections. The check also fails if the proxy itself
+    /// already listens on the port.
     /// </summary>
     private static int CheckPortIsFree(in SocketName name)
     {

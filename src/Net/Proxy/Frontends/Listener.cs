@@ -9,14 +9,16 @@ namespace HaActors.Net.Proxy.Frontends;
 /// <summary>One listening socket of one loop. It is level-triggered, so connections left in the queue are reported again.</summary>
 internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ulong token) : WheelTimer
 {
-    // New connections must not starve open ones (HAProxy: tune.maxaccept). 64 accepts with their connects take one or two milliseconds.
+    // The limit keeps new connections from starving open ones (HAProxy: tune.maxaccept). Accepting 64 clients and starting their server
+    // connections takes one or two milliseconds.
     private const int AcceptsPerTurn = 64;
 
-    // How often a listener that is paused at maxconn checks for a slot freed by another loop. A slot freed by its own loop resumes it
-    // immediately.
+    // How often a listener that is paused at maxconn checks for a slot freed by another loop. When the listener's own loop frees a slot,
+    // the listener resumes immediately.
     private const long LimitPauseMilliseconds = 10;
 
-    // Descriptors and kernel memory are freed when sessions end. Polling continuously would only waste CPU.
+    // How long to stop accepting after descriptors or kernel memory have run out. They are freed only when sessions end, so retrying
+    // continuously would waste CPU.
     private const long ResourcePauseMilliseconds = 100;
 
     private bool _isRegistered;
@@ -57,7 +59,8 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
                 frontend.ReleaseSlot();
                 if (error == Errno.Again)
                     return;
-                // Any other error concerns only the next queued connection, which has been removed (accept(2), error handling).
+                // Pause only if resources have run out. Any other error concerns a single queued connection, which the kernel has already
+                // removed from the queue (accept(2), error handling).
                 if (Errno.IsOutOfResources(error))
                     PauseForResources(FrontendCounter.AcceptPauses);
                 continue;
@@ -82,7 +85,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
         _ = FileDescriptor.Close(fd);
     }
 
-    /// <summary>Accepts for another frontend from now on.</summary>
+    /// <summary>Assigns this listener to another frontend, which receives all connections accepted from now on.</summary>
     public void MoveTo(LoopFrontend next)
     {
         frontend = next;

@@ -14,7 +14,10 @@ namespace HaActors.Net.Proxy.Frontends;
 /// <param name="counters">Indexed by <see cref="FrontendCounter"/>.</param>
 internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell counters)
 {
-    /// <summary>The current settings. They apply from the next accept or request, and to open sessions when those next read them.</summary>
+    /// <summary>
+    /// The frontend's current settings. A change applies from the next accepted connection or request. An open session sees the change the
+    /// next time it reads a setting.
+    /// </summary>
     public FrontendSettings Settings { get; private set; } = null!;
 
     public string Name => name;
@@ -58,7 +61,8 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public ClientLimits Limits { get; private set; } = null!;
 
     /// <summary>
-    /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, as that holds a slot.
+    /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, because a tarpitted client
+    /// occupies a slot.
     /// </summary>
     public bool IsHalfFull => limit.Open * 2 > Settings.MaxConnections || limit.IsNodeHalfFull;
 
@@ -68,7 +72,7 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     /// <summary>The format of the frontend's log lines.</summary>
     public LogFormat Format { get; private set; } = LogFormat.Tcp;
 
-    /// <summary>Its sessions or, in mode http, requests are logged.</summary>
+    /// <summary>True if the frontend's sessions or, in mode http, its requests are logged.</summary>
     public bool IsLogging => Settings.Log && Backend.Loop.HasLog;
 
     public void Apply(

@@ -2,8 +2,8 @@ namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>
 /// A frontend's connections on one loop that have not yet completed their PROXY header, TLS handshake or first request. While they hold
-/// more than half of the slots, the oldest is evicted for each new client. Otherwise many silent clients could lock out all others. Used
-/// only on the loop's thread.
+/// more than half of the session slots, the oldest is evicted to make room for each new client. Without eviction, many silent clients could
+/// lock out all other clients. Used only on the loop's thread.
 /// </summary>
 internal sealed class PendingConnections(SessionLimit limit)
 {

@@ -4,7 +4,7 @@ namespace HaActors.Net.Proxy.Frontends;
 /// Counts a frontend's sessions across all loops. One atomic operation per session keeps maxconn exact for the node. A per-loop share would
 /// refuse connections while another loop had capacity, because the kernel distributes them by hash.
 /// </summary>
-/// <param name="all">The node-wide limit; null if this is the node-wide limit.</param>
+/// <param name="all">The node-wide limit that also applies; null if this object is itself the node-wide limit.</param>
 internal sealed class SessionLimit(SessionLimit? all = null)
 {
     private long _open;

@@ -4,9 +4,9 @@ using HaActors.Net.Proxy.Http2.FlowControl;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// A copy of the request body that an HTTP/2 server has been sent. If the server refuses the request unprocessed, as it does with an
-/// orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). The copy keeps the boundaries of the original writes, because the HTTP/2
-/// converter cannot parse a chunk-size line that is split across writes. Used by the loop's thread.
+/// A copy of the request body that has been sent to an HTTP/2 server. If the server refuses the request without processing it, as it does
+/// with an orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). The copy keeps the boundaries of the original writes, because the
+/// HTTP/2 converter cannot parse a chunk-size line that is split across writes. Used by the loop's thread.
 /// </summary>
 internal sealed unsafe class BodyReplay(MemoryBudget budget)
 {

@@ -17,10 +17,11 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     /// <summary>The maximum number of concurrent requests per client (HAProxy <c>tune.h2.fe.max-concurrent-streams</c>).</summary>
     private const uint MaxStreams = 100;
 
-    // Allows for requests that the client started before it received GOAWAY. Longer than a round trip.
+    // The delay between the first and the second GOAWAY. It is longer than a round trip, so that requests that the client started before it
+    // received the first GOAWAY are still served.
     private const long GoAwayGraceMilliseconds = 500;
 
-    // The initial receive window of the connection. It grows by as much as the windows of its streams grow.
+    // The initial receive window of the connection. Whenever the window of a stream grows, the connection window grows by the same amount.
     private const int InitialWindow = 1024 * 1024;
 
     // Caps the total window growth of one connection, so that one client cannot use up the shared memory budget.
@@ -118,16 +119,16 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     protected override void OnWritingHead(Http2Stream stream) => _resets.EarnTokens(1);
 
     // REFUSED_STREAM and STREAM_CLOSED count less towards the flood limit, because the request reaches no server and the client may be
-    // innocent. It may exceed the stream limit before it has received SETTINGS, and its frames may have been in flight when the stream was
-    // reset.
+    // innocent. A correct client may exceed the stream limit before it has received SETTINGS, and its frames may have been in flight when
+    // the stream was reset.
     protected override void OnStreamError(int stream, Http2Error error)
     {
         var isHarmless = error is Http2Error.RefusedStream or Http2Error.StreamClosed && Streams.Find(stream) is null;
         CountReset(isExpensive: !isHarmless, Http2Violation.StreamErrorFlood);
     }
 
-    // A cancellation after the response has begun does not count towards the flood limit, because the client has waited for the server as
-    // for any other request.
+    // A cancellation after the response has begun does not count towards the flood limit, because the client has already waited for the
+    // server's response, so it cannot send such requests faster than normal ones.
     protected override void OnReset(Http2Stream stream, Http2Error error)
     {
         if (stream.IsHeadPending)
@@ -175,8 +176,8 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         request.End(hasBody: !isEnd);
         if (request.IsMalformed || DependsOnItself)
             RejectStream(stream, Http2Error.Protocol);
-        // The request may have been in flight when we sent the last GOAWAY. Refuse only this stream, so that its further frames do not end
-        // the streams that are still being served.
+        // The request may have been in flight when we sent the last GOAWAY. Refuse only this stream, so that later frames on it do not
+        // cause a connection error, which would end the streams that are still being served.
         else if (StreamCount >= MaxStreams || _isClosing)
             RejectStream(stream, Http2Error.RefusedStream);
         else

@@ -40,7 +40,10 @@ internal sealed unsafe class HttpRequest(Session session)
     /// <summary>True while the client waits for 100 Continue before sending the body.</summary>
     public bool AwaitsContinue { get; set; }
 
-    /// <summary>True if the client may have sent more than was read. No data can follow an end of stream that has been read.</summary>
+    /// <summary>
+    /// True if the client may have sent more data than the proxy has read. False once the proxy has read the client's end of stream,
+    /// because no data can follow it.
+    /// </summary>
     public bool MayHaveMore =>
         session.Client.Readable
         // A TLS client may still send close_notify.
@@ -102,7 +105,7 @@ internal sealed unsafe class HttpRequest(Session session)
     /// <summary>Serializes the initial data for the server: the head and the body bytes received so far.</summary>
     /// <param name="changes">The changes that rules made to the head, or null.</param>
     /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
-    /// <param name="record">Receives the state of the persistence cookie.</param>
+    /// <param name="record">Receives the state of the persistence cookie, for the log.</param>
     /// <returns>0 on success, otherwise the error status for the client.</returns>
     public int Serialize(HttpFrontend http, LoopBackend backend, MessageChanges? changes, int available, ref HttpRecord record)
     {
@@ -129,7 +132,9 @@ internal sealed unsafe class HttpRequest(Session session)
         return 0;
     }
 
-    /// <summary>Serializes a request to a login service in place of the client's, whose body stays unread.</summary>
+    /// <summary>
+    /// Serializes a request to a forward-auth service instead of the client's request. The body of the client's request stays unread.
+    /// </summary>
     /// <returns>0 on success, otherwise the error status for the client.</returns>
     public int SerializeAuthRequest(ForwardAuthService service, scoped in MessageView request, FieldLines added)
     {
@@ -164,7 +169,7 @@ internal sealed unsafe class HttpRequest(Session session)
         else if (Body.Replay is null && !Body.IsAllRead)
             (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory.Budget)).Begin();
         Body.SetSink(server);
-        // The request to a login service must not wait for the trailers of the client's stream.
+        // The request to a forward-auth service has no body, so it must not wait for the trailers of the client's HTTP/2 stream.
         if (_isLogin && server.Stream is { } stream)
             stream.Source = null;
         Body.Deliver(_initialData, _initialLength);
@@ -180,7 +185,9 @@ internal sealed unsafe class HttpRequest(Session session)
         ReleaseInitialData();
     }
 
-    /// <summary>The response has begun, so the request will not be resent. The rest of its body is still forwarded.</summary>
+    /// <summary>
+    /// Called when the response has begun, after which the request is never resent. The rest of the request body is still forwarded.
+    /// </summary>
     public void OnResponse()
     {
         _replay?.StopRecording();
@@ -195,8 +202,8 @@ internal sealed unsafe class HttpRequest(Session session)
         _variablesLength = 0;
     }
 
-    // No upgrade for HTTP/1.0 (RFC 9110 section 7.8), for a request with a body, or to HTTP/2, whose requests would bypass the proxy's
-    // inspection.
+    // True if the request asks for a protocol upgrade that the proxy allows. An upgrade is not allowed in HTTP/1.0 (RFC 9110 section 7.8)
+    // or for a request with a body. An upgrade to HTTP/2 is not allowed either, because later requests would bypass the proxy's inspection.
     private static bool WantsUpgrade(RequestHead head, ReadOnlySpan<byte> bytes)
     {
         if (!head.RequestsUpgrade || head.IsHttp10 || head.Body != BodyKind.None || !head.TryFind(FieldName.Upgrade, out var field))

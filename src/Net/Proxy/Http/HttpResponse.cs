@@ -29,10 +29,12 @@ internal enum ResponseState
     /// <summary>The client connection has failed.</summary>
     ClientFailed,
 
-    /// <summary>A login service has accepted the request. Its response is not forwarded.</summary>
+    /// <summary>A forward-auth service has accepted the request. Its response is not forwarded.</summary>
     Granted,
 
-    /// <summary>The status is one of <c>retry-on</c>, and the request can be sent again. The response is not forwarded.</summary>
+    /// <summary>
+    /// The status is listed in the <c>retry-on</c> setting, and the request can be sent again. The response is not forwarded.
+    /// </summary>
     Retryable,
 }
 
@@ -59,7 +61,9 @@ internal sealed unsafe class HttpResponse(Session session)
     /// <summary>True if the server connection may carry another request.</summary>
     public bool ServerKeepAlive { get; set; }
 
-    /// <summary>The response is a stream of messages or events. Only determined if a tunnel timeout is configured.</summary>
+    /// <summary>
+    /// True if the response is a stream of gRPC messages or server-sent events. It is always false unless a tunnel timeout is configured.
+    /// </summary>
     public bool IsStreaming { get; private set; }
 
     private EventLoop Loop => session.Client.Loop;
@@ -142,7 +146,7 @@ internal sealed unsafe class HttpResponse(Session session)
         }
 
         exchange.CountBytes(0, Body.TakeByteCount());
-        // Extra bytes after the response could not be distinguished from the next response.
+        // Do not reuse the server connection if extra bytes follow the response, because they would be mistaken for the next response.
         if (Body.ExcessLength > 0)
             ServerKeepAlive = false;
         if (state == PumpState.Yielded)
@@ -268,7 +272,8 @@ internal sealed unsafe class HttpResponse(Session session)
         server.Server.RecordResponse(head.Status);
         if (Body.ExcessLength > 0)
             ServerKeepAlive = false;
-        // Put the head directly before the body bytes that arrived with it, so one call sends both. An encoder reads the head where it is.
+        // Copy the head directly before the body bytes that arrived with it, so that one call sends both. A compressed response needs no
+        // copy, because the encoder reads the head from the head buffer.
         var whole = Loop.Memory.InputWithMargin[(coding == ContentCoding.None ? start - writer.Length : start)..(start + length)];
         if (coding == ContentCoding.None)
             writer.Written.CopyTo(whole);

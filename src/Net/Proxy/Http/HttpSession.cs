@@ -69,7 +69,9 @@ internal class HttpSession : Session
 
     public override Exchange Exchange => _transaction.Exchange;
 
-    /// <summary>The frontend's HTTP settings, or those of the last request if a reload has changed the mode.</summary>
+    /// <summary>
+    /// The frontend's HTTP settings. If a reload has switched the frontend to mode tcp, the settings that the last request used.
+    /// </summary>
     public HttpFrontend Http => Frontend.Http ?? _transaction.Http;
 
     /// <summary>See <see cref="HttpTransaction.AllowsKeepAlive"/>.</summary>
@@ -132,8 +134,8 @@ internal class HttpSession : Session
     }
 
     /// <summary>
-    /// Closes an idle client soon after its frontend has closed. The short delay allows for a request in flight, which gets a response that
-    /// announces the close.
+    /// Closes an idle client soon after its frontend has closed. The short delay lets a request that is already in flight arrive. That
+    /// request is served, and its response announces that the connection will close.
     /// </summary>
     public void CloseWhenIdle(LoopFrontend frontend)
     {
@@ -356,7 +358,8 @@ internal class HttpSession : Session
             case TransactionState.Completed when _transaction.ClientKeepAlive:
                 _phase = Phase.Idle;
                 _deadline = Loop.Now + _transaction.Http.KeepAliveTimeout;
-                // The frontend was closed during the response, after its head had promised keep-alive.
+                // The frontend may have been closed while the response was being sent, after the response head had already announced
+                // keep-alive.
                 if (Frontend.IsClosed)
                     _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
                 return true;

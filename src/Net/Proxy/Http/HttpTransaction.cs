@@ -25,7 +25,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     private bool _wasRefused;   // an HTTP/2 server has already refused the request once
     private long _tarpitUntil;    // when the tarpit ends; 0 if the request is not tarpitted
 
-    /// <param name="session">Must call <see cref="Process"/> whenever it is processed itself.</param>
+    /// <param name="session">The owning session. It must call <see cref="Process"/> from its own <c>Process</c> method.</param>
     public HttpTransaction(Session session)
     {
         _session = session;
@@ -82,8 +82,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         : IsTunnel ? Math.Max(_session.Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout()
         : Math.Min(ClientDeadline, ServerDeadline);
 
-    // True if the tunnel timeout applies. For a gRPC call it applies even before the response has begun, because servers send the head only
-    // with the first message.
+    // True if the tunnel timeout applies. For a gRPC call it applies even before the response has begun, because gRPC servers send the
+    // response head only together with the first message.
     private bool IsTunnel =>
         Server is not null && (Request.IsGrpc || Response.IsStreaming) && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
 
@@ -93,8 +93,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     /// <summary>True once the whole response has been sent to the client.</summary>
     private bool IsResponseComplete => !_awaitsResponse && Response.Body.IsDone;
 
-    // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the server is
-    // not blocking it. The server's timeout works the same way.
+    // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the proxy is
+    // not waiting for the server to accept earlier data. The server's timeout works the same way.
     private long ClientDeadline =>
         Response.Body.IsBlocked
         || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsDone && !Request.Body.IsBlocked)
@@ -326,7 +326,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         }
     }
 
-    /// <summary>Releases the login service, after which the client's request is routed again.</summary>
+    /// <summary>Releases the connection to the forward-auth service. The client's request is then routed again.</summary>
     private void FinishForwardAuth()
     {
         if (Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
@@ -418,8 +418,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     }
 
     /// <summary>
-    /// An HTTP/2 server has refused the request unprocessed, so it may be sent again whatever its method (RFC 9113 section 8.7). The
-    /// first refusal is routine and gets a new connection. Later ones count as failed attempts to connect.
+    /// Resends a request that an HTTP/2 server refused without processing it, which is safe for any method (RFC 9113 section 8.7). After
+    /// the first refusal, which is routine, the request is sent on a new connection. Later refusals count as failed connection attempts.
     /// </summary>
     private void Resend()
     {

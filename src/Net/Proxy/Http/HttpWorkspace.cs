@@ -7,8 +7,8 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// Objects that the sessions of a loop need for only one message at a time and therefore share, such as parsed heads and log text. Used by
-/// one thread.
+/// Objects that all sessions of a loop share, such as parsed heads and log text. Sharing is possible because each object is needed for only
+/// one message at a time. Used by one thread.
 /// </summary>
 /// <param name="maxHeadLength">In bytes.</param>
 internal sealed class HttpWorkspace(int maxHeadLength) : IDisposable
@@ -26,7 +26,7 @@ internal sealed class HttpWorkspace(int maxHeadLength) : IDisposable
     /// <summary>The changes that rules have made to the current message.</summary>
     public MessageChanges Changes { get; } = new(maxHeadLength);
 
-    /// <summary>Holds the converted text of the condition that is being evaluated.</summary>
+    /// <summary>Scratch buffer for the output of converters while a rule condition is evaluated.</summary>
     public byte[] ConditionBuffer { get; } = new byte[maxHeadLength];
 
     public DateHeaderCache Date { get; } = new();

@@ -111,7 +111,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
 
         if (exchange.Server is { } server)
         {
-            // Responses that the proxy generates do not count for the server.
+            // Count the response in the server's statistics only if it came from the server, not from the proxy itself.
             if (_responseAt >= 0)
                 server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Responses + statusClass, 1);
             server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Requests, 1);
@@ -119,7 +119,8 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
             ExchangeCounter.AddTimes(server.Counters, ServerCounter.Exchange, wait, connect, response, total);
         }
 
-        // A rejection by a limit does not count as a client error. Otherwise a client that retries too early would never be admitted.
+        // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
+        // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
             exchange.Session.Frontend.Limits.OnClientError(exchange.Session.Endpoints.Source, Loop.Now);
         if (exchange.Session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })

@@ -12,8 +12,8 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// Decides whether a request goes to a backend, and to which, or gets its response from the proxy because of a rule or the monitor URI.
-/// Used only on the loop's thread.
+/// Decides which backend receives a request, or whether the proxy responds itself because of a rule or the monitor URI. Used only on the
+/// loop's thread.
 /// </summary>
 internal static class RequestRouting
 {
@@ -65,7 +65,8 @@ internal static class RequestRouting
         if (session.Frontend.Tls is { AuthenticatesByName: true } tls
             && !IsAuthenticatedForHost(tls, session.Client.ClientAuth, head, bytes))
         {
-            // A browser that reused a connection for another name retries on a new one (RFC 9110 section 15.5.20).
+            // Respond with 421 Misdirected Request. A browser that reused this connection for another host name then retries on a new
+            // connection (RFC 9110 section 15.5.20).
             transaction.Fail(421, SessionOutcome.BadRequest);
             return;
         }
@@ -129,12 +130,12 @@ internal static class RequestRouting
 
     /// <summary>
     /// Checks that the handshake satisfies the client authentication policy of the request's host. The Host header can differ from the TLS
-    /// server name, so checking only the handshake's name could be bypassed.
+    /// server name, so a client could bypass a check that used only the TLS server name.
     /// </summary>
     private static bool IsAuthenticatedForHost(TlsTerminator tls, ClientAuthPolicy? established, RequestHead head, ReadOnlySpan<byte> bytes)
     {
         head.TryGetValue(bytes, "host"u8, out var hosts);
-        // hdr(host) matches each comma-separated item, so any of them can select a backend.
+        // Check every comma-separated item of the Host header, because hdr(host) matches each item and so any of them can select a backend.
         for (var at = 0; at <= hosts.Length;)
         {
             var host = head.NormalizeHost(HeaderItems.ReadNextItem(hosts, ref at), out var nameLength);
@@ -182,8 +183,8 @@ internal static class RequestRouting
         var rule = rules.Apply(changes, view, ref chosen);
         if (rule is null && !changes.Failed)
             return false;
-        // If the headers from the login service did not fit in the buffer, the rule may have matched on incomplete data. Fail the request
-        // instead of applying the rule.
+        // If the headers from the forward-auth service did not fit in the buffer, the rule may have matched on incomplete data. Fail the
+        // request instead of applying the rule.
         if (changes.Failed && transaction.Authentication is { HasVerdicts: true })
             rule = null;
         if (rule?.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth && TryStartAuthentication(transaction, rule, view, changes))
@@ -200,7 +201,9 @@ internal static class RequestRouting
         return true;
     }
 
-    /// <summary>Starts a password check or asks a login service. Returns false if the client must be asked for a password.</summary>
+    /// <summary>
+    /// Starts a password check or a request to a forward-auth service. Returns false if the client must be asked for a password.
+    /// </summary>
     private static bool TryStartAuthentication(
         HttpTransaction transaction, CompiledRule rule, scoped in MessageView view, MessageChanges changes)
     {
@@ -229,7 +232,8 @@ internal static class RequestRouting
         transaction.AwaitResponse(isRepeatable: true, isFirst: false);
         if (rule.Login is not null)
         {
-            // Disable keep-alive: if the login service rejects the request, its response is forwarded and the request body is never read.
+            // Disable keep-alive: if the forward-auth service rejects the request, the service's response is forwarded and the request body
+            // is never read.
             (authentication.AwaitedLogin, transaction.ClientKeepAlive) = (rule, false);
             exchange.AcquireServer(hash);
         }
@@ -257,7 +261,7 @@ internal static class RequestRouting
         transaction.Exchange.CountBytes(head.Length, 0);
         request.Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, available - head.Length, out _, out _);
         request.Body.TakeByteCount();
-        // An unread body could not be distinguished from the next request.
+        // Disable keep-alive if part of the request body is unread, because those bytes would be mistaken for the next request.
         if (!request.Body.IsAllRead || !transaction.AllowsKeepAlive)
             transaction.ClientKeepAlive = false;
         if (transaction.ClientKeepAlive)

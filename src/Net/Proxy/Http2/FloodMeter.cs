@@ -1,8 +1,8 @@
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// A token bucket for frames that are cheap for a peer to send and that cost the proxy work. Time refills it slowly and useful traffic
-/// refills it too, so a peer is limited only when such frames outnumber its real work. Used by the loop's thread.
+/// A token bucket for frames that are cheap for a peer to send and that cost the proxy work. Tokens are added slowly over time and also for
+/// useful traffic, so a peer is limited only when it sends such frames out of proportion to its useful traffic. Used by the loop's thread.
 /// </summary>
 internal struct FloodMeter
 {
@@ -16,8 +16,8 @@ internal struct FloodMeter
 
     private const int Burst = 1000 * Expensive;
 
-    // The limit on saved tokens. It keeps a peer from saving up for a flood. It is larger than one burst, because a peer may react to our
-    // frames long after they were written.
+    // The maximum number of tokens in the bucket. It keeps a peer from saving up tokens for a flood. It is larger than one burst, because a
+    // peer may react to our frames long after they were written and earned their tokens.
     private const int MaxBalance = 10 * Burst;
 
     private long _refilledAt;

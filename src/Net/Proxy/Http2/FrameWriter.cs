@@ -10,11 +10,12 @@ namespace HaActors.Net.Proxy.Http2;
 /// </summary>
 internal sealed unsafe class FrameWriter(LoopMemory memory)
 {
-    // Extra space, so that a full-size frame fits next to a few small ones. The rest of the buffer after this margin is reserved for
-    // replies to the peer's frames, which are never delayed.
+    // Extra buffer space, so that a full-size frame fits together with a few small ones. Buffer space beyond this margin is reserved for
+    // replies to the peer's frames (such as acknowledgements), because those replies are never delayed.
     private const int Margin = 512;
 
-    // Space for replies to frames and for the resets and window updates of streams, 13 bytes each.
+    // The space reserved for control frames: replies to the peer's frames, and RST_STREAM and WINDOW_UPDATE frames, which take 13 bytes
+    // each.
     private const int MaxControlBytes = 1024;
 
     private byte* _bytes;
@@ -26,7 +27,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     /// <summary>True if the peer is not reading the replies to its frames. No more frames may be read from it.</summary>
     public bool IsBackedUp => _end - _start > Limit + MaxControlBytes;
 
-    /// <summary>The bytes still available for frames that can wait, including frame headers.</summary>
+    /// <summary>The buffer space, including frame headers, that is still available for frames that may be delayed, such as DATA.</summary>
     public int Available => Limit - (_end - _start);
 
     private int Limit => memory.BufferSize + Margin;
@@ -69,12 +70,13 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
         Advance(FrameHeader.Size + length);
     }
 
-    /// <summary>Returns room for a header block, to be followed by <see cref="AddHeaders"/>.</summary>
+    /// <summary>Returns buffer space in which to write a header block. Call <see cref="AddHeaders"/> afterwards.</summary>
     public Span<byte> GetHeaderBlockSpan(int maxLength) =>
         GetSpan(maxLength + (FrameHeader.Size * (1 + (maxLength / FrameHeader.DefaultMaxFrameSize)))).Slice(FrameHeader.Size, maxLength);
 
     /// <summary>
-    /// Frames the block in <see cref="GetHeaderBlockSpan"/> as HEADERS and, if it is too long for one frame, CONTINUATION.
+    /// Wraps the header block that was written to <see cref="GetHeaderBlockSpan"/> in a HEADERS frame, followed by CONTINUATION frames if
+    /// the block is too long for one frame.
     /// </summary>
     public void AddHeaders(int stream, int length, bool isEnd)
     {

@@ -25,7 +25,7 @@ internal sealed unsafe class HeaderBlock(StreamMemory memory)
     /// <summary>True if the block ends its stream.</summary>
     public bool IsEnd { get; private set; }
 
-    /// <summary>The priority fields name the stream itself, which RFC 7540 section 5.3.1 forbids.</summary>
+    /// <summary>True if the priority fields make the stream depend on itself, which RFC 7540 section 5.3.1 forbids.</summary>
     public bool DependsOnItself { get; private set; }
 
     /// <summary>Adds a frame.</summary>

@@ -53,7 +53,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     /// <summary>The number of bytes by which the receive windows of the streams may still grow.</summary>
     public abstract int MaxWindowGrowth { get; }
 
-    /// <summary>The peer is a client, so it opens the streams.</summary>
+    /// <summary>True if the peer is a client and therefore opens the streams.</summary>
     protected abstract bool IsPeerClient { get; }
 
     /// <summary>Takes over a connection.</summary>
@@ -79,7 +79,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
     {
     }
 
-    /// <summary>The receive window of a stream has grown or, if the change is negative, shrunk.</summary>
+    /// <summary>Called when the receive window of a stream has grown or, if the change is negative, shrunk.</summary>
     public virtual void OnWindowResized(int change)
     {
     }
@@ -184,7 +184,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
         CurrentFrame = header;
         var error = header.Validate();
         var isContinuation = header.Type == FrameType.Continuation;
-        // RFC 9113 section 3.4.
+        // The peer's first frame must be its own SETTINGS frame (RFC 9113 section 3.4).
         if (!HasSettings && (header.Type != FrameType.Settings || header.Has(FrameFlags.Ack)))
             Fail(Http2Violation.MissingSettings);
         else if (error != Http2Error.None)
@@ -326,7 +326,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
 
     /// <summary>
     /// Handles a frame for a closed stream. A client gets STREAM_CLOSED, unless the frame may have been in flight when we reset the stream.
-    /// A server's frame is discarded (RFC 9113 section 5.1), because thousands of its streams may be cancelled together.
+    /// A server's frame is discarded (RFC 9113 section 5.1), because the proxy may cancel thousands of streams on a server connection at
+    /// once.
     /// </summary>
     protected void RejectClosedStream(int stream)
     {
@@ -353,7 +354,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
 
     private void SendWindowUpdate()
     {
-        // Window updates are never withheld from a server. Its connection carries the responses of many clients, and those that have
+        // Window updates are never withheld from a server. Its connection carries the responses of many clients, and clients that have
         // stopped reading must not stall the others.
         if (!HasFailed && Window.TakeWindowIncrement(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
             WriteFrame(FrameType.WindowUpdate, 0, (uint)credit);

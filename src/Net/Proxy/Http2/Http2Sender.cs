@@ -69,8 +69,9 @@ internal abstract class Http2Sender(EventLoop loop)
     }
 
     /// <summary>
-    /// The round trip in microseconds: the time until the peer acknowledged our SETTINGS, or the time so far. Unlike the kernel's
-    /// estimate it includes TCP proxies on the way, and unlike PING it cannot trip the peer's own flood limit.
+    /// The round trip in microseconds: the time until the peer acknowledged our SETTINGS, or the time since we sent them if the
+    /// acknowledgement has not arrived yet. Unlike the kernel's estimate, this measurement includes any TCP proxies on the path. Unlike a
+    /// measurement with PING, it cannot trip the peer's own flood limit.
     /// </summary>
     public long GetRoundTripTime(long now) => Math.Min(_roundTrip >= 0 ? _roundTrip : now - _settingsSentAt, MaxRoundTripMicroseconds);
 

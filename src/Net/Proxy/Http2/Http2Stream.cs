@@ -6,7 +6,7 @@ using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
 
-/// <summary>The reader and writer of a stream.</summary>
+/// <summary>The object that reads from and writes to an HTTP/2 stream, and receives the stream's events.</summary>
 internal interface IStreamOwner
 {
     /// <summary>Reports an event on the stream, expressed as epoll flags.</summary>
@@ -14,8 +14,8 @@ internal interface IStreamOwner
 }
 
 /// <summary>
-/// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and its owner reads and writes HTTP/1. Reused for
-/// successive streams. Used only on the loop's thread.
+/// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and the stream's owner reads and writes HTTP/1
+/// text, which is converted from and to frames. Reused for successive streams. Used only on the loop's thread.
 /// </summary>
 internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner)
 {
@@ -32,7 +32,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// <summary>The stream ID; 0 if the stream is closed.</summary>
     public int Id { get; private set; }
 
-    /// <summary>The remaining send window. Negative after the peer has reduced it.</summary>
+    /// <summary>The remaining send window. It can be negative after the peer has reduced its initial window size.</summary>
     public int SendWindow { get; set; }
 
     /// <summary>The loop time at which the stream was opened.</summary>
@@ -48,7 +48,9 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// <summary>True if the peer has not processed the request.</summary>
     public bool WasRefused { get; private set; }
 
-    /// <summary>For a WebSocket request, the accept value. See <see cref="WebSocketAcceptKey"/>.</summary>
+    /// <summary>
+    /// For a WebSocket request, the Sec-WebSocket-Accept value that the response must carry. See <see cref="WebSocketAcceptKey"/>.
+    /// </summary>
     public byte[]? WebSocketAccept { get; set; }
 
     /// <summary>True if a WebSocket request was not sent because the server does not support it.</summary>
@@ -63,25 +65,26 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// <summary>True once the peer has sent END_STREAM.</summary>
     public bool HasEnded => _input.IsEnded;
 
-    /// <summary>Nothing has been written yet, apart from interim responses.</summary>
+    /// <summary>True if nothing has been written yet, apart from interim responses.</summary>
     public bool IsHeadPending => _output.IsHeadPending;
 
     /// <summary>True if either side has reset the stream. It stays open until its owner closes it.</summary>
     public bool IsReset => _isReset;
 
-    /// <summary>The stream was reset before the peer had sent its whole message.</summary>
+    /// <summary>True if the stream was reset before the peer had sent its whole message.</summary>
     public bool IsTruncated => _isReset && !_input.IsEnded;
 
     /// <summary>
     /// The HTTP/2 stream whose message this stream forwards, or null if the message does not come from HTTP/2. Trailers and the end of the
-    /// message are read directly from that stream, because the HTTP/1 form in between cannot carry trailers after a Content-Length.
+    /// message are read directly from that stream, because the proxy passes messages between streams as HTTP/1 text, which cannot carry
+    /// trailers if the body has a Content-Length.
     /// </summary>
     public Http2Stream? Source { get; set; }
 
     /// <summary>See <see cref="StreamInput.Trailers"/>.</summary>
     public ReadOnlySpan<byte> Trailers => _input.Trailers;
 
-    /// <summary>The whole body has been written, and <see cref="Source"/> has not ended yet.</summary>
+    /// <summary>True if the whole body has been written but <see cref="Source"/> has not ended yet, so trailers may still follow.</summary>
     public bool AwaitsSource => !_isReset && _output.AwaitsSource;
 
     /// <summary>Opens the stream. The owner's connection object must be attached to it.</summary>
@@ -148,7 +151,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// <summary>Deducts received bytes, including padding, from the receive window. Returns false if the peer exceeded it.</summary>
     public bool TryConsumeWindow(int count) => _window.TryReceive(count);
 
-    /// <summary>Returns receive window to the peer for bytes that are no longer buffered.</summary>
+    /// <summary>Lets the peer send more data by replenishing the receive window for bytes that are no longer buffered.</summary>
     public void ReleaseWindow(int count)
     {
         // Updates are batched, but sent early enough that the peer does not have to wait.

@@ -6,7 +6,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// <summary>A reason for closing the HTTP/2 connection of a client or server (RFC 9113 sections 5.4.1 and 10.5).</summary>
 /// <param name="Description">For the log.</param>
 /// <param name="Error">The error code of the GOAWAY frame.</param>
-/// <param name="Offence">The counter that it increments.</param>
+/// <param name="Offence">The abuse counter that this violation increments.</param>
 internal sealed record Http2Violation(
     string Description, Http2Error Error = Http2Error.Protocol, Http2Abuse Offence = Http2Abuse.Protocol)
 {

@@ -30,7 +30,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// <summary>True if a read would return data or the end of the stream.</summary>
     public readonly bool IsReadable => Unread > 0 || (_isEnded && !_isEndDelivered);
 
-    /// <summary>All of the body has been received.</summary>
+    /// <summary>True once the whole body has been received.</summary>
     public readonly bool IsEnded => _isEnded;
 
     /// <summary>The field lines of the trailers, without an empty line. Valid until <see cref="Clear"/>.</summary>
@@ -38,7 +38,10 @@ internal unsafe struct StreamInput(StreamMemory memory)
 
     private readonly int Unread => _queue.Count + _borrowedCount;
 
-    /// <summary>Whether another head can be queued. Flow control does not limit a server's interim responses.</summary>
+    /// <summary>
+    /// True if another head can be queued. The check is needed because flow control does not limit how many interim responses a server
+    /// sends.
+    /// </summary>
     public readonly bool HasRoomForHead(int count) => _headBytes + count <= StreamMemory.BlockSize;
 
     /// <summary>Begins a message.</summary>
@@ -86,7 +89,9 @@ internal unsafe struct StreamInput(StreamMemory memory)
     }
 
     /// <summary>Reads HTTP/1 text.</summary>
-    /// <param name="consumed">The body bytes included, for which window is returned to the sender.</param>
+    /// <param name="consumed">
+    /// Receives the number of body bytes among those read. The sender's window is replenished by this amount.
+    /// </param>
     /// <returns>The bytes read. 0 means the end or no data yet; see <see cref="IsEnded"/>.</returns>
     public int Read(byte* buffer, int size, out int consumed)
     {
@@ -121,7 +126,8 @@ internal unsafe struct StreamInput(StreamMemory memory)
             count += 2;
         }
 
-        // Long trailers are omitted from the HTTP/1 text. An HTTP/2 destination reads them from the Trailers property at any length.
+        // Long trailers are omitted from the HTTP/1 text. An HTTP/2 destination still gets them, because it reads the Trailers property
+        // directly.
         var trailers = _trailersLength + 2 <= ChunkFilter.MaxTrailerBytes ? Trailers : default;
         if (_isEnded && !_isEndDelivered && UnreadBody == 0 && size - count >= 5 + trailers.Length)
         {

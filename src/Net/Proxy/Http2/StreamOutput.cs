@@ -15,12 +15,14 @@ internal enum OutgoingMessageKind : byte
 }
 
 /// <summary>
-/// Converts the HTTP/1 text that a session writes into the frames of one stream: heads, the dechunked body and trailers. Chunk sizes and
-/// delimiters are never split across writes, because the proxy generates them. Used only on the loop's thread.
+/// Converts the HTTP/1 text that a session writes into the frames of one stream: heads, the dechunked body and trailers. It relies on chunk
+/// sizes and delimiters never being split across writes, which holds because the proxy itself generates them. Used only on the loop's
+/// thread.
 /// </summary>
 internal struct StreamOutput
 {
-    // The typical growth of a head when encoded: two bytes for each of a hundred long fields.
+    // The number of bytes by which a head typically grows when it is HPACK-encoded, estimated as two bytes for each of a hundred long
+    // fields.
     private const int TypicalGrowth = 256;
 
     // The worst-case growth, including pseudo-headers and fields added by rules.
@@ -42,7 +44,7 @@ internal struct StreamOutput
     private OutgoingMessageKind _messageKind;
     private long _remaining;         // bytes left in the body or the current chunk
 
-    /// <summary>The end of the stream has been written.</summary>
+    /// <summary>True once END_STREAM has been written.</summary>
     public readonly bool IsEnded => _state == WriteState.Done;
 
     /// <summary>See <see cref="Http2Stream.AwaitsSource"/>.</summary>
@@ -113,7 +115,9 @@ internal struct StreamOutput
         : IsEnded ? Http2Error.None
         : abort && !IsHeadPending ? Http2Error.Internal : Http2Error.Cancel;
 
-    /// <summary>Writes the trailers or the end of the source stream. Needs no window and does not wait for room.</summary>
+    /// <summary>
+    /// Forwards the source stream's trailers or its END_STREAM. This needs no flow-control window and does not wait for buffer space.
+    /// </summary>
     /// <returns>False if the source has not ended yet.</returns>
     public bool TryForwardEnd(Http2Stream stream)
     {

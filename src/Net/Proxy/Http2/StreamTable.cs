@@ -75,11 +75,12 @@ internal sealed class StreamTable
     }
 
     /// <summary>
-    /// Refuses the streams with a higher ID, which the peer will not process. Requests that are still unsent are refused too.
+    /// Marks the streams with an ID above <c>last</c> as refused, because the peer will not process them. Requests that are still unsent
+    /// are marked too.
     /// </summary>
     public void RefuseAfter(int last)
     {
-        // Iterate backwards: a refused stream may remove itself, which moves only the last element.
+        // Iterate backwards: a refused stream may remove itself, and a removal moves only the last element, which has already been visited.
         for (var i = _all.Count - 1; i >= 0; i--)
         {
             if (i < _all.Count && (_all[i].Id > last || _all[i].IsHeadPending))

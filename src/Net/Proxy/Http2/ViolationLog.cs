@@ -7,17 +7,19 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>The HTTP/2 connections of one frontend or backend that were closed for one reason.</summary>
-/// <param name="IsServer">The peer is a server of the backend <paramref name="Name"/>, not a client of the frontend.</param>
+/// <param name="IsServer">
+/// True if the peer is a server and <paramref name="Name"/> is its backend; false if the peer is a client of a frontend.
+/// </param>
 /// <param name="Peer">The peer of the latest connection.</param>
 /// <param name="Frame">The last frame that this peer sent; null if there was none.</param>
-/// <param name="Count">The number of such connections since startup; too low during a flood.</param>
+/// <param name="Count">The number of such connections since startup. During a flood, some connections are not counted.</param>
 public sealed record ViolationReport(
     bool IsServer, string Name, string Description, IPEndPoint Peer, Http2Error Error, FrameHeader? Frame, long Count);
 
-/// <summary>Carries violations from the event loops to the reader of the data plane's counters.</summary>
+/// <summary>Passes HTTP/2 protocol violations from the event loops to the thread that reads the data plane's counters.</summary>
 internal sealed class ViolationLog
 {
-    // The limit on violations queued between two readings, which are about a second apart. The log needs only an example of each kind.
+    // The limit on violations queued between two calls of Read, which are about a second apart. The log needs only an example of each kind.
     private const int MaxPending = 256;
 
     private readonly ConcurrentQueue<Entry> _pending = [];

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
-/// Records the source in each slot of a counter table, and which slots have changed. Loops write without locks or allocation; one reader
-/// collects the changes. There is a flag per slot, so no rate of changes can overflow it.
+/// Records which client (source) each slot of a counter table belongs to, and which slots have changed. Loops write without locks or
+/// allocation; one reader collects the changes. Changes are recorded as one flag per slot, so none is lost however fast they occur.
 /// </summary>
 internal sealed class ChangedSources(int slots)
 {
@@ -13,10 +13,13 @@ internal sealed class ChangedSources(int slots)
     private readonly UInt128[] _sources = new UInt128[slots];
     private readonly ulong[] _changed = new ulong[(slots + WordBits - 1) / WordBits];
 
-    /// <summary>The source in a slot. The read is not atomic; a concurrent writer marks the slot again afterwards.</summary>
+    /// <summary>
+    /// The client (source) that a slot belongs to. The read is not atomic. A torn read is corrected later, because the concurrent writer
+    /// marks the slot as changed again.
+    /// </summary>
     public UInt128 this[int slot] => _sources[slot];
 
-    /// <summary>Call it after the count has changed.</summary>
+    /// <summary>Marks a slot as changed and records its client. Call this after the slot's count has been updated.</summary>
     public void Mark(int slot, UInt128 source)
     {
         ref var word = ref _changed[slot / WordBits];

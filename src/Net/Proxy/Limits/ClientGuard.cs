@@ -6,7 +6,8 @@ using HaActors.Net.Proxy.Matching;
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
-/// The limits of all frontends and the bans, shared by all loops. Also used for logging, banning and reports to operators. Thread-safe.
+/// Holds the client limits of all frontends and the client bans, shared by all loops. Code outside the loops also uses it to log and ban
+/// offending clients and to report to operators. Thread-safe.
 /// </summary>
 public sealed class ClientGuard
 {
@@ -44,7 +45,7 @@ public sealed class ClientGuard
         Bans.RepublishAll();
     }
 
-    /// <summary>Whether a client may not connect now.</summary>
+    /// <summary>True if the client is currently banned.</summary>
     /// <param name="address">4 or 16 bytes.</param>
     internal bool IsBanned(ReadOnlySpan<byte> address) =>
         (_lists.Banned.Contains(address) || Bans.Contains(address)) && !IsAllowed(address);
@@ -52,8 +53,10 @@ public sealed class ClientGuard
     /// <summary>True if the client is exempt from limits and bans.</summary>
     internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);
 
-    /// <summary>Returns the sources that exceeded a limit since the last call. Repeats of a source are suppressed for a while.</summary>
-    /// <param name="max">The maximum; the next call returns the rest.</param>
+    /// <summary>
+    /// Returns the clients that exceeded a limit since the last call. A client that was returned recently is not returned again.
+    /// </summary>
+    /// <param name="max">The maximum number to return; the next call returns the rest.</param>
     public ImmutableArray<LimitHit> TakeHits(int max)
     {
         lock (_lock)
@@ -71,7 +74,8 @@ public sealed class ClientGuard
     }
 
     /// <summary>
-    /// This node's changed counts, to be sent to its peers. The methods that replicate counts must not be called concurrently.
+    /// Returns this node's changed limit counts, to be sent to its peers. This method and the other count replication methods must not be
+    /// called concurrently.
     /// </summary>
     public IEnumerable<LimitCountBatch> TakeChangedCounts() => GetTables().SelectMany(table => table.Counters.TakeChanges(GetNowMs));
 
@@ -90,7 +94,9 @@ public sealed class ClientGuard
         return counters is not null;
     }
 
-    /// <summary>Frees expired counts, and returns the limits that lost counts since the last call because they were full.</summary>
+    /// <summary>
+    /// Frees expired counts. Returns the limits that have lost counts since the last call because their tables were full.
+    /// </summary>
     public List<(string Frontend, LimitSettings Limit)> SweepCounts()
     {
         var full = new List<(string, LimitSettings)>();
@@ -127,7 +133,9 @@ public sealed class ClientGuard
         }
     }
 
-    /// <summary>Rebuilds a frontend's limits from its settings. A limit that still counts the same thing keeps its counts.</summary>
+    /// <summary>
+    /// Rebuilds a frontend's limits from its settings. A limit keeps its counts if its metric, key and period are unchanged.
+    /// </summary>
     internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
     {
         lock (_lock)
@@ -153,7 +161,7 @@ public sealed class ClientGuard
     private static IPNetwork? NetworkOf(in LimitSource source, LimitKey key) =>
         key.On == StickKey.Source ? Networks.FromUInt128(source.Number, key.Length4, key.Length6) : null;
 
-    // The value may be a secret, so show only enough for its owner to recognize it.
+    // The header or cookie value that identifies the client may be a secret, so show only enough of it for its owner to recognize it.
     private static string FormatSource(in LimitSource source, LimitKey key)
     {
         if (key.On == StickKey.Source)
@@ -166,9 +174,9 @@ public sealed class ClientGuard
     }
 }
 
-/// <summary>A source that exceeded a limit.</summary>
+/// <summary>A client (source) that exceeded a limit.</summary>
 /// <param name="Network">Null if the source is identified by a header or cookie.</param>
-/// <param name="Source">For display: an address, a network, or the start of a value.</param>
+/// <param name="Source">For display: an address, a network, or the start of a header or cookie value.</param>
 public sealed record LimitHit(string Frontend, LimitSettings Limit, IPNetwork? Network, string Source);
 
 /// <summary>An active limit.</summary>

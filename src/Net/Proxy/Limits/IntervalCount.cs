@@ -1,12 +1,17 @@
 namespace HaActors.Net.Proxy.Limits;
 
-/// <summary>An amount that was counted between two times, in milliseconds of the loops' clock.</summary>
+/// <summary>
+/// An amount, such as a number of requests, with the times of its first and last increment. Times are loop time in milliseconds.
+/// </summary>
 internal readonly record struct IntervalCount(long Amount, long First, long Last)
 {
     /// <summary>The largest amount, 1 TB. Multiplied by a span of up to two hours, it still fits a long.</summary>
     public const long MaxAmount = (1L << 40) - 1;
 
-    /// <summary>The part that was counted after a time, assuming even spacing. This is exact for a burst and for a steady rate.</summary>
+    /// <summary>
+    /// Estimates how much of the amount was counted after the given time, assuming that the increments were evenly spaced. The estimate is
+    /// exact for a single burst and for a steady rate.
+    /// </summary>
     public long AmountAfter(long time)
     {
         if (First > time)

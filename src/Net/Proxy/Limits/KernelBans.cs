@@ -11,8 +11,8 @@ namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
 /// Makes the kernel drop new connections from banned clients to frontend ports, using an nftables table that is created at the first ban.
-/// It handles single IPv4 addresses and IPv6 /64 networks, which are what limits ban. The event loops reject all other banned clients. Runs
-/// on its own thread.
+/// It handles single IPv4 addresses and IPv6 /64 networks, which are the two forms in which client limits ban a client. The event loops
+/// reject all other banned clients. Runs on its own thread.
 /// </summary>
 public sealed partial class KernelBans : IDisposable
 {
@@ -155,8 +155,8 @@ public sealed partial class KernelBans : IDisposable
         """;
 
     /// <summary>
-    /// The script for one transaction. Each client is first added, so that deleting it cannot fail, and then added again with its new
-    /// timeout.
+    /// Builds the nftables script for one transaction. The script adds each client, deletes it, and adds it again with its new timeout. The
+    /// first add ensures that the delete cannot fail.
     /// </summary>
     internal static string BuildElementsScript(IEnumerable<(IPNetwork Network, long EndUnixMs)> changes, long nowUnixMs, ClientGuard guard)
     {

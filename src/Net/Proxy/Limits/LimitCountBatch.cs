@@ -2,8 +2,13 @@ using System.Buffers.Binary;
 
 namespace HaActors.Net.Proxy.Limits;
 
-/// <summary>Counts of one limit, as nodes exchange them. Times are sent as ages, so the nodes' clocks need not agree.</summary>
-/// <param name="Rule">What the limit counts, by which key and over which period. Counts merge only if this is equal on both nodes.</param>
+/// <summary>
+/// A batch of one limit's per-client counts, in the form that nodes send to each other. Times are sent as ages, so the nodes' clocks need
+/// not agree.
+/// </summary>
+/// <param name="Rule">
+/// What the limit counts, by which key and over which period. A node merges the counts only if its own limit has the same value.
+/// </param>
 /// <param name="Origin">See <see cref="PerNodeCount"/>, also for <paramref name="Window"/> and <paramref name="Version"/>.</param>
 /// <param name="Counts">
 /// Little-endian records of 32 bytes: the source (16), the amount (8), and the age in milliseconds of the first (4) and last count (4).
@@ -16,7 +21,7 @@ public sealed record LimitCountBatch(
 
     private const int RecordBytes = 32;
 
-    // The maximum age of a count in milliseconds: two windows of the longest period, one hour.
+    // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one hour.
     private const long MaxAge = 2 * 60 * 60 * 1000;
 
     internal static byte[] Pack(List<(UInt128 Source, IntervalCount Span)> counts, long now)

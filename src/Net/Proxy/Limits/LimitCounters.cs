@@ -8,8 +8,8 @@ namespace HaActors.Net.Proxy.Limits;
 /// called by one actor. All times are milliseconds of the loops' clock.
 /// </summary>
 /// <remarks>
-/// A rate stays valid for its period even if the node that counted it dies, so every node includes all known rates when it sends a peer its
-/// full state. Open connections end with their node, so their counts expire unless that node keeps renewing them.
+/// A rate stays valid for its period even if the node that counted it fails, so every node includes all known rates when it sends its full
+/// state to a peer. Open connections end when their node fails, so their counts expire unless that node keeps renewing them.
 /// </remarks>
 internal sealed class LimitCounters
 {
@@ -69,7 +69,7 @@ internal sealed class LimitCounters
 
     public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
 
-    /// <summary>A source's count on all nodes together.</summary>
+    /// <summary>Returns a client's count, summed over all nodes.</summary>
     public long GetClusterTotal(UInt128 source, long now) =>
         (_rates?.Get(KeyOf(source), now) ?? _open!.GetCount(KeyOf(source))) + _remote.Get(source, now);
 
@@ -77,7 +77,8 @@ internal sealed class LimitCounters
     public long TakeOverflowCount() => Interlocked.Exchange(ref _uncounted, 0) + (_rates?.TakeEvictions() ?? 0) + _remote.TakeEvictions();
 
     /// <summary>
-    /// This node's counts that changed since the last call, and the counts of open connections whose lease is due for renewal.
+    /// Returns this node's counts that changed since the last call. It also returns the counts of open connections that must be resent so
+    /// that they do not expire on the peers.
     /// </summary>
     public IEnumerable<LimitCountBatch> TakeChanges(Func<long> clock) =>
         ToBatches(_open is null ? LocalRates(_changed.TakeChangedSlots(), clock) : Leases(clock()), clock);
@@ -95,7 +96,8 @@ internal sealed class LimitCounters
     }
 
     /// <summary>
-    /// Copies the rates from the previous table after a resize, before the loops use this one. They are stored like a peer's counts.
+    /// Copies the rates from the previous table after a resize, before the loops use the new table. The copied rates are stored as if a
+    /// peer had sent them.
     /// </summary>
     public void CopyFrom(LimitCounters former, long now)
     {

@@ -1,8 +1,8 @@
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
-/// A lock-free ring buffer through which the loops report sources that exceed limits, to one reader at a time. A source that does not fit
-/// is reported later, as it is still over its limit. Writers allocate nothing.
+/// A lock-free ring buffer through which the loops report clients that exceed limits. Only one thread may read at a time. If the buffer is
+/// full, the report is dropped; the client is reported later, because it is still over its limit. Writers allocate nothing.
 /// </summary>
 internal sealed class LimitHitQueue
 {

@@ -6,8 +6,13 @@ using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Limits;
 
-/// <summary>Identifies a source by a number that is the same on all nodes: a masked address, or the hash of a value.</summary>
-/// <param name="Start">The first eight bytes of a value, so that it can be recognized. The whole value may be a secret.</param>
+/// <summary>
+/// Identifies a client for a limit, by a number that is the same on all nodes: the client's masked address, or the hash of a header or
+/// cookie value.
+/// </summary>
+/// <param name="Start">
+/// The first eight bytes of the header or cookie value, for display. The rest is not kept, because the value may be a secret.
+/// </param>
 internal readonly record struct LimitSource(UInt128 Number, ulong Start)
 {
     /// <param name="address">4 or 16 bytes.</param>

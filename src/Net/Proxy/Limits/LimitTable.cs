@@ -4,7 +4,7 @@ using HaActors.Net.Proxy.Matching;
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
-/// The usage of one limit by each source, across all loops. It has a fixed size; counting is lock-free and allocation-free.
+/// Counts each client's usage of one limit, across all loops. The table has a fixed size; counting is lock-free and allocation-free.
 /// </summary>
 internal sealed class LimitTable
 {
@@ -21,7 +21,8 @@ internal sealed class LimitTable
     // the limit again after its ban must be banned again.
     private const long BanReportInterval = 1000;
 
-    // The sources already reported. The upper 32 bits identify the source, and the lower 32 the interval in which it was reported.
+    // The clients that have already been reported. In each entry, the upper 32 bits identify the client and the lower 32 bits the report
+    // interval.
     private readonly long[] _reported = new long[ReportSlots];
     private readonly long _reportInterval;
     private readonly LimitHitQueue _hitQueue;
@@ -45,7 +46,7 @@ internal sealed class LimitTable
 
     public LimitSettings Settings { get; }
 
-    /// <summary>The counts per source. They survive a reload unless it changes what is counted.</summary>
+    /// <summary>The counts per client. They survive a reload unless the reload changes what the limit counts.</summary>
     public LimitCounters Counters { get; }
 
     /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
@@ -67,7 +68,7 @@ internal sealed class LimitTable
     public bool IsExceeded(in LimitSource source, long now) => Counters.GetClusterTotal(source.Number, now) > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
-    /// <returns>True if it is the source's first in the report interval and should be logged.</returns>
+    /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>
     public bool RecordRefusal(in LimitSource source, long now)
     {
         Interlocked.Increment(ref _refused);

@@ -6,7 +6,8 @@ using HaActors.Net.Proxy.Matching;
 namespace HaActors.Net.Proxy.Limits;
 
 /// <summary>
-/// Converts networks to and from text and 128-bit numbers, with IPv4 as IPv4-mapped addresses (RFC 4291 section 2.5.5.2). Pure.
+/// Converts networks to and from text and 128-bit numbers, with IPv4 as IPv4-mapped addresses (RFC 4291 section 2.5.5.2). Has no state or
+/// side effects.
 /// </summary>
 public static class Networks
 {
@@ -45,8 +46,8 @@ public static class Networks
 
     /// <summary>
     /// The number of leading bits, out of 128, that identify a client. The IPv6 prefix length is not applied within ::/8, where no
-    /// subscriber has a prefix. That range holds IPv4 clients, mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so a single
-    /// /64 would cover the whole IPv4 Internet.
+    /// subscriber has a prefix. That range holds IPv4 clients, mapped or translated by NAT64 (64:ff9b::/96 and 64:ff9b:1::/48), so applying
+    /// a /64 prefix there would treat the whole IPv4 Internet as one client.
     /// </summary>
     internal static int ClientPrefixLength(UInt128 number, int length4, int length6) =>
         number >> (Bits6 - 8) == 0 ? length4 + Bits6 - Bits4 : length6;

@@ -16,7 +16,8 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
 
     private const int Ways = 4;
 
-    // The low bits of a count hold the amount (up to 1 TB) and the rest the window number, which wraps after 194 days at the earliest.
+    // The low bits of a count hold the amount (up to 1 TB). The remaining bits hold the number of the time window, which wraps after 194
+    // days at the earliest.
     private const int AmountBits = 40;
     private const long AmountMask = (1L << AmountBits) - 1;
 
@@ -101,7 +102,7 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
     private int BucketStart(ulong key) => (int)(key % (ulong)(_keys.Length / Ways)) * Ways;
 }
 
-/// <summary>The named tables of rules. They are shared by all loops and survive reloads.</summary>
+/// <summary>The rate tables that tracking rules refer to by name. They are shared by all loops and survive reloads.</summary>
 internal sealed class RateTableRegistry
 {
     private readonly ConcurrentDictionary<(string Name, TimeSpan Period), RateTable> _tables = new();

@@ -2,20 +2,23 @@ using System.Collections.Concurrent;
 
 namespace HaActors.Net.Proxy.Limits;
 
-/// <summary>One node's count of one source in one window.</summary>
+/// <summary>The count that one node has recorded for one client in one time window.</summary>
 /// <param name="Origin">
 /// Identifies the set of counters that produced this count. A restarted node gets a new identifier, so its earlier counts stay valid.
 /// </param>
 /// <param name="Window">The origin's window number; 0 for open connections.</param>
-/// <param name="Version">Orders counts of open connections. 0 for rates, which only grow within a window.</param>
+/// <param name="Version">
+/// For open connections, a sequence number that identifies the newer of two counts. It is 0 for rates, because a rate only grows within a
+/// window and so the larger count is the newer.
+/// </param>
 internal readonly record struct PerNodeCount(long Origin, long Window, long Version, IntervalCount Span);
 
 /// <summary>
-/// The counts of one limit on other nodes. They expire by age, not with their node. Loops read without locks or allocation; there is one
-/// writer.
+/// The counts of one limit on other nodes. A count expires by age; it is not removed when its node leaves the cluster. Loops read without
+/// locks or allocation; there is one writer.
 /// </summary>
 /// <param name="lifetime">In milliseconds.</param>
-/// <param name="maxSources">Beyond this, the sources with the lowest counts are evicted.</param>
+/// <param name="maxSources">The maximum number of clients. Above it, the clients with the lowest counts are evicted.</param>
 internal sealed class RemoteCounts(long lifetime, int maxSources)
 {
     private readonly ConcurrentDictionary<UInt128, PerNodeCount[]> _sources = new(concurrencyLevel: 1, capacity: 31);

@@ -5,7 +5,8 @@ namespace HaActors.Net.Proxy.Limits;
 /// period, and each source has a <see cref="IntervalCount"/> for the current and the previous window.
 /// </summary>
 /// <remarks>
-/// A key goes into the emptier of two buckets. With a quarter more slots than sources, this makes evictions rare until the table is full.
+/// Each key hashes to two buckets and is stored in the emptier one. The table also has 25% more slots than its capacity in clients.
+/// Together, these make evictions rare until the table is full.
 /// </remarks>
 internal sealed class SourceRates
 {
@@ -31,7 +32,9 @@ internal sealed class SourceRates
 
     public int Slots => _keys.Length;
 
-    /// <summary>Returns how many sources lost a running count to another source since the last call.</summary>
+    /// <summary>
+    /// Returns how many clients with an unexpired count were evicted to make room for another client since the last call.
+    /// </summary>
     public long TakeEvictions() => Interlocked.Exchange(ref _evictions, 0);
 
     /// <summary>Adds to a source's count and returns its slot.</summary>
@@ -118,7 +121,7 @@ internal sealed class SourceRates
         }
     }
 
-    /// <summary>The slot of a bucket with the lowest count, and the number of free slots.</summary>
+    /// <summary>Scans one bucket. Returns its slot with the lowest count, and its number of free slots.</summary>
     private (int Slot, ulong Key, long Count, int Free) Survey(int first, long now)
     {
         var lowest = (Slot: first, Key: 0UL, Count: long.MaxValue, Free: 0);

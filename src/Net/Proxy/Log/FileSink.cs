@@ -30,7 +30,8 @@ public sealed class FileSink : ILogSink
         return lost;
     }
 
-    // The caller waits for the disk. The log thread switches to the new file between batches.
+    // Opens the file again on the caller's thread, so that only the caller blocks on disk I/O. The log thread switches to the new file
+    // between batches.
     public void Reopen() => Interlocked.Exchange(ref _next, Open(_path))?.Dispose();
 
     public void Dispose()

@@ -35,7 +35,8 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
 
     private static ReadOnlySpan<byte> LastValue(MessageHead head, ReadOnlySpan<byte> bytes, byte[] name)
     {
-        // Use the authority, as rules do. An HTTP/2 request has its host only there.
+        // For the Host header, capture the authority of an absolute request target, as rules do. An HTTP/2 request carries its host only in
+        // the target.
         if (head is RequestHead { IsAbsolute: true } request && name.AsSpan().SequenceEqual("host"u8))
             return request.Authority(bytes);
         ReadOnlySpan<byte> value = default;

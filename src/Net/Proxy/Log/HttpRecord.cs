@@ -9,7 +9,7 @@ internal struct HttpRecord
     /// <summary>From the first byte of the request's head to its last (TR).</summary>
     public int RequestTime;
 
-    /// <summary>From the server connection to the last byte of the response head (Tr).</summary>
+    /// <summary>The time from establishing the server connection to the last byte of the response head (HAProxy Tr).</summary>
     public int ResponseTime;
 
     /// <summary>The response status, or -1 if there was no response.</summary>
@@ -27,16 +27,19 @@ internal struct HttpRecord
     public bool CapturesRequest;
     public bool CapturesResponse;
 
-    /// <summary>The length of the request line, the first part of the record's text.</summary>
+    /// <summary>The length of the request line, which is the first of the four parts of the record's text.</summary>
     public int LineLength;
 
-    /// <summary>The length of the second part: the captured request headers, separated by <see cref="RequestLogText.Separator"/>.</summary>
+    /// <summary>
+    /// The length of the second part of the record's text: the captured request headers, separated by
+    /// <see cref="RequestLogText.Separator"/>.
+    /// </summary>
     public int RequestHeadersLength;
 
-    /// <summary>The length of the third part: the captured response headers.</summary>
+    /// <summary>The length of the third part of the record's text: the captured response headers.</summary>
     public int ResponseHeadersLength;
 
-    /// <summary>The length of the last part: see <see cref="RequestDetails"/>.</summary>
+    /// <summary>The length of the last part of the record's text, which is described in <see cref="RequestDetails"/>.</summary>
     public int DetailsLength;
 
     public readonly int TextLength => LineLength + RequestHeadersLength + ResponseHeadersLength + DetailsLength;
@@ -62,7 +65,7 @@ internal enum RequestCookieState
     Valid,
 }
 
-/// <summary>The action taken on the response's cookie (fourth character).</summary>
+/// <summary>The action taken on the persistence cookie in the response (the fourth character of HAProxy's termination state).</summary>
 internal enum ResponseCookieState
 {
     NotUsed,

@@ -16,7 +16,7 @@ internal static class JsonLogFields
     // The line length at which text values are truncated. The last 400 bytes are reserved for the remaining keys and punctuation.
     private const int TextLimit = MaxLineLength - 400;
 
-    /// <summary>The fields of both modes.</summary>
+    /// <summary>The fields that are logged in both mode tcp and mode http.</summary>
     public static ImmutableArray<LogField> Connection { get; } =
     [
         new("time", "When the connection or request began, in UTC.", "2026-02-06T11:14:14.655Z",
@@ -58,7 +58,7 @@ internal static class JsonLogFields
                 WriteHeaders(ref line, record.HttpSettings?.ResponseCaptures ?? [], record.Http.ResponseHeaders(text))),
     ];
 
-    /// <summary>Returns a writer for an object with these fields, of which the first must always have a value.</summary>
+    /// <summary>Returns a writer for a JSON object with these fields. The first field must always have a value.</summary>
     public static LogValueWriter CreateObjectWriter(ImmutableArray<LogField> fields) => (ref line, in record, text, clock) =>
     {
         for (var i = 0; i < fields.Length; i++)

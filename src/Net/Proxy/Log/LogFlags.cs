@@ -19,7 +19,7 @@ internal enum LogFlags
     Hex = 8,
 
     /// <summary>
-    /// The format is a JSON object. Backslashes are then always escaped and brackets never, because <c>\]</c> is not valid JSON.
+    /// Set if the log format is a JSON object. Backslashes are then always escaped and brackets never, because <c>\]</c> is not valid JSON.
     /// </summary>
     Json = 16,
 }

@@ -90,7 +90,9 @@ public sealed partial class LogFormat
     }
 
     /// <summary>Writes a line. As in HAProxy, the spaces around an empty field collapse into one.</summary>
-    /// <param name="text">The text whose lengths are in <see cref="HttpRecord"/>.</param>
+    /// <param name="text">
+    /// The request line, captured headers and details, concatenated. <see cref="HttpRecord"/> holds the length of each part.
+    /// </param>
     internal void Append(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
     {
         foreach (var (literal, variable, flags) in _parts)
@@ -142,7 +144,7 @@ public sealed partial class LogFormat
     [GeneratedRegex(@"^(?:[+-][QEMX]|[, ])*\z")]
     private static partial Regex FlagListPattern();
 
-    // An opening brace and a quoted key, which may follow a prefix such as "@cee:" or a %{+E}o.
+    // Matches the start of a JSON log format: an opening brace and a quoted key, optionally after a prefix such as "@cee:" or %{+E}o.
     [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]
     private static partial Regex JsonObjectPattern();
 

@@ -8,8 +8,8 @@ namespace HaActors.Net.Proxy.Log;
 /// <summary>Writes a log line into a buffer of the log's thread. Output that does not fit is truncated.</summary>
 internal ref struct LogLineWriter(Span<byte> buffer)
 {
-    // Like HAProxy, all other bytes are written as # and two hex digits (src/log.c, init_log), so client data cannot break a line or a
-    // field.
+    // The bytes that are written unescaped. As in HAProxy, all other bytes are written as # and two hex digits (src/log.c, init_log), so
+    // client data cannot break a line or a field.
     private static readonly SearchValues<byte> PlainInQuotes = PrintableExcept("\"#");
     private static readonly SearchValues<byte> PlainInBraces = PrintableExcept("\"#{|}");
 
@@ -28,7 +28,10 @@ internal ref struct LogLineWriter(Span<byte> buffer)
         _length += count;
     }
 
-    /// <summary>The unused buffer below a line length. Call <see cref="Advance"/> after writing to it.</summary>
+    /// <summary>
+    /// Returns the unused part of the buffer, limited so that the line cannot exceed <c>lineLength</c>. Call <see cref="Advance"/> after
+    /// writing to it.
+    /// </summary>
     public readonly Span<byte> GetFreeSpan(int lineLength) => _buffer[_length..Math.Max(_length, lineLength)];
 
     public void Advance(int count) => _length += count;

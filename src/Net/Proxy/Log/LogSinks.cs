@@ -105,7 +105,8 @@ public sealed class SyslogSink : ILogSink
                 continue;
             }
 
-            // A full socket is temporary. Any other error may mean that the daemon has recreated its socket.
+            // EAGAIN only means that the socket buffer is temporarily full. Any other error may mean that the syslog daemon has recreated
+            // its socket.
             if (Marshal.GetLastPInvokeError() != Errno.Again)
                 Disconnect();
             at++;
@@ -133,7 +134,7 @@ public sealed class SyslogSink : ILogSink
         _socket = null;
     }
 
-    /// <summary>Priority, date and tag: the same for all lines of a second.</summary>
+    /// <summary>Returns the syslog prefix: priority, date and tag. It is the same for all lines written within one second.</summary>
     private byte[] GetPrefix()
     {
         var second = Environment.TickCount64 / 1000;

@@ -4,7 +4,9 @@ using HaActors.Net.Syntax;
 namespace HaActors.Net.Proxy.Log;
 
 /// <summary>Writes the value of a log variable.</summary>
-/// <param name="text">The text whose lengths are in <see cref="HttpRecord"/>.</param>
+/// <param name="text">
+/// The request line, captured headers and details, concatenated. <see cref="HttpRecord"/> holds the length of each part.
+/// </param>
 internal delegate void LogValueWriter(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock);
 
 /// <summary>A variable of log formats, or a field of the JSON format. The example shows a typical value.</summary>

@@ -21,7 +21,7 @@ public interface ILogSink : IDisposable
 }
 
 /// <summary>
-/// Formats the loops' records as lines on its own thread. A slow disk or a full socket delays or drops lines, but never a session.
+/// Formats the loops' records as lines on its own thread. A slow disk or a full socket can delay or drop lines, but never delays a session.
 /// </summary>
 public sealed class SessionLog : IDisposable
 {
@@ -31,7 +31,7 @@ public sealed class SessionLog : IDisposable
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(5);
     private const int BusyLines = 100;
 
-    // The records that a loop may queue, about 250 bytes each, and their request text: 3 MB per loop.
+    // The number of records, about 250 bytes each, that one loop may queue. Together with their request text, they take 3 MB per loop.
     private const int Capacity = 8192;
     private const int TextCapacity = 1024 * 1024;
 
@@ -66,7 +66,10 @@ public sealed class SessionLog : IDisposable
     /// <exception cref="IOException">The new file cannot be opened. The old one stays in use.</exception>
     public void Reopen() => _configured?.Reopen();
 
-    /// <summary>Sets the destination from the next batch on. The thread and the rings are created with the first one.</summary>
+    /// <summary>
+    /// Sets the log destination, starting with the next batch. The log thread and the ring buffers are created when a destination is first
+    /// set.
+    /// </summary>
     /// <param name="sink">Disposed of by the log. Null turns logging off.</param>
     /// <param name="sample">One in this many successful sessions is logged, 1-1000000. Failed sessions are always logged.</param>
     public void Configure(ILogSink? sink, int sample)

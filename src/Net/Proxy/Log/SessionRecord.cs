@@ -50,10 +50,13 @@ internal struct SessionRecord
     /// <summary>The format of the line.</summary>
     public LogFormat Format;
 
-    /// <summary>Null: there was no server.</summary>
+    /// <summary>The server's address; null if no server was selected.</summary>
     public IPEndPoint? ServerEndpoint;
 
-    /// <summary>The settings under which the request began, which name the captured headers. Null if there was no valid request.</summary>
+    /// <summary>
+    /// The HTTP settings that applied when the request began. They supply the names of the captured headers. Null if there was no valid
+    /// request.
+    /// </summary>
     public HttpSettings? HttpSettings;
 
     /// <summary>The fields of a request in mode http.</summary>

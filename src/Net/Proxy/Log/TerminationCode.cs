@@ -2,9 +2,7 @@ using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Log;
 
-/// <summary>
-/// HAProxy's two-character termination state (configuration.txt, section 8.5): the cause and the phase in which a session ended.
-/// </summary>
+/// <summary>HAProxy's two-character termination state (configuration.txt, section 8.5): why a session ended, and in which phase.</summary>
 internal static class TerminationCode
 {
     public static string Format(SessionOutcome outcome, SessionPhase phase) => Texts[(int)outcome * Phases + (int)phase];

@@ -13,7 +13,8 @@ internal sealed class AddressRanges
     private const int Bits4 = 32;
     private const int Bits16 = 16;
 
-    // Both families share one order, with IPv4 stored as IPv4-mapped addresses (RFC 4291 section 2.5.5.2).
+    // The first address of each range. IPv4 and IPv6 ranges are sorted together, with IPv4 stored as IPv4-mapped addresses (RFC 4291
+    // section 2.5.5.2).
     private readonly UInt128[] _first;
     private readonly UInt128[] _last;
 
@@ -69,7 +70,7 @@ internal sealed class AddressRanges
         return (first, hostBits == 128 ? UInt128.MaxValue : first + ((UInt128.One << hostBits) - 1));
     }
 
-    /// <summary>Converts an address of 4 or 16 bytes to a number in the order that both families share.</summary>
+    /// <summary>Converts an address of 4 or 16 bytes to a 128-bit number. An IPv4 address is converted in its IPv4-mapped form.</summary>
     internal static UInt128 ToUInt128(ReadOnlySpan<byte> address) =>
         address.Length == 4
             ? ((UInt128)0xFFFF << 32) + BinaryPrimitives.ReadUInt32BigEndian(address)

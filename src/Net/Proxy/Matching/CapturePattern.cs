@@ -75,7 +75,8 @@ public sealed class CapturePattern
             : [];
 
     /// <summary>
-    /// Adds the reachable steps that consume a byte. Threads that meet at a step differ only in their groups, and the first one wins.
+    /// Adds a Pike VM thread for each byte-consuming step that is reachable from <c>step</c>. If two threads reach the same step, they
+    /// differ only in their capture groups, and the first one is kept.
     /// </summary>
     private void AddThread(ref ThreadList threads, int step, int at, int length, Span<int> groups)
     {
@@ -106,7 +107,7 @@ public sealed class CapturePattern
         }
     }
 
-    /// <summary>The active steps in priority order, with the groups of each stored at its step index.</summary>
+    /// <summary>The active Pike VM threads: their steps in priority order, and each thread's capture groups, indexed by step.</summary>
     private struct ThreadList(int[] steps, int[] groups)
     {
         public readonly int[] Steps = steps;

@@ -2,7 +2,8 @@ namespace HaActors.Net.Proxy.Matching;
 
 /// <summary>
 /// A hash that ignores the case of ASCII letters. It runs from the last byte to the first, so one pass yields the hash of every suffix.
-/// Different texts may collide, so it only finds candidates for a comparison. Use it only for tables with keys from the configuration.
+/// Different texts may collide, so the caller must still compare the texts when hashes match. Use it only for tables with keys from the
+/// configuration.
 /// </summary>
 internal static class CaselessHash
 {

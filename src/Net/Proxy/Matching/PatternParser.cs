@@ -8,7 +8,7 @@ internal enum PatternStepKind
     /// <summary>Consumes one byte of a set.</summary>
     Consume,
 
-    /// <summary>Continues at two offsets, preferring the first.</summary>
+    /// <summary>Continues at two other steps, given as offsets. The first has priority.</summary>
     Fork,
 
     /// <summary>Records the position as a group boundary.</summary>

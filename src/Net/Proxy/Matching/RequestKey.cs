@@ -21,7 +21,7 @@ internal sealed class RequestKey
 
     /// <summary>
     /// Reads the key; returns false if the request has none. For a header it is the last value of the last line, like HAProxy's <c>hdr</c>.
-    /// A proxy in front of this one appends its value there, and the client can forge the earlier ones.
+    /// The last value is used because an upstream proxy appends its value at the end, whereas the client can forge the earlier values.
     /// </summary>
     public bool TryRead(RequestHead head, ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> value)
     {

@@ -5,8 +5,8 @@ using HaActors.Net.Proxy.Backends;
 namespace HaActors.Net.Proxy.Preface;
 
 /// <summary>
-/// The source and destination of a client connection: those of the socket, unless a leading PROXY header overrides them. Servers that
-/// require a PROXY header get the same addresses.
+/// The source and destination of a client connection: those of the socket, unless a leading PROXY header overrides them. These addresses
+/// are also sent to servers that require a PROXY header.
 /// </summary>
 internal struct ClientEndpoints
 {

@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Preface;
 /// </summary>
 internal static class ClientHello
 {
-    /// <summary>RFC 1035 section 2.3.4.</summary>
+    /// <summary>The maximum length of a DNS name (RFC 1035 section 2.3.4).</summary>
     public const int MaxNameLength = 255;
 
     private const int RecordHeaderLength = 5;
@@ -45,7 +45,8 @@ internal static class ClientHello
             return PrefaceState.Incomplete;
 
         var hello = new Cursor(bytes.Slice(RecordHeaderLength, record));
-        // Type and length, version, random; then session, cipher suites and compression methods, each with its length before it.
+        // Skip the message type and length, the version and the random value. Then skip the session ID, cipher suites and compression
+        // methods, each of which has a length prefix.
         if (!hello.TrySkip(4) || !hello.TrySkip(2 + 32))
             return PrefaceState.Invalid;
         if (!hello.TryReadVector(1, out _) || !hello.TryReadVector(2, out _) || !hello.TryReadVector(1, out _))

@@ -30,7 +30,7 @@ internal static class ProxyProtocol
     // Section 2.1 limits a version 1 line to 107 characters including CRLF, and the receiver may rely on that.
     private const int MaxV1Length = 107;
 
-    // Includes TLVs. A longer header is treated as an attack.
+    // The maximum length of a version 2 header, including its TLVs. A longer header is treated as an attack.
     private const int MaxV2Length = 2048;
 
     private const int V2HeaderLength = 16;

@@ -10,7 +10,7 @@ internal sealed class ServerNameTable
     private readonly Dictionary<string, LoopBackend> _names = new(StringComparer.OrdinalIgnoreCase);
     private readonly Dictionary<string, LoopBackend>.AlternateLookup<ReadOnlySpan<char>> _lookup;
 
-    /// <param name="backends">By name, or <c>*.</c> and a domain.</param>
+    /// <param name="backends">The backend for each server name. A name is either exact or a wildcard of the form <c>*.domain</c>.</param>
     public ServerNameTable(ImmutableArray<(string Name, LoopBackend Backend)> backends)
     {
         foreach ((var name, var backend) in backends)

@@ -37,7 +37,8 @@ internal abstract class CompiledCondition
     };
 
     /// <summary>
-    /// The condition is false unless the host is one of these names, or ends with one that starts with a dot. Null if any host may match.
+    /// The host names that this condition requires; it is false for any other host. A name that starts with a dot matches as a domain
+    /// suffix. Null if any host may match.
     /// </summary>
     public virtual IEnumerable<byte[]>? RequiredHosts => null;
 
@@ -108,8 +109,8 @@ internal abstract class CompiledCondition
 
     private sealed class PercentCondition(HttpCondition.Percent test, byte[] buffer) : CompiledCondition
     {
-        // A fixed seed, so that all nodes select the same requests. It differs from the balancers' seed; otherwise the selected requests
-        // would hash to only some of the servers.
+        // A fixed hash seed, so that a sampling condition selects the same requests on all nodes. It differs from the balancers' seed,
+        // because with the same seed the selected requests would hash to only some of the servers.
         private const ulong Seed = 100;
 
         private readonly TextFormat _key = TextFormat.Parse(test.Key);

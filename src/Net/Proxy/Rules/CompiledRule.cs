@@ -72,6 +72,6 @@ internal sealed class CompiledRule
     /// <summary>For <see cref="HttpAction.ForwardAuth"/>: the service.</summary>
     public ForwardAuthService? Login { get; }
 
-    /// <summary>For rules with a fixed response: its head and, unless that comes from a file, its body.</summary>
+    /// <summary>For rules with a fixed response: the response head, followed by the body unless the body comes from a file.</summary>
     public byte[] Response { get; }
 }

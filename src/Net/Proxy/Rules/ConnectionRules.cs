@@ -22,7 +22,7 @@ internal sealed class ConnectionRules
     /// <summary>True if a rule tests the client's first bytes, such as the server name in the ClientHello.</summary>
     public bool NeedsServerName { get; }
 
-    /// <summary>Returns null if there are no rules, so that they cost nothing.</summary>
+    /// <summary>Returns null if there are no rules, so that connections can skip rule evaluation entirely.</summary>
     public static ConnectionRules? Create(FrontendSettings frontend, EventLoop loop) =>
         frontend.ConnectionRules.IsEmpty ? null : new ConnectionRules(frontend.ConnectionRules, loop);
 

@@ -62,7 +62,10 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         return writer.Overflowed ? response : buffer[..writer.Length];
     }
 
-    /// <summary>Adds the request ID as a header, to the text of a built-in page, and wherever a file has <c>%[unique-id]</c>.</summary>
+    /// <summary>
+    /// Adds the request ID to a response as a header. Also inserts the ID into the text of a built-in page, or in place of each
+    /// <c>%[unique-id]</c> in an error file.
+    /// </summary>
     /// <param name="buffer">The output buffer. If it is too small, the response is returned unchanged.</param>
     internal static ReadOnlySpan<byte> WithRequestId(
         ReadOnlySpan<byte> response, int status, ReadOnlySpan<byte> header, scoped ref RequestId id, Span<byte> buffer)

@@ -14,7 +14,8 @@ internal sealed class HostIndex
     // The positions of the rules in ascending order, by the hash of each name or domain that they require.
     private readonly Dictionary<ulong, int[]> _positions;
 
-    // For each rule, the position of the next rule without a host condition, or its own position if a lookup is not worthwhile.
+    // For each rule, the position of the next rule without a host condition. If too few host rules follow for a lookup to be worthwhile,
+    // the entry is the rule's own position.
     private readonly int[] _runEnds;
 
     /// <param name="conditions">The condition of each rule; null for an unconditional rule.</param>
@@ -31,7 +32,7 @@ internal sealed class HostIndex
         {
             if (hashes[i] is null)
                 end = i;
-            // Skip the lookup if the previous rule requires the same hosts, because it would only return this rule.
+            // Skip the lookup if the previous rule requires the same hosts, because the lookup would only return this rule.
             var repeatsHost = i > 0 && hashes[i] is { } own && hashes[i - 1]?.SetEquals(own) == true;
             _runEnds[i] = end - i < MinRunLength || repeatsHost ? i : end;
         }
@@ -50,7 +51,7 @@ internal sealed class HostIndex
         var first = _runEnds[start];
         for (var field = 0; message.TryGetNextHeader("host"u8, ref field, out var value);)
         {
-            // hdr(host) also compares each item of a list.
+            // Skip no rules if the Host value is a comma-separated list, because hdr(host) also matches each of its items.
             if (value.Contains((byte)','))
                 return start;
             first = FirstRuleForHost(value, start, first);

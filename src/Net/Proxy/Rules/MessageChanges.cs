@@ -18,7 +18,10 @@ internal sealed class MessageChanges(int size)
     /// <summary>Header lines appended after the message's own.</summary>
     public FieldLines Headers { get; } = new(LoopMemory.BufferMargin);
 
-    /// <summary>The <see cref="Headers"/> that came from login services. Rules see them even if they see no other changes.</summary>
+    /// <summary>
+    /// The <see cref="Headers"/> that came from forward-auth services. Rules always see these headers, even when they are configured to see
+    /// the message as it was received.
+    /// </summary>
     public FieldLines Identity { get; } = new(LoopMemory.BufferMargin);
 
     /// <summary>The number of tracking rules that have matched.</summary>
@@ -27,10 +30,12 @@ internal sealed class MessageChanges(int size)
     /// <summary>The variables set by rules. They last from the request to its response.</summary>
     public FieldLines Variables { get; } = new(LoopMemory.BufferMargin / 2);
 
-    /// <summary>The same variables, computed from the normalized path and host. Conditions and maps of request rules read them.</summary>
+    /// <summary>
+    /// The variables of <c>Variables</c>, but computed from the normalized path and host. Conditions and maps of request rules read them.
+    /// </summary>
     public FieldLines NormalizedVariables { get; } = new(LoopMemory.BufferMargin / 2);
 
-    /// <summary>The normalized form of the new path, once a rule has read it.</summary>
+    /// <summary>The normalized form of a path that a rule has replaced. It is computed when a rule first reads it.</summary>
     public NormalizedTarget Normalized { get; } = new(size);
 
     /// <summary>True if a rule has replaced the path. The new target includes the query.</summary>
@@ -121,7 +126,7 @@ internal sealed class MessageChanges(int size)
         SetHeaderPresence(rule.Field, isPresent: false);
     }
 
-    /// <summary>Adds the header lines of a login service, in place of any headers with the same names.</summary>
+    /// <summary>Adds the header lines of a forward-auth service, in place of any headers with the same names.</summary>
     public void SetAuthHeaders(ReadOnlySpan<byte> lines, scoped in MessageView message)
     {
         for (var rest = lines; !rest.IsEmpty; rest = rest[(rest.IndexOf((byte)'\n') + 1)..])

@@ -60,7 +60,9 @@ internal readonly ref struct MessageView(
 
     public ReadOnlySpan<byte> NormalizedPath => Normalized is { Differs: true } target ? target.Path : RawPath;
 
-    /// <summary>The request's normalized target. If path normalization is off, it is never loaded and reports no difference.</summary>
+    /// <summary>
+    /// The request's normalized target. If path normalization is off, the object stays empty and reports that the target is unchanged.
+    /// </summary>
     public NormalizedTarget Normalized
     {
         get
@@ -86,7 +88,7 @@ internal readonly ref struct MessageView(
         return changes is not null && changes.Variables.TryGetNext(name, ref at, out value);
     }
 
-    /// <summary>A variable as it would be if its rule had read the normalized path and host.</summary>
+    /// <summary>Gets the value that a variable would have if the rule that set it had read the normalized path and host.</summary>
     public bool TryGetNormalizedVariable(scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
         value = default;
@@ -95,8 +97,8 @@ internal readonly ref struct MessageView(
     }
 
     /// <summary>
-    /// Gets the next value of a header. For an absolute target, Host comes from the target, as it does for the server. Otherwise a client
-    /// could present one host to the proxy and another to the server.
+    /// Gets the next value of a header. For an absolute target, Host comes from the target, as it does for the server. If the Host header
+    /// were used instead, a client could present one host to the proxy and another to the server.
     /// </summary>
     /// <param name="name">The lowercase name.</param>
     /// <param name="position">The search position; start with 0.</param>

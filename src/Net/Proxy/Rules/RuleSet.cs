@@ -34,7 +34,7 @@ internal sealed class RuleSet
     /// </summary>
     /// <param name="backend">Set if a rule selects a backend, otherwise unchanged.</param>
     /// <param name="trace">Makes this a dry run without side effects, and receives each rule that applies.</param>
-    /// <returns>The rule that responds in place of a server or needs an authentication verdict, or null.</returns>
+    /// <returns>The rule that responds in place of a server or must wait for an authentication result, or null.</returns>
     public CompiledRule? Apply(
         MessageChanges changes, scoped in MessageView message, ref LoopBackend? backend, Action<HttpRule>? trace = null)
     {
@@ -60,7 +60,8 @@ internal sealed class RuleSet
                         return rule;
                     break;
                 case HttpAction.Track:
-                    // The rules run again after an authentication verdict, but the request counts only once.
+                    // The rules run a second time once an authentication result has arrived, but a tracking rule must count the request
+                    // only once.
                     if (++changes.Tracks <= message.Transaction.Authentication?.CountedTracks)
                         break;
                     var source = message.Source;

@@ -8,8 +8,8 @@ namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
 /// A condition on a part of a message, a variable or the TLS server name. A path or host is compared in two forms, and either may match.
-/// The normalized form keeps other spellings from bypassing a rule. The form that the server receives lets values such as <c>%2F</c> or
-/// <c>example.com:8080</c> match, which normalization would remove.
+/// The normalized form keeps other spellings from bypassing a rule. The form that the server receives is needed to match values such as
+/// <c>%2F</c> or <c>example.com:8080</c>, because normalization removes the escape and the port.
 /// </summary>
 internal sealed class TextCondition : CompiledCondition
 {
@@ -128,7 +128,8 @@ internal sealed class TextCondition : CompiledCondition
         {
             if (_asWritten.Matches(value))
                 return true;
-            // Converters receive the value as it was sent, or url_dec would decode it twice.
+            // Pass the value to the converters as the client sent it. If they received the normalized value, url_dec would decode it a
+            // second time.
             if (_hasConverters)
                 continue;
             value.CopyTo(_buffer);
@@ -192,7 +193,7 @@ internal sealed class TextCondition : CompiledCondition
         return false;
     }
 
-    /// <param name="hostOf">The request, if the value is its host and is to be normalized.</param>
+    /// <param name="hostOf">The request, if <c>value</c> is that request's host and must be normalized; otherwise null.</param>
     private bool MatchesValue(ReadOnlySpan<byte> value, RequestHead? hostOf)
     {
         if (hostOf is null)

@@ -50,7 +50,7 @@ internal sealed class TextConverter
 
     public bool IsMap => _map is not null;
 
-    /// <summary>Transforms the bytes written from an offset on.</summary>
+    /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
     /// <returns>False if this is a map without an entry for the text.</returns>
     public bool Apply(scoped ref HeadWriter writer, int start, bool isOnlyCompared = false)

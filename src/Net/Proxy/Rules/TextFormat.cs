@@ -21,7 +21,7 @@ public sealed class TextFormat
     public string Literal =>
         string.Concat(_parts.Where(part => part.Part == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
 
-    /// <summary>True if a placeholder is available only in requests.</summary>
+    /// <summary>True if the text contains a placeholder that is available only in requests.</summary>
     public bool NeedsRequest =>
         _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host or Part.Cookie or Part.Parameter);
 
@@ -113,8 +113,8 @@ public sealed class TextFormat
     }
 
     /// <summary>
-    /// Writes a map lookup of the path or host. It tries the normalized host with its port, then the normalized form without a port, and
-    /// finally the text as it was sent.
+    /// Looks up the path or host in a map and writes the result. The keys tried are, in order: the normalized host with its port, the
+    /// normalized form without a port, and the text as it was sent.
     /// </summary>
     private static void WriteMapLookup(
         scoped ref HeadWriter writer, scoped in MessageView message, Part part, byte[] name, TextConverter[] converters)
@@ -256,7 +256,9 @@ public sealed class TextFormat
         return calls;
     }
 
-    /// <summary>Finds the bracket that closes the one open at a position. Returns -1 if there is none.</summary>
+    /// <summary>
+    /// Finds the closing bracket that matches the bracket that is open at position <c>at</c>. Returns -1 if there is none.
+    /// </summary>
     private static int FindClosingBracket(string text, int at)
     {
         for (var depth = 1; at < text.Length; at++)

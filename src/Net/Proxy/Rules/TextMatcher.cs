@@ -56,7 +56,7 @@ internal sealed class TextMatcher
             converted.Add(text);
             foreach (var converter in _converters)
             {
-                // As in HAProxy, a map without an entry or a default yields nothing to compare.
+                // As in HAProxy, the condition does not match if a map has neither an entry for the text nor a default value.
                 if (!converter.Apply(ref converted, 0, isOnlyCompared: true) && converted.Length == 0)
                     return false;
             }

@@ -13,7 +13,7 @@ internal sealed class TextSubstitution(string regex, string with, bool everywher
     private readonly byte[] _with = Encoding.Latin1.GetBytes(with);
     private readonly byte[] _text = new byte[NodeSettings.MaxBufferSize];
 
-    /// <summary>Transforms the bytes written from an offset on.</summary>
+    /// <summary>Applies the substitution to the writer's content from offset <c>start</c> to the end.</summary>
     public void Apply(scoped ref HeadWriter writer, int start)
     {
         var text = writer.WrittenFrom(start);

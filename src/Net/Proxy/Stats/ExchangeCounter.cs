@@ -28,7 +28,10 @@ internal static class ExchangeCounter
     /// <summary>Backend only: requests that found no server.</summary>
     public const int NoServer = 14;
 
-    /// <summary>Four pairs of sample sum and maximum, in milliseconds: queue, connect, response head and total time.</summary>
+    /// <summary>
+    /// The index of the first of four counter pairs, for the queue, connect, response head and total time. Each pair holds the sum of the
+    /// samples and the maximum, in milliseconds.
+    /// </summary>
     public const int Times = 15;
     public const int Samples = Times + (2 * TimesCount);
 

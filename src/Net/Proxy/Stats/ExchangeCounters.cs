@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Proxy.Stats;
 
-/// <summary>Request statistics of a server or backend since startup. In mode tcp, the aborts and times of sessions.</summary>
+/// <summary>
+/// Request statistics of a server or backend since startup. In mode tcp, it holds the abort counts and timings of sessions instead.
+/// </summary>
 public sealed record ExchangeCounters
 {
     /// <summary>The counters of a server or backend that was never used.</summary>

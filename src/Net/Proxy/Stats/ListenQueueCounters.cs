@@ -3,8 +3,8 @@ using System.Globalization;
 namespace HaActors.Net.Proxy.Stats;
 
 /// <summary>
-/// Counts the connections for which the kernel had no queue space or memory, across all sockets of the host or container, since this
-/// process began to monitor them.
+/// Counts the incoming connections for which the kernel had no SYN queue space or memory, across all sockets of the host or container,
+/// since this process began to monitor them.
 /// </summary>
 /// <param name="Cookies">Clients that got a SYN cookie because a socket's SYN queue was full.</param>
 /// <param name="Drops">SYNs dropped for the same reason while SYN cookies were off.</param>
@@ -22,7 +22,8 @@ public sealed record ListenQueueCounters(long Cookies, long Drops)
         try
         {
             var counts = Parse(File.ReadLines("/proc/net/netstat"));
-            // With the value 2, every client gets a cookie, so the count is meaningless (Documentation/networking/ip-sysctl.rst).
+            // With tcp_syncookies = 2, every client gets a SYN cookie, so the cookie count does not indicate a full queue
+            // (Documentation/networking/ip-sysctl.rst).
             return File.ReadAllText("/proc/sys/net/ipv4/tcp_syncookies").Trim() == "2" ? counts with { Cookies = 0 } : counts;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -61,7 +61,8 @@ public enum SessionOutcome : byte
     ServerHandshakeFailed,
 
     /// <summary>
-    /// The connection was evicted for a new client before it completed its initial message. See <c>PendingConnections</c>.
+    /// The connection was evicted to make room for a new client before it had completed its PROXY header, TLS handshake or first request.
+    /// See <c>PendingConnections</c>.
     /// </summary>
     Evicted,
 }

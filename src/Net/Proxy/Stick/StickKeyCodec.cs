@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Proxy.Stick;
 
-/// <summary>Converts stick table keys between fixed-length bytes and text. Pure.</summary>
+/// <summary>Converts stick table keys between fixed-length bytes and text. Has no state or side effects.</summary>
 internal static class StickKeyCodec
 {
     /// <summary>The length of an address key. IPv4 is stored as an IPv4-mapped address (RFC 4291 section 2.5.5.2).</summary>

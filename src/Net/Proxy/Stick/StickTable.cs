@@ -8,14 +8,14 @@ namespace HaActors.Net.Proxy.Stick;
 
 /// <summary>
 /// Maps keys to the servers they were last sent to. There is one table per backend, used by all loops concurrently without locks. Each
-/// bucket of eight slots has a version that is odd during a write (a seqlock). A reader that meets a writer retries. A writer that meets
-/// another gives up after a few tries, which delays that key's refresh until its next session. The size is fixed; a full bucket evicts its
-/// least recently used entry. Allocates nothing on the loops.
+/// bucket of eight slots has a version that is odd during a write (a seqlock). A reader retries if a write is in progress. A writer gives
+/// up after a few tries if another write is in progress; the key is then refreshed by its next session. The size is fixed; a full bucket
+/// evicts its least recently used entry. Allocates nothing on the loops.
 /// </summary>
 /// <remarks>
 /// The later of two updates of a key wins. Within the same millisecond, the server whose name sorts last wins. The order in which nodes
 /// receive updates therefore does not matter. A change of server is always stamped later than the entry it replaces, unless the clocks
-/// differ by more than one lifetime. Timestamps further in the future are capped at one lifetime ahead, so that they expire.
+/// differ by more than the lifetime of an entry. Timestamps further in the future are capped at one lifetime ahead, so that they expire.
 /// </remarks>
 internal sealed class StickTable
 {
@@ -23,7 +23,8 @@ internal sealed class StickTable
     private const int MaxSpins = 64;
     private const int WordBits = 64;
 
-    // Buckets fill unevenly. With this many slots per entry, fewer than 1% are evicted before the table is full.
+    // Buckets fill unevenly, so the table has more slots than entries. With this many slots per entry, fewer than 1% of the entries are
+    // evicted before the table is full.
     private const int SlotsPerEntry = 2;
 
     // An entry is refreshed and replicated at most this many times per lifetime, rather than for every session.
@@ -92,7 +93,10 @@ internal sealed class StickTable
         }
     }
 
-    /// <summary>Deletes the entries of all other servers and frees their numbers. No loop may still use those servers.</summary>
+    /// <summary>
+    /// Deletes the entries of all servers that are not in <c>servers</c>, and frees those servers' numbers. No loop may still be using
+    /// them.
+    /// </summary>
     public void RetainServers(IReadOnlySet<string> servers)
     {
         lock (_serversLock)
@@ -265,7 +269,8 @@ internal sealed class StickTable
 
     private bool IsAlive(long used, long now) => used != 0 && used + _lifetime > now && !IsTooFarInFuture(used, now);
 
-    // True if the entry comes from a clock that is more than one lifetime ahead. It would otherwise live until the local clock caught up.
+    // True if the entry's timestamp is more than one entry lifetime ahead of the local clock. Without this check, the entry would not
+    // expire until the local clock had caught up.
     private bool IsTooFarInFuture(long used, long now) => used - _lifetime > now;
 
     private StickEntry EntryAt(string backend, int slot) =>

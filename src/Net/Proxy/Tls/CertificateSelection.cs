@@ -20,14 +20,15 @@ public sealed class CertificateSelection
     }
 
     /// <summary>
-    /// For clients that send no name or an unknown one: the first certificate, and its counterparts with other algorithms.
+    /// The certificates for clients that send no server name or an unknown one: the first certificate, and its counterparts with other key
+    /// algorithms.
     /// </summary>
     public ImmutableArray<TlsCertificate> Default { get; }
 
     /// <summary>The certificates for each DNS name or wildcard that they contain.</summary>
     public IReadOnlyDictionary<string, ImmutableArray<TlsCertificate>> ByName { get; }
 
-    /// <summary>Certificates that no client receives, because earlier ones have all their names.</summary>
+    /// <summary>Certificates that no client receives, because each of their names is already served by an earlier certificate.</summary>
     public ImmutableArray<TlsCertificate> Unused { get; }
 
     private static ImmutableArray<TlsCertificate> OnePerAlgorithm(IEnumerable<TlsCertificate> candidates) =>

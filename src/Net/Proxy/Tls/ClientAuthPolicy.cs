@@ -14,8 +14,8 @@ internal sealed class ClientAuthPolicy
     // The OpenSSL context that holds the trusted CAs; 0 if clients are not asked for a certificate.
     private readonly nint _trust;
 
-    // A hash that scopes session tickets, the same on every node. A resumed session does not verify the certificate again, so a ticket is
-    // valid only with the same frontend, rule, CAs and revocation lists.
+    // A hash that limits where a session ticket is valid (the TLS session ID context). It is the same on every node. A resumed session does
+    // not verify the certificate again, so a ticket must be valid only with the same frontend, rule, CAs and revocation lists.
     private readonly byte[] _scope;
 
     /// <exception cref="ListenException">A file cannot be used.</exception>
@@ -49,7 +49,9 @@ internal sealed class ClientAuthPolicy
     /// </summary>
     public bool IsSatisfiedBy(ClientAuthPolicy? established) => _trust == 0 || Settings == established?.Settings;
 
-    /// <summary>Applies the policy to a handshake. Its session can be resumed only for the same name (RFC 6066 section 3).</summary>
+    /// <summary>
+    /// Applies the policy to a handshake. The resulting TLS session can be resumed only with the same server name (RFC 6066 section 3).
+    /// </summary>
     /// <returns>False if memory ran out.</returns>
     public bool TryApply(nint connection, ReadOnlySpan<byte> serverName)
     {
@@ -65,7 +67,8 @@ internal sealed class ClientAuthPolicy
         string? reason;
         try
         {
-            // Hash the file before loading it. If it is replaced in between, the next reload then still changes the scope.
+            // Hash the file before loading it. If the file is replaced between the two steps, the next reload computes a different hash and
+            // so still invalidates the old session tickets.
             hash.AppendData(File.ReadAllBytes(file));
             reason = load();
         }

@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Tls;
 /// <param name="wildcardsSpanLabels">If false, the <c>*</c> of <c>*.domain</c> stands for one label, as in certificates.</param>
 internal sealed class ServerNameMap<T>(bool wildcardsSpanLabels)
 {
-    // RFC 1035 section 2.3.4.
+    // The maximum length of a DNS name (RFC 1035 section 2.3.4).
     private const int MaxNameLength = 255;
 
     private readonly Dictionary<string, T> _exact = new(StringComparer.OrdinalIgnoreCase);

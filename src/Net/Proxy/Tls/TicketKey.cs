@@ -4,12 +4,12 @@ using HaActors.Net.Native.Tls;
 namespace HaActors.Net.Proxy.Tls;
 
 /// <summary>
-/// A random key for session tickets (RFC 5077, RFC 8446 section 4.6.1). It can decrypt recorded TLS 1.2 sessions, so it exists only in
-/// memory and must never be logged or stored.
+/// A random key for session tickets (RFC 5077, RFC 8446 section 4.6.1). Anyone who has the key can decrypt recorded TLS 1.2 sessions, so it
+/// exists only in memory and must never be logged or stored.
 /// </summary>
 public sealed class TicketKey
 {
-    /// <summary>Bytes of name, MAC key and cipher key.</summary>
+    /// <summary>The total length in bytes of the key name, the MAC key and the cipher key.</summary>
     public const int Length = OpenSsl.TicketNameLength + (2 * OpenSsl.TicketSecretLength);
 
     private readonly byte[] _bytes;
@@ -36,6 +36,6 @@ public sealed class TicketKey
             : null;
     }
 
-    /// <summary>The whole key, for another node.</summary>
+    /// <summary>Exports the whole key, including its secret parts, for transfer to another node.</summary>
     public string Export() => Convert.ToBase64String(_bytes);
 }

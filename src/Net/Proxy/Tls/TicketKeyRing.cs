@@ -1,12 +1,12 @@
 namespace HaActors.Net.Proxy.Tls;
 
 /// <summary>
-/// The session ticket keys of a node: one that encrypts new tickets, and all whose tickets are accepted. It starts with one random key.
-/// Event loops read it without locks while its owner replaces the keys.
+/// The session ticket keys of a node: one key encrypts new tickets, and tickets encrypted with any of the keys are accepted. It starts with
+/// one random key. Event loops read it without locks while its owner replaces the keys.
 /// </summary>
 public sealed class TicketKeyRing
 {
-    // The first key encrypts.
+    // The first key encrypts new tickets.
     private volatile TicketKey[] _keys = [TicketKey.Generate()];
 
     /// <summary>The key that encrypts new tickets.</summary>

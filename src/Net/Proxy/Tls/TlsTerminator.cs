@@ -23,7 +23,7 @@ internal sealed unsafe class TlsTerminator
     private readonly List<nint> _contexts = [];
     private readonly ServerNameMap<nint> _contextByName = new(wildcardsSpanLabels: false);
 
-    // The first applies to names without a policy of their own.
+    // The client authentication policies. The first one applies to server names that have no policy of their own.
     private readonly ClientAuthPolicy[] _policies;
     private readonly ServerNameMap<int> _policyByName = new(wildcardsSpanLabels: true);
     private readonly TicketKeyRing _ticketKeys;
@@ -34,7 +34,9 @@ internal sealed unsafe class TlsTerminator
     private GCHandle _self;
 
     /// <param name="frontend">The frontend's name, for error messages.</param>
-    /// <param name="previous">A terminator of the same settings. Its CAs and revocation lists are kept, not read again.</param>
+    /// <param name="previous">
+    /// An earlier instance with the same settings. Its CAs and revocation lists are reused instead of being read again.
+    /// </param>
     /// <exception cref="ListenException">A file cannot be used.</exception>
     public TlsTerminator(
         string frontend, TlsBindSettings settings, TicketKeyRing ticketKeys, LiveCertificates live, TlsTerminator? previous = null)
@@ -168,7 +170,7 @@ internal sealed unsafe class TlsTerminator
         return 0;
     }
 
-    // Acknowledges the name, as RFC 6066 section 3 requires of a server that has used it.
+    // Acknowledges the client's SNI extension, as RFC 6066 section 3 requires of a server that has used the name.
     [UnmanagedCallersOnly]
     private static int OnServerName(nint connection, int* alert, nint argument) => Accepted;
 

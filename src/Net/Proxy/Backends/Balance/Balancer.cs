@@ -13,8 +13,8 @@ internal abstract class Balancer
     /// <param name="hash">The hash of the session's balancing key. Only the hashing algorithms use it.</param>
     /// <param name="failed">The server that has just failed for this session, or null. It is skipped if there is another.</param>
     /// <returns>
-    /// Null if no server has a free slot. A hashing algorithm returns its server even when that is full, because no other is equivalent;
-    /// the session then waits for it.
+    /// Null if no server has a free slot. A hashing algorithm returns its server even when that server is full, because the key must map to
+    /// the same server; the session then waits for a slot on it.
     /// </returns>
     public abstract LoopServer? Pick(ulong hash, LoopServer? failed);
 

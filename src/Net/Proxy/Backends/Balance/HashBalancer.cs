@@ -3,9 +3,9 @@ using HaActors.Net.Common;
 namespace HaActors.Net.Proxy.Backends.Balance;
 
 /// <summary>
-/// Maps the session's hash to a server, identically on every node. With a balance factor, a server above that share of the average load is
-/// skipped and the next hash is tried (consistent hashing with bounded loads: Mirrokni et al., 2016). HAProxy <c>source</c>, <c>uri</c>,
-/// <c>hdr</c> with <c>hash-type consistent</c> and <c>hash-balance-factor</c>.
+/// Maps the session's hash to a server, identically on every node. With a balance factor, a server whose load exceeds that percentage of
+/// the average load is skipped and the next hash is tried (consistent hashing with bounded loads: Mirrokni et al., 2016). HAProxy
+/// <c>source</c>, <c>uri</c>, <c>hdr</c> with <c>hash-type consistent</c> and <c>hash-balance-factor</c>.
 /// </summary>
 /// <param name="table">Built from <paramref name="servers"/>, in the same order.</param>
 /// <param name="balanceFactor">Percent of the average load, 101-65535; 0 means unbounded.</param>
@@ -13,7 +13,8 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
 {
     private const int Percent = 100;
 
-    // Hashes to try before falling back to a linear scan. Few servers exceed the bound at the same time.
+    // The number of hashes to try before falling back to a linear scan. The scan is rare, because few servers exceed the load bound at the
+    // same time.
     private const int MaxRehashes = 16;
 
     public override LoopServer? Pick(ulong hash, LoopServer? failed)

@@ -2,8 +2,8 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 
 /// <summary>
 /// Draws several servers at random, in proportion to their weights, and picks the one with the fewest sessions relative to its weight.
-/// Unlike with leastconn, nodes that do not know each other's sessions do not all choose the same idle server. HAProxy
-/// <c>random(draws)</c>.
+/// Nodes do not know each other's session counts, so with leastconn they would all choose the same idle server; the random draw avoids
+/// that. HAProxy <c>random(draws)</c>.
 /// </summary>
 internal sealed class RandomBalancer : Balancer
 {
@@ -50,7 +50,7 @@ internal sealed class RandomBalancer : Balancer
 
     private LoopServer DrawServer()
     {
-        // xorshift64* (Marsaglia; Vigna): good enough to spread load, and a few instructions.
+        // The xorshift64* generator (Marsaglia; Vigna) is random enough to spread load and takes only a few instructions.
         _state ^= _state >> 12;
         _state ^= _state << 25;
         _state ^= _state >> 27;

@@ -6,7 +6,7 @@ namespace HaActors.Net.Proxy.Http2.FlowControl;
 /// </summary>
 internal struct ConnectionWindow
 {
-    // Consumed bytes are returned to the peer in steps of this size.
+    // WINDOW_UPDATE frames are batched: the peer's window is replenished in steps of this many bytes.
     private const int MinUpdate = 512 * 1024;
 
     // While memory is low, the connection sends no window updates if its streams hold too many unread bytes. The threshold is this value
@@ -26,7 +26,7 @@ internal struct ConnectionWindow
     /// <param name="size">Bytes that the peer may send before the first update.</param>
     public void Begin(int size) => (Sendable, _receivable, _credit, _unread, Extra) = (StreamMemory.InitialWindow, size, 0, 0, 0);
 
-    /// <summary>Changes the size of the receive window with the next update.</summary>
+    /// <summary>Changes the size of the receive window. The change takes effect with the next WINDOW_UPDATE.</summary>
     public void Resize(int change) => (Extra, _credit) = (Extra + change, _credit + change);
 
     /// <summary>Deducts sent bytes from the send window.</summary>
@@ -52,7 +52,9 @@ internal struct ConnectionWindow
     public void AddUnread(int count) => _unread += count;
 
     /// <summary>Returns the increment for a batched WINDOW_UPDATE, or 0 if none is due.</summary>
-    /// <param name="limitsUnread">Withholds the update while the streams hold many unread bytes. This stalls all of them.</param>
+    /// <param name="limitsUnread">
+    /// True to withhold the update while the streams hold many unread bytes. Withholding it stalls all streams of the connection.
+    /// </param>
     public int TakeWindowIncrement(bool limitsUnread)
     {
         if (_credit < MinUpdate || (limitsUnread && _unread > MaxUnread + Extra))

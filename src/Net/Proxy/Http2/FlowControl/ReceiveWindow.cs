@@ -1,8 +1,9 @@
 namespace HaActors.Net.Proxy.Http2.FlowControl;
 
 /// <summary>
-/// The flow-control window that one stream offers its peer (RFC 9113 section 5.2). It grows while the round trip limits the transfer,
-/// and shrinks while the reader or the sender is slower. Times are in microseconds. Used by the loop's thread.
+/// The flow-control window that one stream offers its peer (RFC 9113 section 5.2). It grows while the window is the bottleneck (throughput
+/// is limited to one window per round trip), and shrinks while the reader or the sender is the bottleneck. Times are in microseconds. Used
+/// by the loop's thread.
 /// </summary>
 internal struct ReceiveWindow(MemoryBudget budget)
 {
@@ -14,8 +15,8 @@ internal struct ReceiveWindow(MemoryBudget budget)
 
     private const int GrowthFactor = 4;
 
-    // The window grows if half of it is consumed in fewer than this many round trips. A sender that is limited by the window needs at most
-    // one.
+    // The window grows if half of it is consumed in fewer than this many round trips. A sender that is limited by the window consumes half
+    // of it within one round trip.
     private const int GrowBelow = 2;
     private const int ShrinkAbove = 16;
 
@@ -23,7 +24,7 @@ internal struct ReceiveWindow(MemoryBudget budget)
     private int _consumed;      // bytes read but not yet granted again by WINDOW_UPDATE
     private long _updatedAt;
 
-    /// <summary>Bytes beyond the initial size. They are reserved in the budget.</summary>
+    /// <summary>The number of bytes by which the window exceeds its initial size. These bytes are reserved in the memory budget.</summary>
     public int Extra { get; private set; }
 
     private readonly int Size => StreamMemory.InitialWindow + Extra;
@@ -37,7 +38,7 @@ internal struct ReceiveWindow(MemoryBudget budget)
     /// <returns>True if it is time to call <see cref="Update"/>.</returns>
     public bool Consume(int count) => (_consumed += count) >= Size / 2;
 
-    /// <summary>Adapts the size, and returns the consumed bytes to the peer.</summary>
+    /// <summary>Adapts the window size, and grants the peer new window for the bytes that have been consumed.</summary>
     /// <param name="unread">Bytes that wait for the stream's reader.</param>
     /// <param name="maxGrowth">The number of bytes that the connection lets the window grow by.</param>
     /// <returns>The increment for WINDOW_UPDATE, which may be 0.</returns>
@@ -48,7 +49,8 @@ internal struct ReceiveWindow(MemoryBudget budget)
             : elapsed < GrowBelow * roundTrip ? Math.Min(size * GrowthFactor, MaxSize)
             : size;
         var extra = Math.Clamp(wanted - StreamMemory.InitialWindow, 0, budget.FairShare(Extra));
-        // HTTP/2 cannot revoke granted window, so the window shrinks by not returning consumed bytes to the peer.
+        // HTTP/2 cannot revoke window that was already granted. The window is therefore shrunk by granting the peer less than it has
+        // consumed.
         var change = (int)Math.Clamp(extra - Extra, -(size / 2), maxGrowth);
         if (change < 0)
             budget.Release(-change);

@@ -18,7 +18,10 @@ internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
     /// <summary>The unit of memory for the unread bytes of a stream.</summary>
     public const int SegmentSize = 16 * 1024;
 
-    /// <summary>The maximum size of one read. It holds several frames, or the bytes first read as HTTP/1.</summary>
+    /// <summary>
+    /// The maximum size of one read. It is large enough for several frames, and for the bytes that were read before the connection was
+    /// recognized as HTTP/2.
+    /// </summary>
     public const int InputSize = 64 * 1024;
 
     /// <summary>Space for a head, including its growth when converted to text.</summary>
@@ -44,7 +47,7 @@ internal sealed unsafe class StreamMemory(MemoryBudget budget) : IDisposable
     /// <summary>Segments that streams hold now.</summary>
     public int HeldSegments { get; private set; }
 
-    /// <summary>The unread bytes of all streams exceed this loop's part of the budget.</summary>
+    /// <summary>True if the unread bytes of this loop's streams exceed the loop's share of the memory budget.</summary>
     public bool IsOverBudget => (long)HeldSegments * SegmentSize > budget.PerLoop;
 
     public byte* RentSegment()

@@ -10,7 +10,7 @@ internal sealed class EncodedFieldCache
 {
     private const int Slots = 128;
 
-    // Applies to the line and to its encoding. A slot stores each with a one-byte length prefix.
+    // The maximum length of a cached line and of its encoding. A cache slot stores each of the two with a one-byte length prefix.
     private const int MaxLength = 127;
     private const int SlotSize = 2 * (MaxLength + 1);
 

@@ -12,7 +12,7 @@ namespace HaActors.Net.Proxy.Http2.Translation;
 /// <param name="resizesTable">True to begin the block by setting the dynamic table size to 0.</param>
 internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cache, bool resizesTable = false)
 {
-    // No real server uses longer names. Such fields are omitted, not truncated.
+    // No real server uses longer header names. A field with a longer name is omitted, not truncated.
     private const int MaxNameLength = 256;
 
     private readonly Span<byte> _buffer = buffer;
@@ -104,7 +104,8 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
                 WebSocketKey = value;
             else if (!_isUpgrade || !lower[..colon].SequenceEqual("sec-websocket-accept"u8))
                 Add(lower[..colon], value);
-            // Other known fields are not cached, because parsing them also sets state such as the body length.
+            // Cache only unrecognized fields and Date. The other recognized fields must be parsed every time, because parsing them also
+            // sets state such as the body length.
             if (!_isUpgrade && name is FieldName.Other or FieldName.Date)
                 cache.Store(line, _buffer[start..Length]);
         }

@@ -10,11 +10,11 @@ namespace HaActors.Net.Proxy.Http2.Translation;
 /// because a line break in a value could inject a header or a request. Reused for successive header blocks on the loop's thread.
 /// </summary>
 /// <param name="maxLength">
-/// The maximum length in bytes. Longer output is truncated there, so its parser detects that it is too long.
+/// The maximum length in bytes. Longer output is truncated there, so that the HTTP/1 parser rejects the head as too long.
 /// </param>
 internal abstract unsafe class Http1HeadWriter(StreamMemory memory, int maxLength) : IFieldSink
 {
-    // RFC 9113 section 8.2.1: as in HTTP/1, but in lower case.
+    // The characters allowed in a field name: those of HTTP/1, except upper-case letters (RFC 9113 section 8.2.1).
     private static readonly SearchValues<byte> NameCharacters =
         SearchValues.Create("!#$%&'*+-.^_`|~0123456789abcdefghijklmnopqrstuvwxyz"u8);
 
@@ -103,7 +103,7 @@ internal abstract unsafe class Http1HeadWriter(StreamMemory memory, int maxLengt
         var known = FieldNames.Identify(name);
         switch (known)
         {
-            // RFC 9113 section 8.2.2.
+            // Connection-specific header fields are forbidden in HTTP/2 (RFC 9113 section 8.2.2).
             case FieldName.Connection or FieldName.KeepAlive or FieldName.ProxyConnection or FieldName.TransferEncoding
                 or FieldName.Upgrade:
             case FieldName.Te when !value.SequenceEqual("trailers"u8):

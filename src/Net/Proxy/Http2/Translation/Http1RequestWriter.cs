@@ -65,7 +65,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
             && !value.ContainsAnyExcept(HeadSyntax.Host);
     }
 
-    // RFC 9113 section 8.3.1.
+    // Builds the request line from the pseudo-headers (RFC 9113 section 8.3.1).
     protected override bool TryWriteStartLine()
     {
         var method = GetPseudoHeader(_method);
@@ -95,8 +95,9 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         return true;
     }
 
-    // RFC 8441 section 5: HTTP/1 requests the upgrade with headers. The key only proves that the server understood the handshake (RFC 6455
-    // section 1.3).
+    // Writes the headers with which HTTP/1 requests a WebSocket upgrade; an HTTP/2 request does not have them (RFC 8441 section 5). The
+    // proxy can supply the Sec-WebSocket-Key itself, because the key only proves that the server understood the handshake (RFC 6455 section
+    // 1.3).
     private void WriteUpgradeHeaders()
     {
         Span<byte> nonce = stackalloc byte[16];

@@ -12,8 +12,8 @@ namespace HaActors.Net.Proxy.Rules.Auth;
 /// </summary>
 internal sealed class ForwardAuthService(HttpAction.ForwardAuth settings, LoopBackend backend)
 {
-    // Client headers that are not sent to the login service: those that announce a body, and those from which it would learn the URL or the
-    // client's address.
+    // Client headers that are not sent to the forward-auth service: those that announce a body, and those from which it would learn the URL
+    // or the client's address.
     private static readonly ReservedHeaders Withheld = new(
     [
         "Content-Length", "Transfer-Encoding", "Trailer", "Expect", "Upgrade", "Host", "Forwarded", "X-Real-IP", "X-Forwarded-For",
@@ -28,11 +28,11 @@ internal sealed class ForwardAuthService(HttpAction.ForwardAuth settings, LoopBa
     public byte[][] CopiedHeaders { get; } = [.. settings.Headers.Select(Encoding.ASCII.GetBytes)];
 
     /// <summary>Writes the request to the service. This alters the parsed head, which must be parsed again before it is used.</summary>
-    /// <param name="added">The headers that earlier rules have set. They replace the generated ones.</param>
+    /// <param name="added">The headers that earlier rules have set. They replace generated headers of the same name.</param>
     public void WriteRequest(scoped ref HeadWriter writer, scoped in MessageView request, FieldLines added)
     {
         var head = request.Request!;
-        // A rejection is forwarded to the client, so it must have no body if the client expects none.
+        // Use HEAD if the client did. A rejection by the service is forwarded to the client, and a response to HEAD must have no body.
         writer.Add(head.Method == RequestMethod.Head ? "HEAD "u8 : "GET "u8);
         writer.Add(_target);
         writer.Add(" HTTP/1.1\r\n"u8);
@@ -46,7 +46,7 @@ internal sealed class ForwardAuthService(HttpAction.ForwardAuth settings, LoopBa
         AddHeaderIfMissing(ref writer, added, "X-Forwarded-For"u8, address[..AddressText.Write(source.AddressBytes, address)]);
         if (!added.Contains("X-Forwarded-Uri"u8))
         {
-            // Send the normalized path, so that /public/../admin does not match the login service's own rule for /public.
+            // Send the normalized path, so that /public/../admin does not match the forward-auth service's own rule for /public.
             writer.Add("X-Forwarded-Uri: "u8);
             writer.Add(request.NormalizedPath);
             writer.Add(request.Query);

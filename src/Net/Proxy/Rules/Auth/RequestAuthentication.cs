@@ -6,9 +6,10 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Rules.Auth;
 
 /// <summary>
-/// The authentication state of a session's current request. A rule that needs a password check or a login service suspends the request. The
-/// result (verdict) is stored here, and the rules then run again from the start, because the parsed head and its changes belong to the
-/// loop. Created for the first request that reaches such a rule, and reused. Used only on the loop's thread.
+/// The authentication state of a session's current request. A rule that needs a password check or a forward-auth service suspends the
+/// request. When the result (verdict) arrives, it is stored here and the rules run again from the start. They cannot continue where they
+/// stopped, because all sessions of the loop share one parsed head and one set of rule changes, which other requests overwrite in the
+/// meantime. Created for the first request that reaches such a rule, and reused. Used only on the loop's thread.
 /// </summary>
 internal sealed unsafe class RequestAuthentication(Session session)
 {
@@ -22,7 +23,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
     /// <summary>The name that a basic-auth rule has verified, or null.</summary>
     public byte[]? User { get; private set; }
 
-    /// <summary>The rule that waits for its login service, or null.</summary>
+    /// <summary>The forward-auth rule that is waiting for the response of its service, or null.</summary>
     public CompiledRule? AwaitedLogin { get; set; }
 
     public bool HasVerdicts => _verdicts.Count > 0;
@@ -32,17 +33,20 @@ internal sealed unsafe class RequestAuthentication(Session session)
     /// <summary>The loop time at which the wait for the password check ends.</summary>
     public long Deadline { get; private set; }
 
-    /// <summary>True if a verdict has arrived and the rules have not yet run again.</summary>
+    /// <summary>True if an authentication result has arrived and the rules have not yet run again.</summary>
     public bool CanResume { get; private set; }
 
-    /// <summary>How many tracking rules have already counted this request.</summary>
+    /// <summary>
+    /// The number of tracking rules that have already counted this request. They do not count it again when the rules are rerun after
+    /// authentication.
+    /// </summary>
     public int CountedTracks { get; set; }
 
     private EventLoop Loop => session.Client.Loop;
 
     private Span<byte> Lines => new(_lines, _lines == null ? 0 : Loop.Memory.BufferSize);
 
-    /// <summary>Applies an authentication rule. Returns false if it rejects the request or has no verdict yet.</summary>
+    /// <summary>Applies an authentication rule. Returns false if the rule rejects the request or its result is not known yet.</summary>
     public bool TryAuthenticate(CompiledRule rule, scoped in MessageView request, MessageChanges changes)
     {
         var verdict = FindResult(rule);
@@ -69,7 +73,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
             : TryQueuePasswordCheck((HttpAction.BasicAuth)rule.Action, credentials[..length]) ? 0 : 503;
     }
 
-    /// <summary>Stores the 2xx response of the login service. Returns false if its headers do not fit.</summary>
+    /// <summary>Stores the 2xx response of the forward-auth service. Returns false if its headers do not fit.</summary>
     public bool TryStoreAuthResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         if (_lines == null)
@@ -88,7 +92,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
         return true;
     }
 
-    /// <summary>Writes the cookies that login services have set, for example to extend a session.</summary>
+    /// <summary>Writes the cookies that forward-auth services have set, for example to extend a session.</summary>
     public void WriteCookies(scoped ref HeadWriter writer)
     {
         foreach (var verdict in _verdicts)
@@ -98,7 +102,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
     /// <summary>Prepares for running the rules again.</summary>
     public void Resume() => (CanResume, User) = (false, null);
 
-    /// <summary>Stops waiting and discards the verdicts. The user is kept for the log.</summary>
+    /// <summary>Stops waiting for authentication and discards the results. The user name is kept for the log.</summary>
     public void Release()
     {
         _check?.Cancel();

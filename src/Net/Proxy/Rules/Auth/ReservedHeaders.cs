@@ -8,7 +8,7 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
 {
     private readonly byte[][] _names = [.. names.Select(Encoding.ASCII.GetBytes)];
 
-    /// <summary>Returns null if there are no names, so that they cost nothing.</summary>
+    /// <summary>Returns null if there are no names, so that requests can skip the header check entirely.</summary>
     public static ReservedHeaders? CreateIfAny(IEnumerable<string> names) => names.Any() ? new ReservedHeaders(names) : null;
 
     /// <summary>Removes the headers from a request. No rule sees them afterwards, even one that reads the request as received.</summary>
