@@ -9,7 +9,7 @@ namespace HaActors.Host.Acme;
 /// <summary>Signs ACME requests as JWS (RFC 7515) with an account's P-256 key.</summary>
 internal sealed class AccountKey(string pem)
 {
-    /// <summary>RFC 7638.</summary>
+    /// <summary>The JWK thumbprint of the public key (RFC 7638).</summary>
     public string Thumbprint => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(ExportPublicJwk().ToJsonString())));
 
     /// <param name="accountUrl">Null for the request that registers the key.</param>

@@ -9,13 +9,15 @@ using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Sends the requests of one attempt to a CA, one at a time. Failures are <see cref="AcmeException"/>s.</summary>
+/// <summary>
+/// Sends the requests of one attempt to obtain a certificate to the CA, one at a time. A failed request throws <see cref="AcmeException"/>.
+/// </summary>
 internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handler, TimeProvider time, CancellationToken cancel)
     : IDisposable
 {
     private const int MaxNonceRetries = 10;
 
-    // Let's Encrypt's longest rate limit.
+    // The upper limit for Retry-After. It equals the period of Let's Encrypt's longest rate limit.
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromDays(7);
 
     private readonly HttpClient _http = new(handler) { Timeout = TimeSpan.FromSeconds(30), MaxResponseContentBufferSize = 1 << 20 };
@@ -62,7 +64,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         }
         catch (AcmeException error) when (error.RetryAfter is null && !error.IsTransient && request.ContainsKey("replaces"))
         {
-            // Retries without "replaces". CAs reject that field with different error types.
+            // Retry without the "replaces" field whatever the error type, because CAs report a rejection of that field with different error
+            // types.
             return await CreateOrderAsync(account, replaced: null);
         }
     }
@@ -99,7 +102,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     private static string LocationOf(AcmeResponse response) =>
         response.Location ?? throw new AcmeException("the CA sent no Location header");
 
-    // RFC 9773 section 4.1.
+    // Builds the certificate identifier for renewal information requests (RFC 9773 section 4.1).
     private static string? RenewalIdOf(AcmeCertificate certificate)
     {
         using var leaf = X509Certificate2.CreateFromPem(certificate.Pem.Chain);

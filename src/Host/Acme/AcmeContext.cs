@@ -8,13 +8,17 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>The dependencies of the ACME client. All of them outlive reloads and actor systems, so an order does too.</summary>
+/// <summary>
+/// The dependencies of the ACME client. All of them outlive reloads and actor system restarts, so a certificate order in progress is not
+/// interrupted by either.
+/// </summary>
 /// <param name="Node">This node's name.</param>
 internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, NodeProblems Problems, TimeProvider Time, ILogger Logger)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    // The longest wait for the peers to have the same table. One faulty peer must not cause a certificate to expire.
+    // The maximum time to wait for all peers to have the same ACME table. The wait is limited so that one faulty peer cannot block renewals
+    // until a certificate expires.
     private static readonly TimeSpan AgreementTimeout = TimeSpan.FromMinutes(1);
 
     public IProgramRunner Programs { get; init; } = new ProgramRunner();

@@ -23,8 +23,8 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
     private string? _savedHash;
 
     /// <summary>
-    /// Falls back to another folder if the node was started by hand and has no state folder. Without the file, each start would count
-    /// against the CA's rate limits.
+    /// The path of the file in the state folder. Falls back to another folder if the node was started by hand and has no state folder.
+    /// Without the file, the node would order its certificates again at each start and use up the CA's rate limits.
     /// </summary>
     public static string DefaultPath => StateFolder.PathOf(Name) ?? Path.Combine(
         Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify),

@@ -47,8 +47,9 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     }
 
     /// <summary>
-    /// Returns the challenges that this node responds to even if it knows of no order. They are needed because a node that is cut off from
-    /// the ordering node may still own the VIP. An HTTP-01 response needs only the account key, so the node can respond to any token.
+    /// Returns the challenges that this node responds to even if it knows of no certificate order. A node that is cut off from the ordering
+    /// node may still own the VIP and therefore receive the CA's validation request. An HTTP-01 response needs only the account key, so the
+    /// node can respond to any token.
     /// </summary>
     private IEnumerable<Challenge> GetStatelessChallenges(AcmeSettings settings, ServiceSettings services)
     {

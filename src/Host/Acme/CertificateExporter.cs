@@ -11,7 +11,8 @@ internal sealed class CertificateExporter(AcmeContext context)
 {
     private const string ProblemKind = "acme-export";
 
-    // This file exists from before the first export until the notify program has succeeded, so that a crash in between skips nothing.
+    // The name of a marker file that is created before a certificate is exported and deleted once the notify program has succeeded. After a
+    // crash in between, the marker shows that the program still has to run.
     private const string PendingMarker = ".notify-pending";
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromMinutes(1);
@@ -58,7 +59,7 @@ internal sealed class CertificateExporter(AcmeContext context)
                 AtomicFile.WritePrivate(file, Encoding.UTF8.GetBytes(text));
             }
 
-            // The variables of certbot's deploy hooks, so that existing scripts work.
+            // Set the same environment variables as certbot does for its deploy hooks, so that existing hook scripts work.
             string[] environment = [$"RENEWED_LINEAGE={folder}", $"RENEWED_DOMAINS={string.Join(' ', settings.Names)}"];
             if (File.Exists(marker) && !settings.Notify.IsEmpty
                 && await context.RunAsync(settings, [.. settings.Notify], environment, cancel) is { } failure)

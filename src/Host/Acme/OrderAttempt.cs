@@ -14,16 +14,16 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Acme;
 
 /// <summary>
-/// One attempt to obtain a certificate (RFC 8555 section 7.4). Each step is stored on all reachable nodes before the next begins, so any
-/// of them can continue the same order if this node stops.
+/// One attempt to obtain a certificate (RFC 8555 section 7.4). The result of each step is stored on all reachable nodes before the next
+/// step begins, so any of those nodes can continue the same order if this node stops.
 /// </summary>
 internal sealed partial class OrderAttempt(
     AcmeContext context, AcmeSettings settings, AcmeRenewal renewal, AcmeClient client, CancellationToken cancel)
 {
-    // With its key and JSON escapes, a chain must fit into one replicated entry.
+    // Limits the certificate chain so that it fits into one replicated table entry, together with its private key and JSON escaping.
     private const int MaxChainLength = 40_000;
 
-    // An order that the CA leaves stuck is eventually replaced.
+    // After this many attempts, a new order is created, in case the CA has left the current order stuck.
     private const int MaxAttemptsPerOrder = 5;
 
     private static readonly TimeSpan FirstPollInterval = TimeSpan.FromMilliseconds(250);
@@ -34,11 +34,11 @@ internal sealed partial class OrderAttempt(
     private AcmeAccount _account = context.Table.Find<AcmeAccount>(settings.AccountId)
         ?? new AcmeAccount(settings.AccountId, CertificateFactory.GenerateKeyPem(isRsa: false), null);
 
-    /// <summary>Another node has taken the order over, or has obtained a certificate.</summary>
+    /// <summary>True if another node has taken over the order or has obtained a certificate.</summary>
     private bool IsSuperseded => context.Table.RenewalOf(settings.Id) is var latest
         && (latest.Stamp, latest.Author, latest.Replaces) != (_renewal.Stamp, _renewal.Author, _renewal.Replaces);
 
-    /// <summary>Stores either the certificate or the failure.</summary>
+    /// <summary>Runs the attempt and stores its outcome in the ACME table: either the certificate or the failure.</summary>
     public async Task RunAsync(string challengeType)
     {
         try
@@ -58,7 +58,7 @@ internal sealed partial class OrderAttempt(
 
     private async Task<AcmeCertificate> ObtainAsync(string challengeType)
     {
-        // Stores an existing account again too, so that the table does not evict it as its oldest entry.
+        // Store the account even if it is already in the table. This refreshes the entry, so that it is not evicted as the oldest.
         context.Store(_account);
         if (_account.Url is null)
             _account = context.Store(_account with { Url = await client.RegisterAsync(_account) });
@@ -142,8 +142,8 @@ internal sealed partial class OrderAttempt(
         }
         catch (AcmeException error) when (!error.IsTransient)
         {
-            // Fail only if the order and its challenge are both still pending. Otherwise the node that began the order has already
-            // requested validation, or the validation of another name has ended the order.
+            // Rethrow only if the order and its challenge are both still pending. If either has moved on, the error is expected: the node
+            // that began the order has already requested validation, or the validation of another domain name has ended the order.
             if ((await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!)).Status == "pending"
                 && (await ReadAsync<AcmeResources.OfferedChallenge>(offer.Url)).Status == "pending")
             {
@@ -152,7 +152,7 @@ internal sealed partial class OrderAttempt(
         }
     }
 
-    // RFC 8555 section 8.4.
+    // Runs the configured program that creates or removes the TXT record of a DNS-01 challenge (RFC 8555 section 8.4).
     private Task<string?> RunDnsProgramAsync(string action, Challenge challenge)
     {
         var value = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(challenge.KeyAuthorization())));

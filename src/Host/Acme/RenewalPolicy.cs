@@ -2,10 +2,11 @@ using HaActors.Actors.Model;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Decides when a certificate is ordered. Pure, so that all nodes reach the same result.</summary>
+/// <summary>Decides when a certificate is ordered. The functions are pure, so that all nodes reach the same result.</summary>
 internal static class RenewalPolicy
 {
-    // Quadrupling from 30 s stays within Let's Encrypt's five failed validations per hour.
+    // The backoff starts at 30 s and quadruples after each failure, which stays within Let's Encrypt's limit of five failed validations per
+    // hour.
     private const double FirstBackoffSeconds = 30, MinBackoffSeconds = 5, HourSeconds = 3600;
 
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromHours(1);
@@ -13,14 +14,15 @@ internal static class RenewalPolicy
     /// <summary>The time of the next attempt.</summary>
     public static DateTimeOffset GetDueTime(AcmeCertificate? current, AcmeRenewal renewal, DateTimeOffset now)
     {
-        // A node whose clock is far ahead must not postpone the renewal for all others.
+        // Ignore the retry time if the failure is dated far in the future. A node whose clock is far ahead must not postpone the renewal
+        // for all other nodes.
         var retryAt = renewal.FailedAt > now + MaxClockSkew ? default : renewal.RetryAt;
         if (current is null)
             return retryAt;
         var twoThirds = current.NotBefore + (LifetimeOf(current) * 2 / 3);
         var planned = renewal.SuggestedAt is { } suggested && suggested < twoThirds ? suggested : twoThirds;
-        // Keep a minimum time between orders. Otherwise a renewal time from the CA that is always in the past, or a clock that is ahead,
-        // would cause endless orders.
+        // Enforce a minimum time between orders. Without it, the node would order endlessly if the CA always suggested a renewal time in
+        // the past, or if the local clock were ahead.
         var obtained = DateTimeOffset.FromUnixTimeMilliseconds(current.Stamp);
         var earliest = (obtained > now + MaxClockSkew ? current.NotBefore : obtained).AddSeconds(MaxBackoffSeconds(current));
         return new[] { planned, earliest, retryAt }.Max();

@@ -5,10 +5,10 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Contacts the CA for the certificates that are due, if this node is the one that orders them.</summary>
+/// <summary>Contacts the CA for the certificates that are due, if this node is responsible for ordering certificates.</summary>
 internal sealed partial class Renewer(AcmeContext context)
 {
-    // RFC 9773 section 4.3.
+    // The interval between requests for the CA's suggested renewal window (RFC 9773 section 4.3).
     private static readonly TimeSpan SuggestionInterval = TimeSpan.FromHours(6);
 
     /// <summary>Makes one pass over the certificates.</summary>
@@ -18,7 +18,7 @@ internal sealed partial class Renewer(AcmeContext context)
         {
             if (FindWork(settings.Id) is null)
                 continue;
-            // A peer may have the certificate already.
+            // Synchronize the ACME table first, because a peer may already have obtained the certificate.
             await context.SynchronizeAsync(cancel);
             if (FindWork(settings.Id) is not var (renewal, current, isDue))
                 continue;

@@ -25,7 +25,10 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
     private StatusPages? _pages;
     private volatile ManagedNode? _inService;
 
-    /// <summary>Opens, changes and closes listeners to match the settings. After a failure, call it with the previous settings.</summary>
+    /// <summary>
+    /// Opens, changes and closes listeners to match the settings. If it fails, the caller must call it again with the previous settings to
+    /// restore them.
+    /// </summary>
     /// <returns>Null on success, otherwise an error message.</returns>
     public string? Configure(AdminSettings settings)
     {
@@ -46,7 +49,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
         }
     }
 
-    /// <summary>Lets pbm clients reach a node that is still starting.</summary>
+    /// <summary>Attaches the node to the pbm server only, so that pbm clients can reach a node that is still starting.</summary>
     public void AttachNodeToPbm(ManagedNode node) => _pbm!.AttachNode(node);
 
     /// <summary>Directs all later requests to this actor system.</summary>

@@ -95,7 +95,7 @@ internal sealed class CertificateService : IDisposable
         }
     }
 
-    // The next pass tries again, and raises the problem again if it lasts.
+    // Raises a status problem that expires by itself. The next update pass retries, and raises the problem again if the failure persists.
     private void ReportFailure(Exception error)
     {
         if (!_stop.IsCancellationRequested)

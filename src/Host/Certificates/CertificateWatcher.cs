@@ -20,7 +20,10 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private List<WatchedCertificate> _watched = [];
     private bool _hasChanges;
 
-    /// <summary>Loads the files that have changed and have then stayed the same since the previous call.</summary>
+    /// <summary>
+    /// Reloads the files that have changed. To avoid partly written files, a file is loaded only once it has stayed the same since the
+    /// previous call.
+    /// </summary>
     public void Poll(ServiceSettings settings)
     {
         if (!ReferenceEquals(settings, _settings))
@@ -65,7 +68,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     {
         watched.IsLoaded = true;
         var file = watched.Configured.ChainFile;
-        // Checks cheaply first: every file is examined after a start or reload, and few have changed since the configuration was read.
+        // Try the cheap content comparison first. Every file is examined after a start or reload, but few will have changed since the
+        // configuration was read.
         if (CertificateFiles.IsCurrent(watched.Current))
         {
             problems.Clear(ProblemKind, file);

@@ -9,7 +9,8 @@ namespace HaActors.Host.Cli;
 internal static class CheckCommand
 {
     /// <param name="interfaces">
-    /// The interfaces of the target machine. Checks that need a missing interface are left to node startup.
+    /// The interfaces of the target machine. Checks that need an interface that is not listed here are skipped, and run when the node
+    /// starts.
     /// </param>
     public static int Run(string file, Interfaces interfaces, TextWriter output, TextWriter errors)
     {

@@ -16,7 +16,8 @@ namespace HaActors.Host.Cli;
 
 /// <summary>
 /// <c>haactors hand-over</c>: stops a node whose protocol is incompatible with its peers, without breaking its connections. While the node
-/// stops, this command keeps the machine receiving on the VIPs, and the other nodes forward packets of unknown connections to it.
+/// stops, this command makes the machine keep accepting packets for the VIPs, and the other nodes forward to this machine the packets of
+/// connections that they do not know.
 /// </summary>
 internal static class HandOverCommand
 {

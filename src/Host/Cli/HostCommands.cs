@@ -17,7 +17,7 @@ internal static class HostCommands
         "Exit status: 0 success, 1 invalid configuration (one error per line on stderr), 2 usage error, 3 start failed (port in use, "
             + "interface or privilege missing), 4 internal error, 5 output could not be written.";
 
-    /// <summary>The path that the packaged service also uses.</summary>
+    /// <summary>The default configuration file. The packaged systemd service uses the same path.</summary>
     private const string DefaultConfig = "/etc/haactors/node.conf";
 
     public static int Run(string[] args, TextWriter output, TextWriter errors)

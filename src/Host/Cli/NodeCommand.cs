@@ -68,7 +68,7 @@ internal static partial class NodeCommand
         return RunNode(reloader, logs, errors);
     }
 
-    /// <summary>Returns null after printing the errors.</summary>
+    /// <summary>Returns the settings. If the configuration has errors, prints them and returns null.</summary>
     private static HostSettings? SettingsOf(ConfigResult result, TextWriter errors)
     {
         foreach (var error in result.Errors)
@@ -168,7 +168,7 @@ internal static partial class NodeCommand
 
     /// <summary>
     /// Disposes of the parts in order, each with a timeout so that none can block process exit. VIPs must be released first, because no
-    /// other node serves them while they point here.
+    /// other node can serve them while this machine still holds them.
     /// </summary>
     private static void DisposeInOrder(ILogger logger, params IDisposable?[] parts)
     {

@@ -5,7 +5,7 @@ internal static class ExitStatus
 {
     public const int Success = 0;
 
-    /// <summary>The configuration has errors; each is a line on standard error.</summary>
+    /// <summary>The configuration has errors. Each error is printed as one line on standard error.</summary>
     public const int BadConfiguration = 1;
 
     /// <summary>The command line is wrong.</summary>

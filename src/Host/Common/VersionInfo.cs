@@ -27,7 +27,9 @@ internal static class VersionInfo
         yield return DescribePackage("management", "Petabridge.Cmd", "Petabridge.Cmd.Host");
     }
 
-    /// <summary>Whether an assembly is our stand-in for the package of that name.</summary>
+    /// <summary>
+    /// Whether the assembly with this name is this repository's own replacement for the third-party package of the same name.
+    /// </summary>
     public static bool IsEmbedded(string assemblyName) =>
         Assembly.Load(new AssemblyName(assemblyName)).GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == OwnCompany;
 

@@ -4,7 +4,9 @@ using HaActors.Net.Model;
 namespace HaActors.Host.Config;
 
 /// <summary>The differences between two configurations.</summary>
-/// <param name="Paths">Sorted paths of added, removed or changed values. A changed list item is reported as its list.</param>
+/// <param name="Paths">
+/// Sorted paths of added, removed or changed values. For a changed list item, the path of the whole list is reported.
+/// </param>
 internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 {
     // A running node cannot change its identity, its cluster or its actor system.
@@ -41,7 +43,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
         ]);
     }
 
-    /// <summary>Adds the order-sensitive blocks whose entries were reordered.</summary>
+    /// <summary>Returns these changes plus the paths of the blocks in which entry order matters and has changed.</summary>
     public ConfigChanges WithReorderedBlocks(ServiceSettings before, ServiceSettings after)
     {
         var reordered = OrderedBlocks(before)

@@ -6,13 +6,14 @@ namespace HaActors.Host.Config;
 
 /// <summary>
 /// Loads a configuration file and expands its includes. Relative includes are resolved against the including file; a missing file or a
-/// cycle is an error. Later statements override earlier ones, as the HOCON specification requires. The parser alone would let included
-/// files always win, so a shared file would override a node's own settings.
+/// cycle is an error. Later statements override earlier ones, as the HOCON specification requires. If the HOCON parser handled includes
+/// itself, an included file would always take precedence, and a shared file would override a node's own settings.
 /// </summary>
 internal sealed class ConfigLoader
 {
     /// <summary>
-    /// Maximum length of a configuration with all includes, far beyond any real one. A longer file was specified by mistake.
+    /// The maximum length of a configuration with all includes. It is far above any real configuration, so a longer file is assumed to have
+    /// been specified by mistake.
     /// </summary>
     internal const int MaxLength = 4 * 1024 * 1024;
 
@@ -78,8 +79,9 @@ internal sealed class ConfigLoader
     }
 
     /// <summary>
-    /// Stops at the length limit, because a device file may be endless and repeated includes can grow without bound. Non-Unicode characters
-    /// become replacement characters instead of errors, because comments may contain them.
+    /// Stops at the length limit, because a device file may be endless and repeated includes can grow without bound. Bytes that are not
+    /// valid Unicode are decoded as replacement characters instead of causing an error, because they may be in a comment, where they are
+    /// harmless.
     /// </summary>
     private string Read(string full)
     {
@@ -132,7 +134,10 @@ internal sealed class ConfigLoader
 
     private void Fail(string message, string source) => _errors.Add(new ConfigError("", null, message, source));
 
-    /// <summary>Returns the path relative to the working directory if that is shorter, except in /, where a service runs.</summary>
+    /// <summary>
+    /// Returns the path relative to the working directory if that is shorter. Keeps the absolute path if the working directory is /, as it
+    /// is for a systemd service.
+    /// </summary>
     internal static string DisplayPath(string file, string workingDirectory)
     {
         var relative = Path.GetRelativePath(workingDirectory, Path.GetFullPath(file, workingDirectory));

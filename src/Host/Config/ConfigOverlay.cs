@@ -6,13 +6,16 @@ namespace HaActors.Host.Config;
 /// <param name="Folder">The folder of the file. Empty if the text is not from a file.</param>
 internal sealed record ConfigDocument(ConfigObject Root, string Folder);
 
-/// <summary>The settings of <c>config apply</c>. They replace everything in a node's own file except its local keys.</summary>
+/// <summary>
+/// The settings distributed by <c>config apply</c>. They replace everything in a node's own file except its local keys, which are the keys
+/// that may differ between nodes.
+/// </summary>
 /// <param name="Id">Identifies the content.</param>
 /// <param name="Written">The values as the operator wrote them.</param>
 /// <param name="Effective">The same values, with the names of files replaced by those of this node's copies.</param>
 internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObject Effective)
 {
-    /// <summary>The number of names in the path of a VIP, frontend, backend or track, such as <c>ha.vips.web</c>.</summary>
+    /// <summary>The number of segments in the path of a VIP, frontend, backend or track, such as <c>ha.vips.web</c>.</summary>
     private const int EntryDepth = 3;
 
     public IReadOnlyList<CopiedFile> Files { get; init; } = [];
@@ -42,7 +45,8 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
             return own;
 
         // If a VIP, frontend, backend or track exists in only one of the two configurations, the shared configuration decides. An entry
-        // that it lacks is removed even if the node's file has local keys for it. An entry that only it has is copied completely.
+        // that is missing from the shared configuration is removed, even if the node's file has local keys for it. An entry that exists
+        // only in the shared configuration is copied completely.
         var isOneSidedEntry = depth == EntryDepth && (shared is null || own is null)
             && either.Path.Split('.')[1] is "vips" or "frontends" or "backends" or "track";
         if (either is not ConfigObject block || isOneSidedEntry)

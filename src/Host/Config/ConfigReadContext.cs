@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config;
 
-/// <summary>The state of one pass over a configuration: the distinct errors and the keys that were read.</summary>
+/// <summary>The state of one pass over a configuration: the errors found, without duplicates, and the keys that were read.</summary>
 internal sealed class ConfigReadContext
 {
     private readonly List<ConfigError> _errors = [];
@@ -27,7 +27,9 @@ internal sealed class ConfigReadContext
     /// <summary>Fingerprints of referenced files, stored as values so that a changed file counts as a configuration change.</summary>
     public IEnumerable<WrittenValue> FileFingerprints => _fileFingerprints;
 
-    /// <summary>Each file that was read, with the path of the key that led to it. <c>config apply</c> copies these to all nodes.</summary>
+    /// <summary>
+    /// Each file that was read, with the path of the key that refers to it. <c>config apply</c> copies these files to all nodes.
+    /// </summary>
     public IEnumerable<(string Key, string File)> Files => _files;
 
     public ImmutableArray<ConfigError> Errors => [.. _errors.Distinct()];
@@ -39,7 +41,7 @@ internal sealed class ConfigReadContext
     private IEnumerable<(string Path, ConfigValue? Value)> Lookups => _sections.SelectMany(section => section.Lookups);
 
     /// <param name="path">Path of the key that refers to the file or its folder.</param>
-    /// <param name="name">Distinguishes the files of one key; null for the file's name.</param>
+    /// <param name="name">Distinguishes several files that belong to the same key. If null, the file's name is used.</param>
     public void RecordFingerprint(string path, string fingerprint, string file, string? name = null)
     {
         _fileFingerprints.Add(new WrittenValue($"{path}[{name ?? Path.GetFileName(file)}]", fingerprint, file));

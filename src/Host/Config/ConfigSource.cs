@@ -11,7 +11,7 @@ internal sealed record ConfigSource(string Name, Func<HaConfigReader, int, Confi
 
     public static ConfigSource FromText(string name, ConfigText text) => new(name, (reader, revision) => reader.ReadText(text, revision));
 
-    /// <summary>Returns earlier settings without reading any file.</summary>
+    /// <summary>Creates a source that returns the result of an earlier read, without reading any file.</summary>
     public static ConfigSource FromPrevious(ConfigResult earlier) => new(
         "the previous configuration",
         (_, revision) => earlier with

@@ -1,9 +1,12 @@
 namespace HaActors.Host.Config;
 
-/// <summary>A file that an applied configuration names, and the copy of it that this node uses.</summary>
+/// <summary>A file that a configuration from <c>config apply</c> refers to, and the stored copy that this node uses in its place.</summary>
 internal sealed record CopiedFile(string Original, string Copy)
 {
-    /// <summary>True if the original was edited on this machine after the copy was stored. An older original has been superseded.</summary>
+    /// <summary>
+    /// True if the original file was edited on this machine after the copy was stored. An original that is older than the copy is ignored,
+    /// because the copy supersedes it.
+    /// </summary>
     public bool IsOutdated()
     {
         var (original, copy) = (new FileInfo(Original), new FileInfo(Copy));
@@ -15,7 +18,7 @@ internal sealed record CopiedFile(string Original, string Copy)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Usually only the node on which the configuration was applied has the original.
+            // A missing original is normal: usually only the node on which "config apply" was run has it.
             return false;
         }
     }

@@ -22,7 +22,7 @@ public sealed record ConfigResult(
     /// <summary>The node's own file. Null after a syntax error.</summary>
     internal ConfigDocument? Own { get; init; }
 
-    /// <summary>The applied configuration that has replaced the shared keys of <see cref="Own"/>, or null.</summary>
+    /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
     internal ConfigOverlay? Overlay { get; init; }
 
     /// <inheritdoc cref="ConfigReadContext.Files"/>
@@ -35,7 +35,10 @@ public sealed record ConfigResult(
 /// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 {
-    /// <summary>Replaces the shared keys of a file in which <c>ha.admin.apply</c> is enabled.</summary>
+    /// <summary>
+    /// The configuration from <c>config apply</c>. It replaces the cluster-wide keys of the file being read, if that file enables
+    /// <c>ha.admin.apply</c>.
+    /// </summary>
     internal ConfigOverlay? Overlay { get; init; }
 
     /// <summary>Reads a file with everything that it includes.</summary>
@@ -60,7 +63,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
         var result = Read(own, Overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
-        // With an overlay, the rules in this file are not in use, so they cause no warnings.
+        // If a configuration from "config apply" is overlaid, the rules in this file are not in use, so no warnings are reported for them.
         return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
     }
 

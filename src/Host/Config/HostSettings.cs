@@ -57,7 +57,7 @@ public sealed record ClusterSettings(
     /// <summary>The shared secret. Null if the nodes use certificates or no authentication.</summary>
     public ClusterKey? Key { get; init; }
 
-    /// <summary>True if anything that reaches the port can join.</summary>
+    /// <summary>True if any machine that can reach the cluster port can join the cluster.</summary>
     public bool IsUnauthenticated => Tls is null && Key is null;
 
     /// <summary>Creates this node's identity and peer validation. Returns null without authentication.</summary>
@@ -65,13 +65,13 @@ public sealed record ClusterSettings(
 }
 
 /// <summary>The <c>ha.admin</c> block.</summary>
-/// <param name="Http">Null: no status pages.</param>
+/// <param name="Http">Null if the status pages are off.</param>
 public sealed record AdminSettings(PbmSettings Pbm, StatusPageSettings? Http)
 {
     /// <summary>Null if not configured.</summary>
     public HaproxySocketSettings? HaproxySocket { get; init; }
 
-    /// <summary>Null: Petabridge.Cmd is not started.</summary>
+    /// <summary>Null if Petabridge.Cmd is not to be started.</summary>
     public PetabridgeSettings? Petabridge { get; init; }
 
     /// <summary>Null if <c>config apply</c> is off.</summary>
@@ -117,7 +117,10 @@ public sealed record StatusPageSettings(IPEndPoint Endpoint, ImmutableArray<stri
     /// <summary><c>USER:PASSWORD</c> of read-only users. If no users of either kind are configured, viewing needs no login.</summary>
     public ImmutableArray<string> Viewers { get; init; } = [];
 
-    /// <summary>Host names accepted for pages without a login, in addition to the machine's and the node's names.</summary>
+    /// <summary>
+    /// Additional host names that the Host header may contain when the pages require no login. The machine's and the node's names are
+    /// always accepted.
+    /// </summary>
     public ImmutableArray<string> Hosts { get; init; } = [];
 
     /// <summary>The clients of the REST API.</summary>

@@ -34,14 +34,14 @@ internal static partial class Secrets
             return Hidden;
         return key switch
         {
-            // A server may use any header for authentication.
+            // Hide the value of every header, because a server may use any header for authentication.
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            // Authentication rules contain no secret. They need their own case because the name of an htpasswd file would be mistaken for a
-            // secret's name.
+            // Authentication rules contain no secret. They are handled separately because the general case would mistake the name of an
+            // htpasswd file for the name of a secret and hide the rest of the rule.
             "rules" when AuthRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
-            // Any query parameter may be a credential, and so may the value of -p, as with mysql.
+            // Any query parameter may be a credential. So may the value of the option -p, which is the password for programs such as mysql.
             _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideInText(QueryValuePattern().Replace(value, Hidden)),
             _ when !onlyKnownSecrets && path.EndsWith(']') && value is ['-', 'p', _, ..] => $"-p{Hidden}",
             _ => HideInText(RuleSecrets.Hide(path, value, onlyKnownSecrets)),

@@ -7,9 +7,9 @@ using HaActors.Host.Config.Values;
 namespace HaActors.Host.Config;
 
 /// <summary>
-/// Reads the keys of one block. A missing key comes from the first fallback that has it. An invalid value is recorded and replaced by a
-/// harmless one, so that one pass finds every error. <see cref="RejectUnknownKeys"/> reports every key that was not read, so reading a key
-/// is what declares it.
+/// Reads the keys of one block. A missing key is taken from the first fallback (a block of defaults) that has it. An invalid value is
+/// recorded as an error and replaced by a harmless value, so that one pass finds every error. <see cref="RejectUnknownKeys"/> reports every
+/// key that was not read, so reading a key is what declares it.
 /// </summary>
 internal sealed class Section(ConfigReadContext reading, ConfigObject block, params ConfigObject?[] fallbacks)
 {
@@ -51,7 +51,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
         GetBlock(key) is { } own && own == block.Find(key) ? own : new ConfigObject(PathOf(key), block.Source, []),
         [.. fallbacks.Select(f => f?.Find(key) as ConfigObject)]);
 
-    /// <summary>Returns a section for an entry that uses this section as its defaults.</summary>
+    /// <summary>Returns a section that reads the given entry and takes missing keys from this section.</summary>
     public Section DefaultsFor(ConfigObject entry) => AsFallbackFor(entry, []);
 
     /// <summary>Returns this section with another one as an additional fallback.</summary>
@@ -71,7 +71,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
         }
     }
 
-    /// <summary>The text of a key that must be there; null after an error.</summary>
+    /// <summary>Returns the value of a required key, or null after reporting an error.</summary>
     public ConfigScalar? GetScalar(string key)
     {
         switch (Find(key))

@@ -12,17 +12,19 @@ namespace HaActors.Host.Config;
 /// <summary>Computes the fingerprint by which nodes compare their configurations.</summary>
 internal static partial class SharedConfig
 {
-    // Limits the size of the messages in which nodes exchange their keys. Keys with longer paths are compared as a group, under their
-    // common prefix.
+    // Limits the size of the messages in which nodes exchange their keys. Keys whose paths are longer than this are compared as a group,
+    // under their common prefix.
     private const int MaxPathLength = 250;
 
     // 16 bits are enough to detect a different secret, but too few to confirm a guessed one.
     private const long SecretDigestMask = 0xffff;
 
-    /// <summary>Blocks that describe the machine.</summary>
+    /// <summary>The configuration blocks that are specific to one machine.</summary>
     public static readonly string[] MachineBlocks = ["akka", "ha.node", "ha.cluster", "ha.admin", "ha.log"];
 
-    /// <summary>The machine blocks, and other keys that usually differ between machines.</summary>
+    /// <summary>
+    /// The keys that nodes never compare: the machine-specific blocks, and other keys that usually differ between machines.
+    /// </summary>
     private static readonly string[] AlwaysLocal =
     [
         .. MachineBlocks, "ha.vip-defaults.interface", "ha.vips.*.interface", "ha.track.*.interface",
@@ -38,7 +40,9 @@ internal static partial class SharedConfig
         return [.. keys.Select(key => key.Text)];
     }
 
-    /// <summary>Returns a test for the paths that are local according to a node's file.</summary>
+    /// <summary>
+    /// Returns a predicate that tells whether a key path is local (may differ between nodes), according to the given node's file.
+    /// </summary>
     public static Func<string, bool> LocalKeysOf(ConfigObject own)
     {
         var listed = ReadLocalKeys(new Section(new ConfigReadContext(), own, ReferenceConf.Tree).GetSection("ha").GetSection("node"));

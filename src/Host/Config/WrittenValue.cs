@@ -12,7 +12,7 @@ public sealed record WrittenValue(string Path, string Value, string Source)
     internal static ImmutableArray<WrittenValue> FromTree(ConfigObject root) =>
         [.. Flatten(root).OrderBy(value => value.Path, StringComparer.Ordinal)];
 
-    // An empty block or list is significant: `check { }` turns on a backend's check.
+    // Keeps empty blocks and lists as values, because they are significant: `check { }` turns on a backend's health check.
     private static IEnumerable<WrittenValue> Flatten(ConfigValue value) => value switch
     {
         ConfigObject { Fields.IsEmpty: false } block => block.Fields.SelectMany(field => Flatten(field.Value)),

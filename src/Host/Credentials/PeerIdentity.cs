@@ -9,10 +9,14 @@ namespace HaActors.Host.Credentials;
 
 /// <summary>
 /// This node's cluster certificate and the validation of peer certificates, the same for inbound and outbound connections. One instance per
-/// actor system, so renewed files take effect when one starts. <c>PeerTransport</c> reads it from the actor system's setup.
+/// actor system, so renewed certificate files take effect when the next actor system starts. <c>PeerTransport</c> reads it from the actor
+/// system's setup.
 /// </summary>
 /// <param name="certificate">Includes the private key.</param>
-/// <param name="validate">Returns null for a valid peer certificate, otherwise the reason, phrased to follow "its certificate".</param>
+/// <param name="validate">
+/// Returns null for a valid peer certificate, otherwise the reason for rejecting it, as a sentence fragment that is appended to the words
+/// "its certificate".
+/// </param>
 internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certificate2, IPAddress?, string?> validate) : AkkaSetup
 {
     // RFC 8446 section 5.1: the type of the record that begins a handshake.

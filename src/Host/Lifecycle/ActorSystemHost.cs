@@ -20,19 +20,21 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// One actor system of this node and everything that depends on it. A member that was removed from the cluster cannot rejoin, so the node
-/// starts a new incarnation. The redundancy engine and the data plane keep running meanwhile.
+/// One run of this node's actor system (an incarnation) and everything that depends on it. Akka does not let a removed member rejoin the
+/// cluster, so after a removal the node starts a new incarnation. The redundancy engine and the data plane keep running meanwhile.
 /// </summary>
 internal sealed class ActorSystemHost
 {
-    /// <summary>The same on every node, because guardians address each other by their own path.</summary>
+    /// <summary>
+    /// The name must be the same on every node, because a guardian addresses its peers by using its own actor path on their address.
+    /// </summary>
     public const string GuardianName = "ha";
 
     /// <summary>Timeout for management commands.</summary>
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The timeout for a reload. It is longer than the time for which an open frontend waits for the first checks of a new backend.
+    /// The timeout for a reload. It must exceed the time that a running frontend waits for the first health checks of a new backend.
     /// </summary>
     private static readonly TimeSpan ReconfigureTimeout = TimeSpan.FromSeconds(20);
 
@@ -50,7 +52,7 @@ internal sealed class ActorSystemHost
         Console = console;
     }
 
-    /// <summary>Executes operator commands. It remains usable with later incarnations.</summary>
+    /// <summary>Executes operator commands. It remains usable after the actor system has been restarted.</summary>
     public NodeConsole Console { get; }
 
     /// <summary>The target of management commands.</summary>
@@ -59,10 +61,12 @@ internal sealed class ActorSystemHost
     /// <summary>Completes when the actor system has terminated, for any reason.</summary>
     public Task Terminated => _system.WhenTerminated;
 
-    /// <summary>True if this incarnation can no longer join a cluster. Without a network, termination follows seconds later.</summary>
+    /// <summary>
+    /// True if this actor system can no longer join a cluster. If the network is down, it may take several more seconds to terminate.
+    /// </summary>
     public bool IsTerminating => Terminated.IsCompleted || Cluster.Get(_system).IsTerminated;
 
-    /// <summary>Starts an incarnation that has not joined a cluster yet.</summary>
+    /// <summary>Starts an actor system, which does not join a cluster yet.</summary>
     public static ActorSystemHost Start(
         Reloader reloader, NodeServices services, GuardianLink link, RejectedPeerLog rejectedPeers, RolloutService rollouts)
     {
@@ -116,7 +120,8 @@ internal sealed class ActorSystemHost
         var isAccepted = ReferenceEquals(_active.Pending ?? _active.Current, next);
         return (isAccepted, Terminated.IsCompleted) switch
         {
-            // The next guardian starts with the accepted settings.
+            // The actor system ended after the settings were accepted. That counts as success, because the next guardian starts with those
+            // settings.
             (true, true) => new(null),
             (true, false) => new($"the listeners were not open after {ReconfigureTimeout.TotalSeconds:0} s"),
             (false, true) => throw new RejoiningException(RejoiningException.Unavailable),

@@ -20,8 +20,8 @@ internal sealed partial class ClusterDiscovery(
     private static readonly TimeSpan JoinInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MergeInterval = TimeSpan.FromSeconds(1);
 
-    // Limits how often quarantined nodes are queried. Each query needs a temporary actor system, which costs as much CPU time as an idle
-    // node uses in a minute.
+    // Limits how often nodes that Akka has quarantined are queried. Each query needs a temporary actor system, which costs as much CPU time
+    // as an idle node uses in a minute.
     private static readonly TimeSpan QuarantinedQueryInterval = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
@@ -57,7 +57,8 @@ internal sealed partial class ClusterDiscovery(
             }
             catch (Exception e)
             {
-                // Keep searching after any error. Otherwise two clusters would continue to plan for the same VIPs.
+                // Keep searching after any error. If the search stopped, two separate clusters might never merge and would both keep
+                // assigning the same VIPs.
                 LogSearchFailed(logger, e.GetBaseException().Message);
             }
 
@@ -100,8 +101,8 @@ internal sealed partial class ClusterDiscovery(
     }
 
     /// <summary>
-    /// Queries a node that Akka may have quarantined although it was alive. Its actor system and ours then ignore each other permanently,
-    /// so a temporary actor system sends the query.
+    /// Queries a node that Akka may have quarantined although it was alive. After a quarantine, the two nodes' actor systems ignore each
+    /// other permanently, so the query is sent from a temporary actor system.
     /// </summary>
     private async Task<ImmutableArray<string>> QueryQuarantinedAsync(HostPort seed)
     {
@@ -126,9 +127,9 @@ internal sealed partial class ClusterDiscovery(
         return probes;
     }
 
-    // Records whether incompatible nodes run outside the cluster. The flag is set immediately, or a node that joins this cluster would take
-    // over their VIPs. The warning is logged only if they stay silent, because a compatible node that is starting also accepts connections
-    // before it replies.
+    // Records whether nodes with an incompatible protocol are running outside this cluster. The flag is set immediately, so that no member
+    // of this cluster takes over their VIPs. The warning is logged only if those nodes still do not reply after a timeout, because a
+    // compatible node that is starting also accepts connections before it replies.
     private void UpdateOutsideNodes(bool areThere)
     {
         outside.ArePresent = areThere;
@@ -165,8 +166,8 @@ internal sealed partial class ClusterDiscovery(
                 connected.Exception?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
         }
 
-        // If this process is starved of CPU, only the kernel knows whether the connect succeeded. Mistaking a live seed for dead would
-        // create a second cluster.
+        // Ask the kernel whether the connect succeeded, because in a CPU-starved process the timeout can fire before the completion is
+        // handled. Mistaking a live seed for dead would create a second cluster.
         return (client.Client.Poll(0, SelectMode.SelectWrite) && !client.Client.Poll(0, SelectMode.SelectError), false);
     }
 

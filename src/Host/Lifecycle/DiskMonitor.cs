@@ -9,10 +9,10 @@ namespace HaActors.Host.Lifecycle;
 internal sealed class DiskMonitor(
     NodeProblems problems, IEnumerable<string> folders, Func<long> lostSessionLines, Func<string, long?> freeBytes)
 {
-    /// <summary>How long status shows a lost log line.</summary>
+    /// <summary>How long the status keeps reporting the problem after a session log line was lost.</summary>
     public static readonly TimeSpan LossLifetime = TimeSpan.FromSeconds(30);
 
-    // A write that failed may leave a few blocks free.
+    // A disk with less free space than this counts as full. The threshold is above zero because a failed write may leave a few blocks free.
     private const long MinFreeBytes = 64 * 1024;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -20,7 +20,7 @@ internal sealed class DiskMonitor(
     private string[] _checked = [];
     private long _lostSessionLines;
 
-    /// <summary>The state folder, and the folders of the session log and of standard output if those are files.</summary>
+    /// <summary>Returns the state folder. If the session log or standard output is a file, also returns the folder of that file.</summary>
     /// <param name="sessionLog">Returns the current file, which a reload can change; null or empty for none.</param>
     public static IEnumerable<string> FoldersOfThisProcess(Func<string?> sessionLog)
     {

@@ -4,9 +4,9 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// Decides which node to join and when to form a cluster. Akka lets only the first seed form one, takes seconds to do so, and does so even
-/// next to a cluster that removed the seed. With this policy any seed can form the cluster, in any start order, and immediately if no other
-/// node can be running.
+/// Decides which node to join and when to form a cluster. Akka's own procedure lets only the first seed form a cluster and takes seconds.
+/// It also forms a second cluster even if the cluster that removed that seed is still running. With this policy, any seed can form the
+/// cluster, in any start order. A seed does so immediately if it is certain that no other node is running.
 /// </summary>
 internal static class JoinPolicy
 {
@@ -20,13 +20,16 @@ internal static class JoinPolicy
     /// </summary>
     public static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>Returns the node to join, this node to form a new cluster, or null if it is too early to decide.</summary>
+    /// <summary>
+    /// Returns the address of the node to join. Returns this node's own address if it should form a new cluster, and null if it is too
+    /// early to decide.
+    /// </summary>
     /// <param name="seeds">In configured order, which is the same on all nodes.</param>
     /// <param name="probes">Probe results for all seeds except this node.</param>
     /// <param name="waited">Time since discovery started.</param>
     /// <param name="wasRemoved">
-    /// True if this node was removed from a cluster that may still be running but unreachable. With only two seeds this makes no
-    /// difference, because each then continues alone.
+    /// True if this node was removed from a cluster that may still be running but unreachable. With only two seeds the flag has no effect,
+    /// because each node of a split pair continues alone.
     /// </param>
     public static HostPort? SelectJoinTarget(
         ImmutableArray<HostPort> seeds, HostPort own, IReadOnlyCollection<SeedProbeResult> probes, TimeSpan waited, bool wasRemoved)

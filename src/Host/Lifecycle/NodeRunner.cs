@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Runs a node until it receives a stop signal, starting a new incarnation whenever one terminates.</summary>
+/// <summary>Runs a node until it receives a stop signal. Starts a new actor system whenever the current one terminates.</summary>
 internal sealed partial class NodeRunner(Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers)
 {
     /// <summary>Timeout for opening all listeners.</summary>
@@ -22,7 +22,9 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long an operator's request waits for the next incarnation. Enough for the first backoff delay and a start.</summary>
+    /// <summary>
+    /// How long an operator's request waits for the actor system to be restarted. It covers the first backoff delay plus the startup time.
+    /// </summary>
     private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logs.CreateLogger("host");
@@ -59,7 +61,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         }
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
-            // Only Akka can validate the values of its own keys.
+            // Errors in the akka block surface only here at startup, because only Akka can validate the values of its own keys.
             errors.WriteLine($"haactors: cannot start with this akka block: {PrintableText.From(e.GetBaseException().Message)}");
             return ExitStatus.BadConfiguration;
         }
@@ -121,7 +123,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         _systemd.NotifyReady();
     }
 
-    /// <summary>Starts the next incarnation. Returns null if a stop was requested meanwhile.</summary>
+    /// <summary>Starts the next actor system. Returns null if a stop was requested meanwhile.</summary>
     private async Task<ActorSystemHost?> RestartAsync()
     {
         while (true)

@@ -4,8 +4,8 @@ using Akka.Event;
 namespace HaActors.Host.Logging;
 
 /// <summary>
-/// Suppresses redundant Akka log events. Akka logs up to three stack traces for each attempt to reach a node that is down, which the
-/// cluster's own events report once.
+/// Suppresses redundant Akka log events. Akka logs up to three stack traces for each attempt to reach a node that is down, although the
+/// cluster's own events already report that node once.
 /// </summary>
 internal static class AkkaLogFilter
 {
@@ -14,7 +14,7 @@ internal static class AkkaLogFilter
     /// <summary>True if the event is reported elsewhere or is irrelevant.</summary>
     public static bool IsSuppressed(LogEvent logged)
     {
-        // The host logs its own reason for leaving.
+        // Suppress Akka's shutdown notices, because the host itself logs why it is leaving the cluster.
         if (logged.LogClass == typeof(CoordinatedShutdown) && logged.LogLevel() == LogLevel.InfoLevel)
             return true;
         if (logged.LogClass?.FullName is not { } source || logged.LogLevel() < LogLevel.WarningLevel)
@@ -25,8 +25,9 @@ internal static class AkkaLogFilter
             || IsHeartbeatDelayWarning(logged.Message?.ToString() ?? "");
     }
 
-    // These warnings are redundant: the redundancy thread reports CPU starvation, and the cluster reports unreachable nodes. The first of
-    // the matched warnings also uses the wall clock, so it fires whenever the clock is set.
+    // Matches Akka's warnings about late heartbeats. They are redundant, because the redundancy thread reports CPU starvation and the
+    // cluster reports unreachable nodes. In addition, the "Scheduled sending" warning is based on the wall clock, so it also fires whenever
+    // the clock is set.
     private static bool IsHeartbeatDelayWarning(string text) =>
         text.Contains("Scheduled sending of heartbeat was delayed", StringComparison.Ordinal)
         || text.StartsWith("heartbeat interval is growing too large", StringComparison.Ordinal);

@@ -20,14 +20,16 @@ internal sealed class ProcessLog(TextWriter output, bool journal, TimeProvider t
 
     public ProcessLogFormat Format { get; set; }
 
-    /// <summary>A log on standard output; systemd sets JOURNAL_STREAM for it (systemd.exec(5)).</summary>
+    /// <summary>
+    /// Creates a log on standard output. systemd sets JOURNAL_STREAM if that output goes to the journal (systemd.exec(5)).
+    /// </summary>
     public static ProcessLog CreateForConsole(LogLevel level, ProcessLogFormat format)
     {
         var journal = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("JOURNAL_STREAM"));
         return new ProcessLog(Console.Out, journal, TimeProvider.System) { Level = level, Format = format };
     }
 
-    // Not cached: the categories include actor paths, whose number has no bound.
+    // Loggers are not cached, because category names include actor paths and the cache would grow without bound.
     public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName);
 
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The process log has a single output.");

@@ -30,7 +30,9 @@ internal static partial class SessionLogs
         };
     }
 
-    /// <summary>Returns the reason why a reload could not switch to another log file, or null. Creates the file.</summary>
+    /// <summary>
+    /// Returns the reason why a reload could not switch to the new log file, or null if it could. As a side effect, creates that file.
+    /// </summary>
     public static string? ValidateFileChange(HostSettings before, HostSettings after)
     {
         try

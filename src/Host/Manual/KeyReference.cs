@@ -5,9 +5,10 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Manual;
 
 /// <summary>
-/// Reads the reference entries from the comments of reference.conf. A comment describes the key or block below it. Within a comment,
-/// <c>key (required):</c> or <c>key (optional):</c> introduces a key without a default, and deeper indentation continues its text.
-/// Such a key is indented if it belongs to the named entries of the block below, and otherwise belongs to the enclosing block.
+/// Reads the reference entries from the comments of reference.conf. A comment describes the key or block below it. Within a comment, <c>key
+/// (required):</c> or <c>key (optional):</c> introduces a key without a default, and deeper indentation continues its text. If that line is
+/// itself indented, the key belongs to each named entry of the block below the comment. If it is not indented, the key belongs to the
+/// enclosing block.
 /// </summary>
 internal static partial class KeyReference
 {

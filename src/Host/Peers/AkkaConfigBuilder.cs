@@ -82,7 +82,8 @@ internal static class AkkaConfigBuilder
             """;
     }
 
-    // Akka fixes an actor's level when the actor starts. The process log does the filtering, so that a reload can lower the level.
+    // An actor's Akka log level is fixed when the actor starts. Akka therefore always emits at least INFO and the process log does the
+    // filtering, so that a reload can make the log more verbose.
     private static string ToAkkaLogLevel(LogLevel level) => level == LogLevel.Debug ? "DEBUG" : "INFO";
 
     private static string FormatMilliseconds(TimeSpan duration) =>

@@ -9,7 +9,7 @@ namespace HaActors.Host.Peers;
 
 /// <summary>
 /// Warns when the node's own address disappears from the machine, for example after a new DHCP lease. The VIPs keep working, but peers
-/// cannot reach the node, and neither they nor Akka can report why. One instance per process.
+/// cannot reach the node, and neither the peers nor Akka can report the cause. One instance per process.
 /// </summary>
 /// <param name="readInterfaces">Reads the machine's current interfaces.</param>
 /// <param name="onLost">Receives the warning for the operator.</param>
@@ -26,7 +26,9 @@ internal sealed partial class NodeAddressMonitor(
             Poll();
     }
 
-    /// <summary>Tolerates one miss, because the address may be absent briefly during a network restart.</summary>
+    /// <summary>
+    /// Warns only if the address is missing in two consecutive polls, because it may be absent briefly during a network restart.
+    /// </summary>
     internal void Poll()
     {
         var (own, link) = (settings.Node.Address, settings.Node.Interface);

@@ -35,7 +35,7 @@ internal sealed class PeerConnection : AssociationHandle
     /// <param name="maxFrameSize">In bytes.</param>
     /// <param name="onFirstFrame">Called when the first frame arrives.</param>
     /// <param name="onLost">
-    /// Called if a peer that has sent frames closes without DISASSOCIATE, as the kernel does for a killed process.
+    /// Called if a peer that has sent frames closes without DISASSOCIATE, as happens when the kernel closes the socket of a killed process.
     /// </param>
     public PeerConnection(Socket socket, Stream stream, Address own, Address remote, long maxFrameSize, Action onFirstFrame, Action onLost)
         : base(own, remote)
@@ -129,17 +129,17 @@ internal sealed class PeerConnection : AssociationHandle
         }
         catch (Exception e) when (e is not PeerRejectedException)
         {
-            // The peer reconnects, whatever the cause was.
+            // The cause does not matter, because the peer reconnects in any case.
         }
         finally
         {
-            // Report the loss directly, because Akka needs tens of milliseconds for it on a busy machine.
+            // Report the lost peer directly, because the notification through Akka takes tens of milliseconds on a busy machine.
             if (hasReceivedFrame && !_isClosing)
                 _onLost();
             _outgoing.Writer.TryComplete();
             // Always report the reason Shutdown, because with any other reason Akka keeps its state for the peer's old process. If the
-            // restarted peer then connected while Akka was trying to reach the old process, each side would permanently read the connection
-            // that the other does not use.
+            // restarted peer then connected while Akka was trying to reach the old process, there would be two connections, and each side
+            // would permanently read from the one on which the other side does not send.
             listener?.Notify(new Disassociated(DisassociateInfo.Shutdown));
             await _stream.DisposeAsync();
         }

@@ -11,9 +11,9 @@ using AkkaConfig = Akka.Configuration.Config;
 namespace HaActors.Host.Peers;
 
 /// <summary>
-/// The Akka transport between cluster nodes. It avoids three problems of Akka's own: a restarted node and its peer could ignore each other
-/// permanently (see <see cref="PeerConnection"/>), connecting to a machine with an untrusted certificate terminated the node, and any
-/// client of the port could exhaust the file descriptors. Akka creates one instance per actor system, from the type name in its
+/// The Akka transport between cluster nodes. It replaces Akka's built-in transport, which has three problems. A restarted node and its peer
+/// can ignore each other permanently (see <see cref="PeerConnection"/>). Connecting to a machine with an untrusted certificate terminates
+/// the node. Any client of the port can exhaust the file descriptors. Akka creates one instance per actor system, from the type name in its
 /// configuration.
 /// </summary>
 public sealed class PeerTransport : Transport
@@ -21,11 +21,14 @@ public sealed class PeerTransport : Transport
     private const int Backlog = 128;
 
     /// <summary>
-    /// A lost SYN is retransmitted after 1 s and 3 s. While a connect is pending, Akka stalls inbound connections from that peer.
+    /// Long enough for the retransmissions of a lost SYN after 1 s and 3 s. It is no longer than that because Akka stalls inbound
+    /// connections from a peer while a connect to that peer is pending.
     /// </summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(4);
 
-    /// <summary>The first handshake of a process took 6 s under thirtyfold CPU overload.</summary>
+    /// <summary>
+    /// The timeout is generous because the first TLS handshake of a process took 6 s in a test with thirtyfold CPU overload.
+    /// </summary>
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Delay before the next accept after running out of file descriptors.</summary>
@@ -150,7 +153,7 @@ public sealed class PeerTransport : Transport
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
         {
-            // Usually just a port probe.
+            // Not logged, because such a failure is usually just a port probe.
         }
 
         _pendingHandshakes.Remove(socket);

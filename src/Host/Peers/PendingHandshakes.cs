@@ -12,7 +12,8 @@ internal sealed class PendingHandshakes<T>
     where T : class
 {
     /// <summary>
-    /// A real node needs few: while it looks for a cluster on a busy machine, it briefly has two or three pending connections.
+    /// The limit on pending connections per address. A real node stays far below it: even while it looks for a cluster on a busy machine,
+    /// it briefly has only two or three.
     /// </summary>
     public const int MaxPerAddress = 16;
 

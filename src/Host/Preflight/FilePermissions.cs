@@ -6,7 +6,8 @@ namespace HaActors.Host.Preflight;
 internal static class FilePermissions
 {
     /// <summary>
-    /// Returns the file or parent directory that a non-root user can modify, or null if there is none (keepalived's script security).
+    /// Returns the file or parent directory that a non-root user can modify, or null if there is none. This corresponds to keepalived's
+    /// enable_script_security check.
     /// </summary>
     public static string? FindWritableByNonRoot(string path) =>
         File.Exists(path) ? PathAndLinkTarget(path).SelectMany(SelfAndAncestors).FirstOrDefault(IsWritableByNonRoot) : null;

@@ -41,7 +41,8 @@ internal static class ReloadCheck
                 yield return failure;
         }
 
-        // New listeners share ports with this node's existing ones, so only other processes can conflict.
+        // Test only the ports that this node does not use yet. Its own listeners can share a port with each other, so only another process
+        // can cause a conflict.
         var ports = before.Services.Frontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port).ToHashSet();
         foreach (var frontend in after.Services.Frontends.Where(frontend => frontend.Kernel is null))
         {

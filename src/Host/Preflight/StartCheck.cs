@@ -30,7 +30,8 @@ internal static class StartCheck
     }
 
     /// <summary>
-    /// Tries to listen on an endpoint and returns the error, or null on success. Frontends share ports and report their own errors.
+    /// Tries to listen on an endpoint and returns the error, or null on success. Not used for the startup of frontends, which share ports
+    /// and report their own bind errors.
     /// </summary>
     /// <param name="ignoreNonLocal">Accept an address that is not on this machine now, because it may be a VIP.</param>
     public static string? FindBindError(IPEndPoint endpoint, string key, bool ignoreNonLocal = false)

@@ -7,12 +7,12 @@ using HaActors.Host.Config.Syntax;
 namespace HaActors.Host.Revisions;
 
 /// <summary>
-/// Validates an operator's configuration file and packs it together with the files that it refers to. Those files are not found by key
-/// name: a file is included if a configuration reader has recorded it in <see cref="ConfigReadContext"/>.
+/// Validates an operator's configuration file and packs it together with the files that it refers to. There is no fixed list of keys that
+/// name files. Instead, a file is included if a configuration reader has recorded it in <see cref="ConfigReadContext"/>.
 /// </summary>
 internal static class BundleBuilder
 {
-    /// <param name="own">This node's own file, which supplies the local keys.</param>
+    /// <param name="own">This node's own file, which supplies the local keys (those that may differ between nodes).</param>
     /// <exception cref="RevisionException">The configuration is invalid, or it changes a local key.</exception>
     public static ConfigBundle Build(ConfigText text, ConfigDocument own, HaConfigReader reader)
     {

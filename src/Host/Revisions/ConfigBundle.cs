@@ -11,16 +11,16 @@ namespace HaActors.Host.Revisions;
 /// <param name="FileSets">
 /// Groups of files, keyed by the hash of their content, so that an unchanged file has the same path in the next revision.
 /// </param>
-/// <param name="References">By the path of a key.</param>
+/// <param name="References">The files that each configuration key refers to, keyed by the path of that key.</param>
 internal sealed record ConfigBundle(
     int Format, JsonNode Settings, Dictionary<string, BundledFile[]> FileSets, Dictionary<string, FileReference> References)
 {
     public const int CurrentFormat = 1;
 
-    /// <summary>The limit on all files together. A bundle is held in memory while it is sent.</summary>
+    /// <summary>The limit on the total size of all files. It is needed because a bundle is held in memory while it is sent.</summary>
     public const int MaxFileBytes = 32 << 20;
 
-    /// <summary>Leaves room for Base64 and the settings.</summary>
+    /// <summary>The limit on the encoded bundle. It leaves room for the Base64 overhead and for the settings.</summary>
     public const int MaxEncodedBytes = 2 * MaxFileBytes;
 
     private const string Source = "config apply";
@@ -60,6 +60,9 @@ internal sealed record ConfigBundle(
 /// <param name="Path">The absolute path on the node where the configuration was applied.</param>
 internal sealed record BundledFile(string Path, byte[] Content);
 
-/// <summary>The files that were read for one value. They keep their relative positions, as a certificate and its key must.</summary>
+/// <summary>
+/// The files that were read for one configuration value. Their copies keep the same paths relative to each other, so that, for example, a
+/// key file is still found next to its certificate.
+/// </summary>
 /// <param name="Names">Maps each file or folder name, as written in the value, to its absolute path.</param>
 internal sealed record FileReference(string FileSet, Dictionary<string, string> Names);

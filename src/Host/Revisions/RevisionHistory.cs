@@ -12,7 +12,10 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     /// <summary>The state before the first <c>config apply</c>.</summary>
     public static readonly Revision OwnFiles = new(0, 0, "", "", "", "");
 
-    /// <summary>A total order, so all nodes choose the same revision after a partition. As with operator intent, the later wins.</summary>
+    /// <summary>
+    /// Whether this revision is newer than the other. The order is total, so all nodes choose the same revision after a partition. The
+    /// later timestamp wins, as it does for operator commands such as drains and pins.
+    /// </summary>
     public bool Supersedes(Revision other) => Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(Node, other.Node) > 0;
 }
 

@@ -20,7 +20,10 @@ internal sealed class RevisionStore(string folder)
 
     private string HistoryFile => Path.Combine(folder, "history.json");
 
-    /// <summary>Returns null if the node has no state folder. A node that moves to another cluster does not bring its revisions.</summary>
+    /// <summary>
+    /// Returns null if the node has no state folder. Each cluster name has its own store, so a node that moves to another cluster does not
+    /// bring its revisions along.
+    /// </summary>
     public static RevisionStore? OpenInStateFolder(string cluster) =>
         StateFolder.PathOf($"config-{cluster}") is { } path ? new(path) : null;
 

@@ -11,9 +11,9 @@ namespace HaActors.Host.State;
 
 /// <summary>
 /// Persists this node's bans in the systemd state directory (StateDirectory=). The first line identifies the format; each other line is one
-/// ban with tab-separated fields. A background task writes the file, the newest state last. Thread-safe.
+/// ban with tab-separated fields. A background task performs the writes in order, so the file ends up with the newest state. Thread-safe.
 /// </summary>
-/// <param name="problems">Holds a problem while writing fails; the write is retried until it succeeds.</param>
+/// <param name="problems">Receives a status problem for as long as writing fails. The write is retried until it succeeds.</param>
 internal sealed partial class BanFile(string path, NodeProblems? problems = null, ILogger? logger = null) : IBanStore
 {
     private const string FormatHeader = "haactors-bans 1";
@@ -27,7 +27,10 @@ internal sealed partial class BanFile(string path, NodeProblems? problems = null
     private Task _writing = Task.CompletedTask;
     private bool _hasFailed;
 
-    /// <summary>Returns null if systemd provides no state directory. Only the other nodes keep the bans then.</summary>
+    /// <summary>
+    /// Returns null if systemd provides no state directory. In that case, bans survive a restart of this node only because the other nodes
+    /// hold them.
+    /// </summary>
     public static BanFile? OpenInStateFolder(NodeProblems problems, ILogger logger) =>
         StateFolder.PathOf("bans") is { } file ? new BanFile(file, problems, logger) : null;
 

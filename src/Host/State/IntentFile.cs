@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.State;
 
-/// <summary>Stores the operator intent as JSON in the state folder. Thread-safe.</summary>
+/// <summary>Stores the operator intent (runtime changes such as drains and pins) as JSON in the state folder. Thread-safe.</summary>
 /// <param name="cluster">The cluster's name. A machine that moves to another cluster must not bring its drains and pins along.</param>
 internal sealed partial class IntentFile(string path, string cluster, NodeProblems problems, ILogger? logger = null) : IIntentStore
 {
@@ -41,7 +41,10 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         return new IntentHolder { Store = file, Current = file.Read() };
     }
 
-    /// <summary>Empty if there is no usable file. An unusable one is renamed, so that the next save does not destroy it.</summary>
+    /// <summary>
+    /// Reads the stored intent. Returns an empty intent if there is no usable file. An unusable file is renamed, so that the next save does
+    /// not destroy it.
+    /// </summary>
     public OperatorIntent Read()
     {
         try
@@ -109,8 +112,8 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         {
             var content = new IntentContent(Format, cluster, [.. intent.Entries.Values]);
             AtomicFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(content, IntentJson.Default.IntentContent));
-            // If there is nothing to store, the save only tests that the folder is writable. The file is then deleted, because it would be
-            // rejected after the cluster is renamed.
+            // If there is nothing to store, the write above served only to test that the folder is writable. Delete the file again, because
+            // it contains the cluster's name and would be rejected if the cluster were renamed.
             if (intent.Entries.IsEmpty)
                 File.Delete(path);
             (_saved, _isFailing) = (intent, false);

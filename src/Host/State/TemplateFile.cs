@@ -6,8 +6,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace HaActors.Host.State;
 
 /// <summary>
-/// Stores which address belongs to which template server, so that cookies and maintenance states mean the same machines after all nodes
-/// have restarted. After the line with the format version, each line has a host, three numbers and the addresses, separated by tabs.
+/// Stores which resolved address is assigned to which server of a server template, so that cookies and maintenance states still refer to
+/// the same machines after all nodes have restarted. After the line with the format version, each line has a host, three numbers and the
+/// addresses, separated by tabs.
 /// </summary>
 internal sealed partial class TemplateFile(string path, TemplateRegistry templates, ILogger? logger = null)
 {

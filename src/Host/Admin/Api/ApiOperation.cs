@@ -20,7 +20,7 @@ internal sealed record ApiOperation(PbmCommand Command)
     public IEnumerable<Argument> Parameters => Command.Arguments.Where(argument =>
         (Command.Palette, argument.Name) is not ((_, "output") or ("status", "check") or ("events", "follow")));
 
-    /// <summary>Whether the argument is yes or no in pbm, and a boolean in JSON.</summary>
+    /// <summary>Whether the argument is a flag, which takes "yes" or "no" in pbm and a boolean in JSON.</summary>
     public static bool IsFlag(Argument argument) => argument.Values is ["yes", "no"] or ["no", "yes"];
 
     /// <summary>Translates a request to the switches of pbm.</summary>

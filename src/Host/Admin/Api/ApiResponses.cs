@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace HaActors.Host.Admin.Api;
 
-/// <summary>The response to a change.</summary>
-/// <param name="Changed">False if the requested state held already.</param>
+/// <summary>The response to a request that changes state.</summary>
+/// <param name="Changed">False if the requested state was already in effect.</param>
 /// <param name="Progress">The lines that pbm prints before the result.</param>
 internal sealed record ChangeResponse(bool Changed, string Message, string[] Progress);
 

@@ -16,7 +16,10 @@ namespace HaActors.Host.Admin.Api;
 /// </summary>
 internal sealed class EntityTags(Reloader reloader, IntentHolder intent)
 {
-    /// <summary>The longest wait for another conditional change, which can take minutes, for example a drain that waits.</summary>
+    /// <summary>
+    /// The maximum time to wait for another request with If-Match to finish. Such a request can take minutes, for example a drain that
+    /// waits for connections to close.
+    /// </summary>
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _locks = [];

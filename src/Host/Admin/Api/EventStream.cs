@@ -9,12 +9,16 @@ internal static class EventStream
 {
     public const string Path = $"{ApiOperation.Root}/events/stream";
 
-    /// <summary>The path of the <c>events tail</c> query. The stream has the same parameters, access level and row format.</summary>
+    /// <summary>
+    /// The path of the <c>events tail</c> query. The event stream has the same parameters, access level and row format as that query.
+    /// </summary>
     public const string QueryPath = $"{ApiOperation.Root}/events/tail";
 
     public const string ContentType = "text/event-stream";
 
-    /// <summary>Twice the longest burst of events. A client that is further behind has stopped reading.</summary>
+    /// <summary>
+    /// The queue holds twice the longest burst of events. A client that falls further behind is assumed to have stopped reading.
+    /// </summary>
     private const int MaxQueuedEvents = 4000;
 
     /// <summary>Keeps proxies from closing a quiet stream, and detects a client that has vanished.</summary>
@@ -23,7 +27,7 @@ internal static class EventStream
     public static async Task SendAsync(
         HttpContext context, PbmCommand tail, ManagedNode node, List<(string, string)> switches, CancellationToken stop)
     {
-        // Invalid parameters can be reported only before the stream starts.
+        // Run the query once to validate its parameters, because an error status cannot be sent after the stream has started.
         RestApi.EnsureSuccess(await tail.RunAsync(node, switches, _ => { }, stop));
         context.Response.ContentType = ContentType;
         context.Response.Headers["X-Accel-Buffering"] = "no";
@@ -40,7 +44,7 @@ internal static class EventStream
         }
         catch (OperationCanceledException)
         {
-            // The client has left, or it has to authenticate again.
+            // The client has disconnected, or the stream was ended so that the client has to authenticate again.
         }
         finally
         {

@@ -166,7 +166,7 @@ internal sealed class OpenApiDescription
         return new JsonObject { ["$ref"] = $"#/components/schemas/{name}" };
     }
 
-    /// <summary>LbSetServer for <c>lb set-server</c>.</summary>
+    /// <summary>Converts a command name to an operation id. For example, <c>lb set-server</c> becomes LbSetServer.</summary>
     private static string OperationIdOf(PbmCommand command) =>
         string.Concat($"{command}".Split(' ', '-').Select(word => char.ToUpperInvariant(word[0]) + word[1..]));
 

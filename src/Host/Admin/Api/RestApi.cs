@@ -17,7 +17,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
 {
     public const string DescriptionPath = $"{ApiOperation.Root}/openapi.json";
 
-    /// <summary>Reports that a table is incomplete.</summary>
+    /// <summary>The response header that warns the client that the returned table is incomplete.</summary>
     public const string WarningHeader = "X-Warning";
 
     private const int MaxProgressLines = 1000;
@@ -111,7 +111,8 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         var progress = new ConcurrentQueue<string>();
         var result = await tags.RunIfMatchAsync(
             context.Request.Headers.IfMatch, command, node, () => command.RunAsync(node, switches, Report, context.RequestAborted));
-        // pbm reports a command that has nothing to undo as failed. The API reports success, so that a client can safely repeat a call.
+        // If there is nothing to undo, pbm reports the command as failed. The API reports success in that case, so that a client can safely
+        // repeat a call.
         if (result.Changed != false)
             EnsureSuccess(result, [.. progress]);
         await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress]));

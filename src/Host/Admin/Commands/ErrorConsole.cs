@@ -4,13 +4,13 @@ using HaActors.Actors.Model;
 
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>Executes <c>lb errors</c>: the failed requests of the whole cluster.</summary>
+/// <summary>Executes <c>lb errors</c>, which shows the failed requests of the whole cluster.</summary>
 /// <param name="showsPaths">False for a caller that may not see what clients requested.</param>
 internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
 {
     private const int MaxRequests = 100;
 
-    /// <param name="frontend">A filter, like <paramref name="backend"/>; empty matches all.</param>
+    /// <param name="frontend">Filters by frontend; empty matches all. <paramref name="backend"/> works the same way.</param>
     /// <param name="view">summary or requests.</param>
     public Task<CommandResult> ShowAsync(string frontend, string backend, string view, string output) =>
         console.ExecuteAsync(output, async format =>

@@ -4,8 +4,8 @@ using HaActors.Actors.Messages;
 namespace HaActors.Host.Admin.Commands;
 
 /// <summary>
-/// Sends requests to the guardian of the current actor system. It outlives actor systems, so a request that arrives while the node
-/// rejoins its cluster waits briefly for the next guardian and otherwise fails with a reason. Thread-safe.
+/// Sends requests to the guardian of the current actor system. The link outlives actor systems. A request that arrives while the node is
+/// rejoining its cluster waits briefly for the next guardian, and fails with an explanation if none starts in time. Thread-safe.
 /// </summary>
 /// <param name="rejoinWait">How long a request waits for the next guardian.</param>
 internal sealed class GuardianLink(TimeSpan rejoinWait)
@@ -32,7 +32,7 @@ internal sealed class GuardianLink(TimeSpan rejoinWait)
 
     public void Tell(object message) => Current.Guardian.Tell(message, ActorRefs.NoSender);
 
-    /// <exception cref="RejoiningException">There is no guardian, or it stopped while it had a command.</exception>
+    /// <exception cref="RejoiningException">There is no guardian, or it stopped while it was processing a command.</exception>
     /// <exception cref="AskTimeoutException">The guardian did not reply in time.</exception>
     public async Task<T> AskAsync<T>(INodeQuery query, TimeSpan timeout)
     {

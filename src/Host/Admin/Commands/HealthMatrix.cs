@@ -19,8 +19,9 @@ internal static class HealthMatrix
     }
 
     /// <summary>
-    /// Shows the state and check code, with the duration of a successful probe or the reason for a failure. A warning replaces the
-    /// duration. If the node relies on other nodes' results, they appear in parentheses.
+    /// Formats one node's check result: the state and check code, followed by the duration of a successful probe or the reason for a
+    /// failure. If there is a warning, it is shown instead of the duration. If the node relies on other nodes' results, those appear in
+    /// parentheses.
     /// </summary>
     private static string FormatCell(AdminMessages.HealthRow? row) => row switch
     {

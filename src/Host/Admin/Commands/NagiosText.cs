@@ -2,10 +2,12 @@ using HaActors.Host.Common;
 
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>Status as the output of a Nagios plugin. The pbm client derives its exit status from the first word.</summary>
+/// <summary>
+/// Formats the cluster status as the output of a Nagios plugin. The pbm client derives its exit status from the first word of that output.
+/// </summary>
 internal static class NagiosText
 {
-    /// <summary>The state and the worst finding, then one line for each other finding.</summary>
+    /// <summary>Formats the overall state and the worst finding on the first line, followed by one line for each other finding.</summary>
     /// <param name="findings">Worst first.</param>
     public static string Format(IReadOnlyList<Finding> findings)
     {

@@ -29,10 +29,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     private const int VipHistoryLength = 20;
     private const int MaxEvents = 2000;
 
-    // A command for a whole backend returns one line per server. The text is truncated so that the issuer still fits in the event.
+    // Limits the text of the event that records a command, so that the issuer's name still fits in the event. The text can be long, because
+    // a command for a whole backend returns one line per server.
     private const int MaxCommandTextLength = 200;
 
-    // A ban of a larger network is assumed to be a typo.
+    // A ban with a shorter prefix than this is assumed to be a typo.
     private const int MinPrefixLengthV4 = 8;
     private const int MinPrefixLengthV6 = 16;
 
@@ -114,7 +115,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <summary>The settings that the actors use, including discovered and added servers.</summary>
     public ServiceSettings Settings => reloader.Active.Effective;
 
-    /// <summary>The sources of servers other than the configuration.</summary>
+    /// <summary>Returns the status of the discovery sources, which supply servers that are not listed in the configuration.</summary>
     public async Task<IReadOnlyCollection<ServerMessages.SourceRow>> GetSourcesAsync() => ReferenceEquals(Settings, reloader.Active.Current)
         ? []
         : (await Ask<ServerMessages.SourceTable>(new ServerMessages.GetDiscoverySources())).Rows;
@@ -349,7 +350,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Executes a command and records it, with its issuer, in the cluster's events.</summary>
     /// <param name="subject">The subject of the event.</param>
-    /// <param name="eventText">Replaces the reply as the event text. Read-only users see events but must not see client addresses.</param>
+    /// <param name="eventText">
+    /// The text to record instead of the command's reply. Use it if the reply contains client addresses, because read-only users can see
+    /// events but must not see those addresses.
+    /// </param>
     public Task<CommandResult> ApplyChangeAsync(string subject, INodeQuery command, string? eventText = null) => ExecuteAsync(async () =>
     {
         var result = await Ask<AdminMessages.ChangeResult>(command);

@@ -51,10 +51,10 @@ internal sealed partial class Reloader
     /// <summary>The node's own configuration.</summary>
     public ConfigSource Source { get; }
 
-    /// <summary>The files and values behind <see cref="Current"/>.</summary>
+    /// <summary>The result of reading the configuration that produced <see cref="Current"/>, including its files and raw values.</summary>
     public ConfigResult Loaded => _loaded;
 
-    /// <summary>Null while no actors are running.</summary>
+    /// <summary>The callback that sends new settings to the actors. Null while no actors are running.</summary>
     public ApplySettings? Apply
     {
         set
@@ -98,8 +98,8 @@ internal sealed partial class Reloader
         {
             var before = _loaded;
             var result = await ReloadCoreAsync(source ?? Source);
-            // Check for edited original files only if an operator requested the reload. A rollout by "config apply" is expected to use
-            // stored copies.
+            // Warn about files that were edited after "config apply" copied them, but only if an operator requested the reload. A reload
+            // that is part of a rollout is expected to use the stored copies.
             var files = source is null ? _loaded.Overlay?.Files ?? [] : [];
             var edited = files.Where(file => file.IsOutdated()).Select(file => file.Original);
             if (ConfigOverlay.FindIgnoredEdits(before, _loaded).Union(edited).ToList() is [_, ..] hidden)
@@ -176,8 +176,8 @@ internal sealed partial class Reloader
         if (outcome.IsRefused)
             return CreateRejection(new[] { outcome.Failure, ConfigureAdmin(_current.Admin) }.OfType<string>());
 
-        // Cluster settings change only on restart, even if a key file has appeared next to the configuration. Otherwise this node could no
-        // longer communicate with its peers.
+        // Keep the current cluster settings until a restart, even if a key file has since appeared next to the configuration. With
+        // different cluster settings, this node could no longer communicate with its peers.
         _current = next with { Cluster = _current.Cluster };
         _loaded = read;
         Reloaded?.Invoke(_current);
@@ -191,7 +191,8 @@ internal sealed partial class Reloader
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
         _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
             ? null
-            // Backends that notify on the first check result always count as changed, so that their programs run after each reload.
+            // A backend that is configured to notify on its first check result always counts as changed, so that its notify programs run
+            // after each reload.
             : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
     private static CommandResult CreateRejection(IEnumerable<string> reasons) =>

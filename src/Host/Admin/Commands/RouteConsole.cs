@@ -8,10 +8,14 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>Executes <c>lb route</c> and <c>lb frontends</c>, which show where requests go. Secrets in rules are hidden.</summary>
 internal sealed class RouteConsole(NodeConsole console)
 {
-    /// <summary>A documentation address (RFC 5737), which no list of trusted networks should contain.</summary>
+    /// <summary>
+    /// The default client address for a trace. It is a documentation address (RFC 5737), so no list of trusted networks should contain it.
+    /// </summary>
     public const string DefaultClient = "192.0.2.1";
 
-    /// <param name="frontend">Empty to select the frontend by the URL's port and, if it has one, its address.</param>
+    /// <param name="frontend">
+    /// Empty to select the frontend by the URL's port and, if the URL contains an IP address, by that address.
+    /// </param>
     /// <param name="header">An additional header line, or empty. A Host header replaces the URL's host, as in curl.</param>
     public Task<CommandResult> TraceAsync(string url, string frontend, string method, string client, string header, string output) =>
         console.ExecuteAsync(output, async format =>
@@ -46,7 +50,8 @@ internal sealed class RouteConsole(NodeConsole console)
             var query =
                 new RouteQuery(settings.Name, source, destination, isTls ? uri.IdnHost : "", FormatRequestHead(method, uri, header));
             var route = await console.Ask<DiagnosisMessages.Route>(new DiagnosisMessages.TraceRoute(query));
-            // Rules may depend on the client's address, and the caller may not know that it has a default.
+            // Show the client address as the first step. Rules may depend on it, and the caller may not know that a default address was
+            // used.
             return new CommandResult(true, Rows.Render(route.Steps.Insert(0, new RouteStep("client", $"{source}")), format));
         });
 

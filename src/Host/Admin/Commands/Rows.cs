@@ -25,7 +25,7 @@ internal static class Rows
     private static readonly JsonSerializerOptions Json = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        // Relaxed escaping is safe for terminals and programs. Web pages use ToHtml.
+        // Relaxed escaping is safe because this JSON is read only by terminals and programs. Web pages use ToHtml instead.
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
@@ -45,7 +45,7 @@ internal static class Rows
         ? JsonSerializer.Serialize(row, Json)
         : string.Join("  ", typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(c => FormatCell(c.GetValue(row))));
 
-    /// <summary>Aligned columns under their names.</summary>
+    /// <summary>Formats the rows as aligned columns with a header line.</summary>
     public static string ToTable<T>(IReadOnlyCollection<T> rows)
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);

@@ -54,7 +54,9 @@ internal static class StatusSummary
         return traffic.Select(row => row.State.Length == 0 || members.Contains(row.Node) ? row : row with { State = "" });
     }
 
-    /// <summary>Lists the discovery sources with their age. Their failures are reported as problems.</summary>
+    /// <summary>
+    /// Lists the discovery sources with the age of their data. A failing source is reported separately, as a node problem.
+    /// </summary>
     public static IEnumerable<Finding> CheckSources(IEnumerable<ServerMessages.SourceRow> sources) =>
         from row in sources
         where row is { Type: not ServerMessages.SourceRow.CommandType, Age: not null }

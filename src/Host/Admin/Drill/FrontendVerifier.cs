@@ -7,12 +7,13 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Admin.Drill;
 
-/// <summary>Verifies that a node serves the frontends of a VIP. Frontends that are disabled or drained do not count.</summary>
+/// <summary>Verifies that a node serves the frontends of a VIP. Frontends that are disabled or drained are skipped.</summary>
 internal sealed class FrontendVerifier(NodeConsole console)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    // The wait after a move, equal to one report interval. By then the node's reports show it as the owner, and the handover has ended.
+    // How long to wait after a VIP has moved. It equals one report interval, after which the new owner's status reports show the VIP and
+    // the handover has ended.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(1);
 
     public async Task<string> GetFrontendNamesAsync(VipSettings vip) =>

@@ -6,8 +6,8 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Host.Admin.Drill;
 
 /// <summary>
-/// Runs <c>pbm vip drill</c>: moves each VIP to its successor by a planned move, verifies it there and moves it back. All VIPs are pinned
-/// meanwhile, because the planner would otherwise rebalance after each move.
+/// Runs <c>pbm vip drill</c>: moves each VIP to its successor by a planned move, verifies that the successor serves it, and moves it back.
+/// All VIPs are pinned during the drill, because the planner would otherwise rebalance after each move.
 /// </summary>
 internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 {
@@ -139,7 +139,7 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
     private async Task<Dictionary<string, AdminMessages.VipRow>> GetVipsAsync() =>
         (await console.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows.ToDictionary(row => row.Name);
 
-    /// <summary>The outcome for one VIP. Its properties are JSON keys.</summary>
+    /// <summary>The outcome for one VIP. The property names are used as keys in the JSON output.</summary>
     /// <param name="Result">passed, failed or skipped.</param>
     internal sealed record ResultRow(string Vip, string Addresses, string Owner, string Successor, string Result, string Detail);
 }

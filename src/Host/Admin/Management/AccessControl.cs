@@ -4,7 +4,7 @@ using HaActors.Host.Config;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>Determines the level of a pbm client from the account that the kernel reports for its connection.</summary>
+/// <summary>Determines the access level of a pbm client from the account that the kernel reports for its connection.</summary>
 internal sealed class AccessControl(PbmSettings settings)
 {
     /// <summary>The effective user id. proc_pid_status(5) lists real, effective, saved and file system ids.</summary>

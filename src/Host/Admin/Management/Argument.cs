@@ -14,7 +14,9 @@ internal sealed record Argument(string Name, string Description, params string[]
     /// <summary>True if pbm accepts this optional argument by position, without its switch, like a required argument.</summary>
     public bool IsPositional { get; init; }
 
-    /// <summary>Proposals for completion. The first is the default; without any, the default is empty.</summary>
+    /// <summary>
+    /// The values that pbm suggests for completion. The first is the default. If the list is empty, the default is an empty string.
+    /// </summary>
     public string[] Values { get; init; } = [];
 
     /// <summary>An argument with the switch -NAME, which can be abbreviated to its first letter.</summary>

@@ -38,7 +38,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         }
         catch (SocketException)
         {
-            // Too many groups, or a kernel before 4.13. Only the primary group is used.
+            // The client has too many groups, or the kernel is older than 4.13. In both cases only the primary group is used.
             return [];
         }
     }
@@ -51,13 +51,13 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
     }
 
     /// <summary>
-    /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). An orphaned socket is listed as root's, without an inode, and
-    /// must be ignored.
+    /// Looks up the client's socket in the kernel's table (proc_net_tcp.txt). The kernel lists an orphaned socket as owned by root and
+    /// without an inode, so such entries must be ignored.
     /// </summary>
     private static uint? FindSocketOwner(IPEndPoint clientEnd, IPEndPoint serverEnd)
     {
         const string established = "01";
-        // A dual-stack socket is in the second table, with IPv4-mapped addresses.
+        // Search both tables, because a dual-stack socket is listed in the IPv6 table, with IPv4-mapped addresses.
         foreach (var (file, prefix) in new[] { ("/proc/self/net/tcp", ""), ("/proc/self/net/tcp6", Mapped) })
         {
             if (!File.Exists(file))
@@ -65,7 +65,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
             var (local, remote) = (prefix + FormatAsHex(clientEnd), prefix + FormatAsHex(serverEnd));
             foreach (var line in File.ReadLines(file))
             {
-                // sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …
+                // The columns are: sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode …
                 if (!line.Contains(local, StringComparison.Ordinal))
                     continue;
                 var fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -77,7 +77,7 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
         return null;
     }
 
-    /// <summary>::ffff:0:0/96 as the kernel writes it: words in the machine's byte order.</summary>
+    /// <summary>The IPv4-mapped prefix ::ffff:0:0/96 as the kernel prints it, with each 32-bit word in the machine's byte order.</summary>
     private static readonly string Mapped = BitConverter.IsLittleEndian ? "0000000000000000FFFF0000" : "00000000000000000000FFFF";
 
     private static string FormatAsHex(IPEndPoint end)

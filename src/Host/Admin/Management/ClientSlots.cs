@@ -7,7 +7,8 @@ internal sealed class ClientSlots
     public const int MaxClients = 32;
 
     /// <summary>
-    /// The limit for unprivileged accounts on the socket file. It leaves some slots free, so that they cannot lock root out.
+    /// The maximum number of connections from unprivileged accounts on the socket file. It is below the total limit, so that those accounts
+    /// cannot lock root out.
     /// </summary>
     private const int MaxGuests = 24;
 

@@ -8,7 +8,7 @@ using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The <c>config</c> commands that change the configuration, and its history.</summary>
+/// <summary>The <c>config</c> commands that change the configuration or show its history.</summary>
 internal static class ConfigPalette
 {
     // Limits a revision's comment, so that a history of 50 revisions fits into a cluster message.

@@ -2,7 +2,10 @@ using HaActors.Host.Admin.Commands;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The output of <c>-o json</c> for a command that returns a message rather than a table. Its properties are JSON keys.</summary>
+/// <summary>
+/// The output of <c>-o json</c> for a command that returns a message rather than a table. The property names are used as keys in the JSON
+/// output.
+/// </summary>
 internal sealed record JsonResult(bool Ok, string Message)
 {
     /// <summary>Adds the <c>-o</c> switch to a command that does not have it yet.</summary>
@@ -17,8 +20,8 @@ internal sealed record JsonResult(bool Ok, string Message)
         if (run.Output != "json")
             return new CommandResult(false, $"-o {run.Output}: must be table or json");
 
-        // Replace progress messages with empty lines. pbm does not print those, but they keep it from timing out while it waits for the
-        // first response.
+        // Replace progress messages with empty lines. pbm does not print empty lines, but receiving them keeps it from timing out while it
+        // waits for the first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
         // Send the JSON as a progress line, so that pbm writes it to standard output even if the command failed.
         run.Progress(Rows.FormatRow(new JsonResult(result.Ok, result.Text), RowFormat.Json));

@@ -3,7 +3,7 @@ using Akka.Cluster;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>One line of cluster show. The keys of the JSON form are fixed: scripts read them.</summary>
+/// <summary>One row of the output of <c>cluster show</c>. The JSON keys must not change, because scripts read them.</summary>
 internal sealed record MemberRow(string Address, string Roles, string Status, bool Reachable, string Version)
 {
     public static IReadOnlyList<MemberRow> Read(ClusterEvent.CurrentClusterState state) => state.Members

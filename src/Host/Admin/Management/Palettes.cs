@@ -5,8 +5,8 @@ using static HaActors.Host.Admin.Management.Argument;
 namespace HaActors.Host.Admin.Management;
 
 /// <summary>
-/// All management commands, in the order of <c>pbm help</c>. Levels follow HAProxy's statistics socket: user reads state,
-/// operator also reads client addresses and the configuration, admin makes changes.
+/// All management commands, in the order of <c>pbm help</c>. Access levels follow HAProxy's statistics socket: "user" can read state,
+/// "operator" can also read client addresses and the configuration, and "admin" can make changes.
 /// </summary>
 internal static class Palettes
 {

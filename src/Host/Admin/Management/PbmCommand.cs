@@ -7,13 +7,13 @@ using HaActors.PbmProtocol;
 namespace HaActors.Host.Admin.Management;
 
 /// <summary>A management command. Its names and switches are a public interface.</summary>
-/// <param name="Level">The lowest level that may run it.</param>
+/// <param name="Level">The lowest access level that may run it.</param>
 internal sealed record PbmCommand(
     string Palette, string Name, PbmLevel Level, string Description, Argument[] Arguments, Func<Invocation, Task<CommandResult>> Handler)
 {
     /// <summary>
-    /// True if the command can read files or run programs as root. It then needs an authenticated administrator, whatever access level the
-    /// port grants.
+    /// True if the command can read files or run programs as root. Such a command requires an authenticated administrator, regardless of
+    /// the access level that the port grants.
     /// </summary>
     public bool NeedsAuthentication { get; init; }
 
@@ -64,14 +64,16 @@ internal sealed record ManagedNode(NodeConsole Console, ActorSystem System)
 /// <summary>The client that sent a command.</summary>
 /// <param name="Issuer">Its name in events.</param>
 /// <param name="IsAuthenticated">True if the kernel or a token has identified it as an administrator.</param>
-/// <param name="WorkingDirectory">The base of relative file names. Empty for that of the node.</param>
+/// <param name="WorkingDirectory">
+/// The directory against which relative file names are resolved. Empty selects the node's working directory.
+/// </param>
 internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false, string WorkingDirectory = "");
 
 /// <summary>One run of a command.</summary>
 internal sealed record Invocation(
     ManagedNode Node, IReadOnlyDictionary<string, string> Values, Action<string> Progress, CancellationToken Disconnected)
 {
-    /// <summary>Records changes under the name of the client.</summary>
+    /// <summary>A console that attributes changes to the client that sent the command.</summary>
     public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer);
 
     public string Output => this[Argument.Output.Name];

@@ -9,14 +9,16 @@ namespace HaActors.Host.Admin.Management;
 internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGuest)
 {
     /// <summary>
-    /// Twice the longest burst of output, which is the 2,000 lines of <c>events tail</c>. A client that is further behind has stopped
-    /// reading.
+    /// The queue holds twice the longest burst of output, which is the 2,000 lines of <c>events tail</c>. A client that falls further
+    /// behind is assumed to have stopped reading.
     /// </summary>
     private const int MaxQueuedLines = 4000;
 
     private const long Busy = long.MaxValue;
 
-    /// <summary>pbm sends its request immediately after connecting.</summary>
+    /// <summary>
+    /// How long a client may stay connected without sending a request. pbm sends its request immediately after connecting.
+    /// </summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan RejectTimeout = TimeSpan.FromSeconds(1);
@@ -28,7 +30,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     public bool IsIdle => IdleSince != Busy;
 
-    /// <summary>The timestamp of the connect or of the end of the last command.</summary>
+    /// <summary>The timestamp at which the last command ended or, before the first command, at which the client connected.</summary>
     public long IdleSince => Volatile.Read(ref _idleSince);
 
     /// <summary>Thread-safe.</summary>
@@ -66,12 +68,12 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         try
         {
             await WriteAsync(new Answer(reason, Final: true, AnswerKind.Failed));
-            // Closing with the request unread would reset the connection and discard the response.
+            // Read the request before closing. Closing a socket with unread data would reset the connection and discard the response.
             await ReadAsync().WaitAsync(RejectTimeout);
         }
         catch (Exception e) when (IsDisconnect(e))
         {
-            // The client is rejected either way.
+            // Ignore the failure, because the client is being rejected anyway.
         }
         finally
         {

@@ -58,7 +58,10 @@ internal sealed partial class PbmServer : IDisposable
         StartAccepting(_file);
     }
 
-    /// <summary>Applies new settings. Connected clients stay, and their next command has the new level. One call at a time.</summary>
+    /// <summary>
+    /// Applies new settings. Clients stay connected, and the new access levels apply from their next command. Must not be called
+    /// concurrently.
+    /// </summary>
     /// <exception cref="IOException">A listener is not available. The message is for the operator.</exception>
     public void Reconfigure(PbmSettings settings)
     {

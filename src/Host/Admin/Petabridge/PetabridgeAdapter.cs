@@ -5,8 +5,9 @@ using Petabridge.Cmd.Host;
 namespace HaActors.Host.Admin.Petabridge;
 
 /// <summary>
-/// Offers the management commands through Petabridge.Cmd (<c>ha.admin.petabridge</c>). Its listener does not identify clients,
-/// so all of them get one level. The package is closed source: this folder uses only members that Petabridge's samples show.
+/// Offers the management commands through Petabridge.Cmd (<c>ha.admin.petabridge</c>). Its listener does not identify clients, so all
+/// clients get the same access level. The package is closed source, so the code in this folder uses only the API members that appear in
+/// Petabridge's samples.
 /// </summary>
 internal static class PetabridgeAdapter
 {

@@ -8,12 +8,18 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Sends rollout requests over the cluster's connections, which authenticate and encrypt them.</summary>
 internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRolloutNetwork
 {
-    /// <summary>A top-level actor, because it must respond while a reload replaces the guardian's children.</summary>
+    /// <summary>
+    /// The name of the actor that receives rollout requests. It is a top-level actor, because it must respond even while a reload replaces
+    /// the guardian's children.
+    /// </summary>
     private const string ActorName = "rollout";
 
     private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Covers the download of a bundle, or a reload that has to wait for another one.</summary>
+    /// <summary>
+    /// The timeout is long enough for a node to download a configuration bundle, or to run a reload that first has to wait for another
+    /// reload.
+    /// </summary>
     private static readonly TimeSpan WorkTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);

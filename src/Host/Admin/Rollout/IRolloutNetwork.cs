@@ -5,13 +5,13 @@ namespace HaActors.Host.Admin.Rollout;
 /// <param name="Endpoint">"HOST:PORT" of the node's cluster port.</param>
 internal sealed record RolloutPeer(string Name, string Endpoint);
 
-/// <summary>Carries requests to the agents of the cluster, including this node's.</summary>
+/// <summary>Carries requests to the rollout agent of any node in the cluster, including this node.</summary>
 internal interface IRolloutNetwork
 {
     /// <summary>The reachable members, including this node.</summary>
     IReadOnlyList<RolloutPeer> Members { get; }
 
-    /// <summary>Never throws. A timeout is a response with an error.</summary>
+    /// <summary>Sends a request to a node. Never throws: a timeout is returned as a response with an error.</summary>
     Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request);
 }
 
@@ -24,7 +24,7 @@ internal interface IRolloutNode
     /// <summary>The addresses of the seeds that are neither members nor listed as down.</summary>
     Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings);
 
-    /// <summary>The state of each address, frontend and backend, by a name such as "backend app".</summary>
+    /// <summary>Returns the state of each VIP, frontend and backend, keyed by a name such as "backend app".</summary>
     Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings);
 
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>

@@ -5,7 +5,10 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Copies revisions from other nodes to this node's store.</summary>
 internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork network)
 {
-    /// <summary>Returns the latest history that supersedes a revision, and the peer that has it. Null if no peer reports one.</summary>
+    /// <summary>
+    /// Asks the peers for a history that is newer than the given revision. Returns the newest such history and the peer that has it, or
+    /// null if no peer reports one.
+    /// </summary>
     public async Task<(RolloutPeer Peer, RevisionHistory History)?> FindNewerAsync(IEnumerable<RolloutPeer> peers, Revision known)
     {
         var request = new RolloutRequest.GetHistory(known);
@@ -19,7 +22,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
         return newest;
     }
 
-    /// <summary>Downloads the missing bundles of a history, then stores it.</summary>
+    /// <summary>Downloads the configuration bundles of a history that this node lacks, then stores the history.</summary>
     public async Task FetchHistoryAsync(RolloutPeer peer, RevisionHistory history)
     {
         foreach (var bundle in history.Bundles)

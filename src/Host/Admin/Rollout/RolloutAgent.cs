@@ -11,8 +11,9 @@ namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>
 /// This node's side of <c>config apply</c>. The node normally runs the latest revision that any member has committed. During a rollout it
-/// runs the uncommitted revision on trial. A trial is never stored, and it ends unless the coordinating node renews it. All nodes therefore
-/// converge on one revision, even if the coordinator fails at any step. One per process. Thread-safe.
+/// temporarily runs the uncommitted revision, which is called a trial. A trial is never persisted, and it expires unless the coordinating
+/// node keeps renewing it. All nodes therefore converge on one revision, even if the coordinator fails at any step. One per process.
+/// Thread-safe.
 /// </summary>
 /// <param name="store">Null if the node has no state folder.</param>
 internal sealed class RolloutAgent(
@@ -23,7 +24,7 @@ internal sealed class RolloutAgent(
     /// </summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
 
-    // With Base64, a chunk stays below the 128,000 bytes of a cluster message.
+    // The chunk size is chosen so that a Base64-encoded chunk stays below the 128,000-byte limit of a cluster message.
     private const int ChunkBytes = 64 * 1024;
     private const string ProblemKind = "revision";
 
@@ -44,7 +45,7 @@ internal sealed class RolloutAgent(
         _ => store ?? throw new RevisionException($"config apply needs a state folder; set {StateFolder.Variable}, as systemd does"),
     };
 
-    /// <summary>The id of the bundle in use. Empty if the node uses its own file.</summary>
+    /// <summary>The id of the configuration bundle that this node runs. Empty if the node runs its own configuration file.</summary>
     public string Running => reloader.Loaded.Overlay?.Id ?? "";
 
     private RevisionFetcher Fetcher => new(Store, network);
@@ -62,7 +63,10 @@ internal sealed class RolloutAgent(
         }
     }
 
-    /// <summary>Ends an expired trial and switches to the latest revision of the members. A failure becomes a status problem.</summary>
+    /// <summary>
+    /// Ends the trial of an uncommitted configuration if it has expired, and switches to the latest revision that any member has. A failure
+    /// is reported as a problem in the node's status.
+    /// </summary>
     public async Task SynchronizeAsync()
     {
         try
@@ -79,7 +83,10 @@ internal sealed class RolloutAgent(
         }
     }
 
-    /// <summary>The node's own file as last loaded, combined with a stored bundle. Later edits of the file require a reload.</summary>
+    /// <summary>
+    /// Returns a configuration source that combines a stored bundle with the node's own file as it was last loaded. Later edits of that
+    /// file take effect only with a reload.
+    /// </summary>
     public ConfigSource SourceOf(string bundle)
     {
         var overlay = Store.Unpack(bundle);
@@ -166,7 +173,8 @@ internal sealed class RolloutAgent(
         var head = Store.History.Head.Bundle;
         if (Running != head)
         {
-            // Restores the earlier settings without reading any files, because list files may have been edited for this rollout.
+            // When returning to the node's own file, restore the earlier settings from memory. Files that the configuration refers to, such
+            // as ACL lists, may already have been edited for the abandoned rollout.
             var canRestore = head.Length == 0 && before is { Overlay: null } && ReferenceEquals(before.Own, reloader.Loaded.Own);
             EnsureSuccess(await reloader.ReloadAsync(canRestore ? ConfigSource.FromPrevious(before!) : SourceOf(head)));
         }
@@ -215,7 +223,7 @@ internal sealed class RolloutAgent(
 
     private static string EnsureSuccess(CommandResult result) => result.Ok ? result.Text : throw new RevisionException(result.Text);
 
-    /// <summary>This node's part in one rollout.</summary>
+    /// <summary>The state of one rollout on this node.</summary>
     private sealed record PendingRollout(Guid Id, RolloutPeer Coordinator, string Bundle)
     {
         public long RenewedAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }

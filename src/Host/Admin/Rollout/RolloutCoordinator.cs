@@ -9,19 +9,19 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Admin.Rollout;
 
-/// <summary>The operator's choices for one change.</summary>
+/// <summary>The options that the operator has chosen for one configuration change.</summary>
 /// <param name="Issuer">Recorded in the history and in events.</param>
 internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
 {
     public bool IsDryRun { get; init; }
 
-    /// <summary>Accepts that addresses or frontends are removed.</summary>
+    /// <summary>True if the operator allows the change to remove VIP addresses or frontends.</summary>
     public bool AllowsRemoval { get; init; }
 
-    /// <summary>False keeps the change even if a service goes down.</summary>
+    /// <summary>True to watch the services and undo the change if one goes down. If false, the change is kept regardless.</summary>
     public bool Watches { get; init; } = true;
 
-    /// <summary>The revision that the cluster must have, or null for any.</summary>
+    /// <summary>The change is applied only if this is the cluster's current revision. Null means no such condition.</summary>
     public int? IfRevision { get; init; }
 
     public string Comment { get; init; } = "";
@@ -32,8 +32,9 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
 internal sealed record RevisionRow(int Revision, bool Running, string Time, string Node, string By, string Comment);
 
 /// <summary>
-/// Changes the configuration of several nodes. Any node can coordinate a change. It first reserves all nodes, which locks out a second
-/// coordinator. A change continues if the operator disconnects. Errors before the first step throw <see cref="RevisionException"/>.
+/// Changes the configuration of several nodes. Any node can coordinate a change. The coordinator first reserves all nodes, which locks out
+/// a second coordinator. A change continues if the operator disconnects. Errors before the first step throw
+/// <see cref="RevisionException"/>.
 /// </summary>
 internal sealed class RolloutCoordinator(
     Reloader reloader, RolloutAgent agent, IRolloutNetwork network, IRolloutNode node, TimeProvider time)
@@ -198,7 +199,8 @@ internal sealed class RolloutCoordinator(
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
             ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
         var absent = await FindAbsentNodesAsync(nodes);
-        // A change needs a majority, except that the survivor of a pair may continue alone, as it does for planning.
+        // A change needs a majority of the nodes. The exception is a two-node cluster, whose surviving node may continue alone, as it does
+        // for VIP placement.
         if (absent.Count > 1 && absent.Count >= nodes.Count)
         {
             throw new RevisionException(
@@ -215,14 +217,20 @@ internal sealed class RolloutCoordinator(
     private async Task<List<string>> FindAbsentNodesAsync(IEnumerable<RolloutPeer> present) =>
         [.. (await node.GetKnownNodesAsync()).Except(present.Select(member => member.Name))];
 
-    /// <summary>A node that was stopped cleanly has left the cluster, so it does not count as absent.</summary>
+    /// <summary>
+    /// Tells the operator which seed nodes are stopped. A node that was stopped cleanly has left the cluster, so it is not reported as an
+    /// unreachable member.
+    /// </summary>
     private async Task ReportStoppedSeedsAsync(string title, RolloutOptions options)
     {
         if (await node.GetStoppedSeedsAsync(reloader.Current.Services) is { Count: > 0 } stopped)
             options.Progress(FormatList(title, stopped));
     }
 
-    /// <summary>A server keeps its state across a reload, so a broken check shows only after its next probe.</summary>
+    /// <summary>
+    /// Returns how long to watch the services after a node has switched. A server keeps its health state across a reload, so a broken
+    /// health check becomes visible only after the server's next probe.
+    /// </summary>
     private TimeSpan GetWatchDuration(RolloutSettings settings, ConfigResult next)
     {
         var changed = ConfigChanges.Between(reloader.Loaded.Written, next.Written).BackendsOnly;

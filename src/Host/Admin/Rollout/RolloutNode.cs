@@ -41,7 +41,8 @@ internal sealed class RolloutNode(GuardianLink guardian) : IRolloutNode
         foreach (var backend in settings.Backends)
             states[$"backend {backend.Name}"] = byBackend[backend.Name].DefaultIfEmpty(ServiceState.Undecided).Min();
 
-        // A frontend has the state of its backend. This detects a frontend that was switched to a new backend that does not work.
+        // Give each frontend the state of its backend, so that the rollout notices if a frontend was switched to a new backend that does
+        // not work.
         foreach (var frontend in settings.Frontends)
             states[$"frontend {frontend.Name}"] = states.GetValueOrDefault($"backend {frontend.Backend}", ServiceState.Served);
         return states;

@@ -3,7 +3,7 @@ using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Admin.Rollout;
 
-/// <summary>A request to the <see cref="RolloutAgent"/> of a node. Type and property names are JSON on the wire.</summary>
+/// <summary>A request to the <see cref="RolloutAgent"/> of a node. The type and property names are part of the JSON wire format.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(Ping), "ping")]
 [JsonDerivedType(typeof(Reload), "reload")]
@@ -40,7 +40,7 @@ internal abstract record RolloutRequest
     /// <summary>Extends the reservation.</summary>
     public sealed record Renew(Guid Rollout) : RolloutRequest;
 
-    /// <summary>Runs the prepared bundle for as long as the reservation lasts.</summary>
+    /// <summary>Makes the node run the prepared configuration bundle for as long as its reservation for the rollout lasts.</summary>
     public sealed record Activate(Guid Rollout) : RolloutRequest;
 
     /// <summary>Requests the addresses, frontends and backends that worked on the node before the rollout and do not work now.</summary>

@@ -6,7 +6,9 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>The steps of one change on several nodes. A failed step throws <see cref="RevisionException"/>.</summary>
 internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutPeer> nodes, Action<string> progress, TimeProvider time)
 {
-    /// <summary>How long an address may lack an owner, or a backend a check result, after the watch time has ended.</summary>
+    /// <summary>
+    /// After the watch time has ended, how much longer to wait for a VIP to get an owner or for a backend to get a health check result.
+    /// </summary>
     public static readonly TimeSpan DecisionTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan ObserveInterval = TimeSpan.FromMilliseconds(250);
@@ -17,7 +19,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     /// <summary>Whether any node was asked to run the new configuration.</summary>
     public bool HasActivated { get; private set; }
 
-    /// <summary>Renews the reservations until the result is disposed.</summary>
+    /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
     public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
     /// <summary>Has every node validate the change and reports the differences. Returns whether there are any.</summary>
@@ -42,7 +44,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     }
 
     /// <summary>
-    /// Activates the new configuration on one node at a time. After each node, it watches all nodes for services that go down.
+    /// Activates the new configuration on one node at a time. After each activation, watches all nodes for services that go down.
     /// </summary>
     /// <param name="watch">Null skips the watch.</param>
     public async Task ActivateAsync(TimeSpan? watch)
@@ -57,7 +59,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
         }
     }
 
-    /// <summary>Stores the revision. One node that has stored it is enough, because the others copy it from there.</summary>
+    /// <summary>
+    /// Asks the nodes to store the revision. The commit succeeds if at least one node stores it, because the others copy it from that node.
+    /// </summary>
     /// <returns>The nodes that did not confirm.</returns>
     public async Task<IReadOnlyList<string>> CommitAsync(RevisionHistory history, RolloutPeer self)
     {

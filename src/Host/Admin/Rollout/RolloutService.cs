@@ -11,8 +11,8 @@ internal sealed class RolloutService
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Every this many ticks, the node asks its peers for a newer revision in case it missed a commit. After a membership change or an
-    /// expired trial, it asks at the next tick.
+    /// The node asks its peers for a newer revision once per this many ticks, in case it missed a commit. After a membership change, or
+    /// after an uncommitted configuration has expired, it asks at the next tick.
     /// </summary>
     private const int TicksPerPoll = 10;
 

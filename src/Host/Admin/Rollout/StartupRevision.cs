@@ -7,7 +7,7 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Brings a starting node to the cluster's latest revision before it opens a listener or takes part in an election.</summary>
 internal static class StartupRevision
 {
-    /// <summary>Returns the configuration to start with. It has errors if this node cannot run the latest revision.</summary>
+    /// <summary>Returns the configuration to start with. The result contains errors if this node cannot run the latest revision.</summary>
     /// <param name="own">The node's own file, without errors.</param>
     /// <param name="peers">The seeds that are running.</param>
     public static async Task<ConfigResult> LoadAsync(

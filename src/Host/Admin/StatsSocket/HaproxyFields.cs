@@ -14,7 +14,7 @@ internal static class HaproxyFields
 
     private static readonly Dictionary<char, string> Scopes = ParseTagNames("C:Cluster S:Service P:Process Y:System");
 
-    /// <summary>The fields that have a value, with their positions.</summary>
+    /// <summary>Returns the fields that have a value, each with its column index.</summary>
     public static IEnumerable<(int Place, HaproxyColumn Column, string Value)> NonEmpty(
         ImmutableArray<HaproxyColumn> columns, ImmutableArray<string> values) =>
         columns.Select((column, i) => (i, column, values[i])).Where(field => field.Item3.Length > 0 && field.column.Name != "-");

@@ -44,7 +44,7 @@ internal sealed class HaproxyInfo(StatsSocketContext source)
         yield return Of(17, "CurrConns", "MGP", frontends.Sum(frontend => frontend.Sessions));
         yield return Of(18, "CumConns", "MCP", frontends.Sum(frontend => frontend.Total));
         yield return Of(19, "CumReq", "MCP", frontends.Sum(frontend => frontend.Requests));
-        // No pipes are reserved: each event loop creates and keeps its own for splicing.
+        // Maxpipes is 0 because no pipes are reserved in advance. Each event loop creates and keeps its own pipes for splicing.
         yield return Of(23, "Maxpipes", "CLP", 0);
         yield return Of(24, "PipesUsed", "MGP", read.Counters.Pipes);
         yield return Of(26, "ConnRate", "MRP", frontends.Sum(frontend => frontend.Rate));

@@ -8,7 +8,8 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// <summary>Formats a line of <c>show servers state</c> from the server's statistics row.</summary>
 internal static class HaproxyServerState
 {
-    // In the order of HAProxy's codes (include/haproxy/check-t.h), starting at 5. The empty entry is not a check result.
+    // The check status names, in the order of HAProxy's numeric codes (include/haproxy/check-t.h), starting at code 5. The empty entry
+    // stands for a code that is not a check result.
     private static readonly ImmutableArray<string> Codes =
     [
         "SOCKERR", "L4OK", "L4TOUT", "L4CON", "L6OK", "L6TOUT", "L6RSP", "L7TOUT", "L7RSP", "", "L7OK", "L7OKC", "L7STS", "PROCERR",
@@ -45,7 +46,7 @@ internal static class HaproxyServerState
         return $"{string.Join(' ', values)}\n";
     }
 
-    /// <summary>Host and port, without brackets.</summary>
+    /// <summary>Splits an address into host and port, and removes the brackets from an IPv6 host.</summary>
     public static (string Host, string Port) Split(string address) =>
         address.LastIndexOf(':') is var colon and >= 0 ? (address[..colon].Trim('[', ']'), address[(colon + 1)..]) : (address, "0");
 

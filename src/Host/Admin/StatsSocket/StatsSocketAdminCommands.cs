@@ -91,7 +91,9 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
         return "";
     }
 
-    /// <summary>Finds the server that the first word names as BACKEND/SERVER. Either part can be #ID.</summary>
+    /// <summary>
+    /// Finds the server that the first word specifies, in the form BACKEND/SERVER. Either part can be a numeric id, written as #ID.
+    /// </summary>
     private async Task<Server> FindServerAsync(string[] words)
     {
         if (words.FirstOrDefault("").Split('/') is not [var backend, var server])

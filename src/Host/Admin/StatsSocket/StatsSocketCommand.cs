@@ -5,7 +5,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// <summary>A command of the stats socket.</summary>
 /// <param name="Usage">The command's keywords, followed by its arguments in brackets.</param>
 /// <param name="Meaning">Shown by <c>help</c>.</param>
-/// <param name="Level">The lowest level that may run it.</param>
+/// <param name="Level">The lowest access level that may run it.</param>
 /// <param name="Run">Receives the words after the keywords.</param>
 internal sealed record StatsSocketCommand(
     string Usage, string Meaning, PbmLevel Level, Func<string[], StatsSocketSessionState, Task<string>> Run)

@@ -5,7 +5,7 @@ using HaActors.Net.Native;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
-/// <summary>The listening socket for HAProxy's tools.</summary>
+/// <summary>The listener of the HAProxy-compatible stats socket.</summary>
 /// <param name="Lock">Held while this process owns the socket file. Null for a TCP port.</param>
 internal sealed record StatsSocketListener(Socket Socket, IDisposable? Lock) : IDisposable
 {

@@ -6,7 +6,8 @@ using HaActors.Host.Config;
 namespace HaActors.Host.Admin.StatsSocket;
 
 /// <summary>
-/// A stats socket for HAProxy's tools. One instance per process; it outlives the actor systems and uses the current one's console.
+/// An HAProxy-compatible stats socket. There is one instance per process. It outlives the actor systems and sends commands to the one that
+/// is currently running.
 /// </summary>
 internal sealed class StatsSocketServer : IDisposable
 {

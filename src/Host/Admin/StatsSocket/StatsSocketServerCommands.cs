@@ -5,7 +5,10 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
-/// <summary>The stats socket's <c>add server</c>, <c>del server</c> and <c>set server addr</c>. Scripts match HAProxy's replies.</summary>
+/// <summary>
+/// The stats socket's <c>add server</c>, <c>del server</c> and <c>set server addr</c>. The replies are the same as HAProxy's, because
+/// scripts compare against that text.
+/// </summary>
 internal sealed class StatsSocketServerCommands(StatsSocketContext source)
 {
     private ServerConsole Servers => new(source.RequiredConsole);

@@ -12,7 +12,8 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
 {
     private const string NoBackend = "Can't find backend.";
 
-    // management.txt, "show stat <iid> <type> <sid>": 1 frontends, 2 backends, 4 servers.
+    // Maps the type column of the statistics to its bit in the filter of "show stat <iid> <type> <sid>" (HAProxy's management.txt): 1
+    // selects frontends, 2 backends and 4 servers.
     private static readonly Dictionary<string, (int Bit, string Word)> Types =
         new() { ["0"] = (1, "Frontend"), ["1"] = (2, "Backend"), ["2"] = (4, "Server") };
 
@@ -64,7 +65,7 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
             + $"srv_check_port srv_check_addr srv_agent_addr srv_agent_port\n{string.Concat(states)}";
     }
 
-    /// <summary>Columns without an equivalent are shown as a dash.</summary>
+    /// <summary>Implements <c>show servers conn</c>. HAProxy columns that have no equivalent in this product are shown as a dash.</summary>
     public async Task<string> ShowConnectionsAsync(string[] words, StatsSocketSessionState session) =>
         "# bkname/svname bkid/svid addr port - purge_delay used_cur used_max need_est unsafe_nb safe_nb idle_lim idle_cur idle_per_thr\n"
         + string.Concat(SelectServers((await source.ReadStatsAsync()).Lines, words).Select(line =>

@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Admin.Web;
 
 /// <summary>
-/// Protects pages without logins from DNS rebinding: a foreign site can point its own name at this address and then read the pages
-/// through an operator's browser. Browsers must therefore use a known name. Other programs may use any name. Thread-safe.
+/// Protects status pages that require no login from DNS rebinding, in which an attacker's site points its own host name at this address and
+/// reads the pages through an operator's browser. Browsers must therefore send a known name in the Host header. Other programs may use any
+/// name. Thread-safe.
 /// </summary>
 /// <param name="named">Additional allowed host names from the configuration; "*" allows all.</param>
 internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named, EventTally tally)
@@ -36,8 +37,10 @@ internal sealed class HostHeaderFilter(string node, ImmutableArray<string> named
     }
 
     /// <summary>
-    /// A script can replace User-Agent in some browsers, but cannot remove Accept-Language or add a Sec- header (Fetch standard).
-    /// Node.js imitates both, but sends Sec-Fetch-Mode without Sec-Fetch-Site. PowerShell and many monitors imitate only "Mozilla/".
+    /// Guesses from the headers whether the client is a browser. A page's script can replace User-Agent in some browsers, but it cannot
+    /// remove Accept-Language or add a Sec- header (Fetch standard). Node.js sends those headers too, but is recognized by sending
+    /// Sec-Fetch-Mode without Sec-Fetch-Site. PowerShell and many monitoring tools imitate a browser only by sending "Mozilla/" in
+    /// User-Agent.
     /// </summary>
     private static bool IsBrowser(IHeaderDictionary headers)
     {

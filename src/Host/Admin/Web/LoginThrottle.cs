@@ -3,12 +3,15 @@ using System.Net;
 namespace HaActors.Host.Admin.Web;
 
 /// <summary>
-/// Slows password guessing. After a failed login, all attempts from that address are queued and delayed, correct or not, so that timing
-/// reveals nothing. Thread-safe.
+/// Slows password guessing. After a failed login, all attempts from that address are queued and delayed, whether or not their password is
+/// correct, so that the response time does not reveal the result. Thread-safe.
 /// </summary>
 internal sealed class LoginThrottle(TimeProvider time)
 {
-    /// <summary>Allows four guesses a second. A monitor that shares an attacker's address still gets its response within seconds.</summary>
+    /// <summary>
+    /// Allows four password guesses per second. A monitoring system that has the same source address as an attacker still gets its response
+    /// within seconds.
+    /// </summary>
     public static readonly TimeSpan AttemptInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>An address is no longer throttled after this long without a failed login.</summary>
@@ -24,7 +27,8 @@ internal sealed class LoginThrottle(TimeProvider time)
     private TimeSpan Now => time.GetElapsedTime(_start);
 
     /// <summary>
-    /// Waits for the address's turn, which is immediate unless it recently failed a login. A canceled request does not delay the others.
+    /// Waits until the next login attempt from the address may proceed. Completes immediately unless the address has recently failed a
+    /// login. A canceled request does not delay other requests.
     /// </summary>
     public Task WaitAsync(IPAddress address, CancellationToken cancel)
     {
@@ -76,7 +80,7 @@ internal sealed class LoginThrottle(TimeProvider time)
 
     private sealed class AddressState
     {
-        /// <summary>Completes when the last queued attempt has had its turn.</summary>
+        /// <summary>Completes when the last queued login attempt has been allowed to proceed.</summary>
         public Task QueueTail { get; set; } = Task.CompletedTask;
 
         public TimeSpan LastFailure { get; set; }

@@ -19,7 +19,7 @@ internal sealed partial class PageAuthentication(
 
     private const string Scheme = "Basic ";
 
-    /// <summary>A warning is logged after this many consecutive failed logins, and at each doubling.</summary>
+    /// <summary>A warning is logged after this many consecutive failed logins, and again each time the count doubles.</summary>
     private const int LogThreshold = 10;
 
     private readonly (byte[] Hash, string[] Roles)[] _allowed =
@@ -32,7 +32,7 @@ internal sealed partial class PageAuthentication(
     /// <summary>Responds with 401 unless the request has valid credentials.</summary>
     public async Task AuthenticateAsync(HttpContext context, RequestDelegate next)
     {
-        // A browser's first request has no credentials.
+        // Do not count a request without credentials as a failed login, because a browser's first request never has any.
         if (context.Request.Headers.Authorization.ToString() is { Length: > 0 } authorization)
         {
             var address = context.Connection.RemoteIpAddress ?? IPAddress.None;

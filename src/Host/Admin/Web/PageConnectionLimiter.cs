@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Admin.Web;
 
 /// <summary>
-/// Limits connections to the status pages. At the limit, a new connection evicts the longest-idle one, from the same address if that
-/// address is at its own limit. So neither one machine nor many can lock out a monitor. Thread-safe.
+/// Limits connections to the status pages. At the total limit, a new connection evicts the connection that has been idle longest. If the
+/// client's address has reached the per-address limit, the evicted connection is one from that same address. An attacker therefore cannot
+/// lock out a monitoring system, whether from one machine or from many. Thread-safe.
 /// </summary>
 internal sealed class PageConnectionLimiter(EventTally tally)
 {

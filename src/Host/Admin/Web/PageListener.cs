@@ -5,8 +5,8 @@ using System.Net.Sockets;
 namespace HaActors.Host.Admin.Web;
 
 /// <summary>
-/// The listening socket of the status pages, opened before their web server starts. Loading the server takes 5% of a node's startup, and
-/// VIPs have priority. Clients wait in the backlog meanwhile.
+/// The listening socket of the status pages. It is opened early and the web server is started later, because loading the web server takes
+/// 5% of a node's startup time and bringing up the VIPs is more urgent. Until then, clients wait in the listen backlog.
 /// </summary>
 internal sealed class PageListener : IDisposable
 {

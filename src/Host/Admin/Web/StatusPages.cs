@@ -20,8 +20,8 @@ namespace HaActors.Host.Admin.Web;
 
 /// <summary>
 /// The node's web server. <c>/</c> is the live page, <c>/tables</c> shows all tables without scripts, <c>/SUBJECT.json</c> matches <c>pbm …
-/// SUBJECT show -o json</c>, <c>/metrics</c> is for Prometheus, and <c>/alive</c> responds while the process runs. One instance per
-/// process; it outlives the actor systems and uses the current one's console.
+/// SUBJECT show -o json</c>, <c>/metrics</c> is for Prometheus, and <c>/alive</c> responds while the process runs. There is one instance
+/// per process. It outlives the actor systems and sends commands to the one that is currently running.
 /// </summary>
 internal sealed partial class StatusPages : IAsyncDisposable
 {
@@ -31,13 +31,17 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private static readonly TimeSpan RequestHeadersTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The server starts after this time even without a client, because the first request may come when the disk or CPU is in trouble.
+    /// The web server is loaded after this time even if no client has connected. If loading waited for the first request, it might have to
+    /// happen just when the disk or CPU is overloaded or failing.
     /// </summary>
     private static readonly TimeSpan LoadAfter = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a replaced server may finish its requests. One of them may be the reload request that replaced it.</summary>
+    /// <summary>
+    /// How long a web server that a reload has replaced may keep running to finish its requests. One of those may be the reload request
+    /// itself.
+    /// </summary>
     private static readonly TimeSpan RetireTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly CommandResult NotInService = new(false, "this node is not in service yet");
@@ -144,8 +148,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private WebApplication Build(StatusPageSettings settings, PageListener port, TrafficHistory history)
     {
         var limiter = new PageConnectionLimiter(_tally);
-        // The other builders read appsettings.json from the working directory and watch all folders below it. For a service, that is the
-        // whole file system.
+        // Use the empty builder, because the other builders read appsettings.json from the working directory and watch all folders below
+        // it. A systemd service runs in /, so they would watch the whole file system.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton<IHostLifetime, ProcessLifetime>();
@@ -158,7 +162,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
             kestrel.Limits.MaxRequestBodySize = 0;
             kestrel.Listen(port.Endpoint, listener =>
             {
-                // Runs before TLS, because a client may also stall in the handshake.
+                // Apply the connection limit before TLS, because a client may also stall during the handshake.
                 listener.Use(next => connection => limiter.AdmitAsync(connection, next));
                 ConfigureTls(listener, settings.Certificate);
             });

@@ -22,14 +22,14 @@ internal sealed class WebAccess(StatusPageSettings settings, string node, EventT
     private readonly CancellationTokenSource _revoked = new();
 
     /// <summary>
-    /// Middleware for the pages. With logins, no Host header check is needed, because a browser sends no credentials to an attacker's
-    /// origin.
+    /// Middleware for the pages. If logins are configured, no Host header check against DNS rebinding is needed, because a browser sends no
+    /// credentials to an attacker's origin.
     /// </summary>
     public Func<HttpContext, RequestDelegate, Task> CheckPageAsync { get; } = settings.Logins.IsEmpty && settings.Viewers.IsEmpty
         ? new HostHeaderFilter(node, settings.Hosts, tally).CheckAsync
         : new PageAuthentication(settings.Logins, settings.Viewers, tally, TimeProvider.System, logger).AuthenticateAsync;
 
-    /// <summary>Ends the streams that were opened with these credentials.</summary>
+    /// <summary>Signaled when these credentials are revoked, which ends the streams that were opened with them.</summary>
     public CancellationToken Revoked => _revoked.Token;
 
     public void Revoke() => _ = _revoked.CancelAsync();

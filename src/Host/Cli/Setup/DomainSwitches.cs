@@ -9,7 +9,9 @@ internal sealed record DomainSwitches(IReadOnlyList<string> Domains, string Emai
     private const string HttpsPort = ":443";
 
     /// <summary>Adds the switches to a command that has the <see cref="ServiceSwitches"/>.</summary>
-    /// <returns>A function that adds the parsed values, and the defaults that they imply, to those switches.</returns>
+    /// <returns>
+    /// A function that returns the given service switches extended by the parsed domain options and the defaults that those imply.
+    /// </returns>
     public static Func<ParseResult, ServiceSwitches, ServiceSwitches> AddTo(Command command)
     {
         var domain = ServiceSwitches.CreateListOption(
@@ -42,7 +44,7 @@ internal sealed record DomainSwitches(IReadOnlyList<string> Domains, string Emai
         };
     }
 
-    /// <summary>Adds a frontend on port 80 of the addresses that serve port 443.</summary>
+    /// <summary>Adds a frontend that redirects HTTP to HTTPS. It listens on port 80 of each address that is bound on port 443.</summary>
     public static void AddRedirect(ConfigWriter text, IEnumerable<string> binds)
     {
         var plain = ServiceBlocks.FormatList(

@@ -132,14 +132,14 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
         interfaceName = SelectInterface(interfaceName, nodes, switches);
         // Uses a placeholder if the address is not known yet, because a later answer in the dialog may still identify the interface.
         var own = FindLocalAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) ?? "127.0.0.1";
-        // The node's own settings come last, as in the files.
+        // Append the node's own settings after the shared ones, in the same order as in the generated files.
         var whole = WriteClusterConfig(own, nodes, switches)
             .AddLine(
                 $"ha.node {{ interface = {HoconText.Quote(interfaceName)}, address = {AsHocon(own)} }}", $"--interface {interfaceName}");
         return new HaConfigReader(interfaces, Environment.MachineName).ReadText(whole.ToText(), revision: 1).Errors;
     }
 
-    /// <summary>Creates the file for its owner only, because passwords may be added to it.</summary>
+    /// <summary>Creates the file so that only its owner can access it, because the operator may later add passwords to it.</summary>
     private void Write(string file, string text, string role)
     {
         using (var stream = new FileStream(file, new FileStreamOptions

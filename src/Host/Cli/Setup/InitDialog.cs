@@ -30,7 +30,9 @@ internal sealed class InitDialog(
         _ => answers with { Switches = answers.Switches with { To = values } },
     };
 
-    /// <param name="option">The switch that the question stands for. Errors name it as their source.</param>
+    /// <param name="option">
+    /// The command-line switch that corresponds to the question. Validation errors for the answer have this switch as their source.
+    /// </param>
     private InitAnswers? Prompt(InitAnswers? before, string option, string question, bool isRequired = false)
     {
         while (before is not null)

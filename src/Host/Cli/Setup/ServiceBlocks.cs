@@ -7,8 +7,8 @@ namespace HaActors.Host.Cli.Setup;
 internal static class ServiceBlocks
 {
     /// <summary>
-    /// Adds one VIP with all addresses. Its id is the last byte of the first address, so machines with the same switches choose the same
-    /// id.
+    /// Adds one VIP block that contains all the addresses. Its virtual router id is the last byte of the first address, so machines with
+    /// the same switches choose the same id.
     /// </summary>
     /// <param name="extraKeys">Other keys of the VIP, each followed by a comma.</param>
     public static void AddVip(ConfigWriter text, IReadOnlyList<string> addresses, string extraKeys)
@@ -26,7 +26,7 @@ internal static class ServiceBlocks
             .AddLine("  }");
     }
 
-    /// <summary>A frontend and its backend.</summary>
+    /// <summary>Adds a frontend and its backend.</summary>
     public static void AddProxy(ConfigWriter text, ServiceSwitches switches)
     {
         if (switches.From.Count == 0 && switches.To.Count == 0)

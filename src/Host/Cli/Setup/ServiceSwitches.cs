@@ -47,7 +47,7 @@ internal sealed record ServiceSwitches
         };
     }
 
-    /// <summary>A switch with one value. An empty default means none.</summary>
+    /// <summary>Creates a switch that takes one value. An empty default value means that the switch has no default.</summary>
     public static Option<string> CreateOption(string name, string value, string description, string defaultValue) =>
         new(name) { Description = description, HelpName = value, DefaultValueFactory = _ => defaultValue };
 

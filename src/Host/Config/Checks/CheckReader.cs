@@ -79,7 +79,10 @@ internal static class CheckReader
         return text.Text;
     }
 
-    /// <summary>The value <c>inter</c> selects that key's interval, which is also HAProxy's default for fastinter and downinter.</summary>
+    /// <summary>
+    /// Reads an interval such as fastinter or downinter. The literal value <c>inter</c> means the same interval as the <c>inter</c> key,
+    /// which is also HAProxy's default for both.
+    /// </summary>
     private static TimeSpan ReadIntervalOrDefault(Section section, string key, TimeSpan inter) => section.GetScalar(key) switch
     {
         null or { Text: "inter" } => inter,

@@ -8,7 +8,7 @@ namespace HaActors.Host.Config.Checks;
 /// <summary>Reads the DNS query and the expected response from a <c>check</c> block.</summary>
 internal static partial class DnsCheckReader
 {
-    // RFC 1035 section 2.3.4, less the length bytes at both ends.
+    // The 255 octets of RFC 1035 section 2.3.4, minus the first length byte and the terminating root label.
     private const int MaxNameLength = 253;
 
     private static readonly Dictionary<string, DnsType> Types = Enum.GetValues<DnsType>().ToDictionary(type => type.ToString());

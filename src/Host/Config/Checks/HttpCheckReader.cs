@@ -9,7 +9,7 @@ namespace HaActors.Host.Config.Checks;
 /// <summary>Reads the HTTP request and the expected response from a <c>check</c> block.</summary>
 internal static partial class HttpCheckReader
 {
-    /// <summary>Headers that are derived from other keys.</summary>
+    /// <summary>The check generates these headers itself, from other configuration keys.</summary>
     private static readonly string[] GeneratedHeaders = ["host", "connection", "content-length", "transfer-encoding"];
 
     public static HttpProbeSettings Read(Section section)

@@ -7,7 +7,7 @@ namespace HaActors.Host.Config.Checks;
 
 /// <summary>
 /// Reads the probe of a <c>check</c> block. All keys are read regardless of the type, so that one pass finds every error. A key that does
-/// not apply to the type is an error if the block itself sets it.
+/// not apply to the type is an error if it is set in the block itself rather than inherited from defaults.
 /// </summary>
 internal static partial class ProbeReader
 {

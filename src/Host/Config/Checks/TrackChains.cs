@@ -8,8 +8,8 @@ namespace HaActors.Host.Config.Checks;
 internal static class TrackChains
 {
     /// <summary>
-    /// Returns the backends with each server's full chain of tracked servers. A cycle ends just before it repeats, at a server without a
-    /// check.
+    /// Returns the backends with each server's full chain of tracked servers filled in. If the chain is a cycle, it is cut off before the
+    /// first repetition, so its last server has no check of its own.
     /// </summary>
     public static ImmutableArray<BackendSettings> Resolve(ImmutableArray<BackendSettings> backends)
     {

@@ -3,7 +3,9 @@ using HaActors.Host.Credentials;
 
 namespace HaActors.Host.Config.Nodes;
 
-/// <summary>Reads <c>ha.cluster.key</c>. If it is empty, uses cluster.key next to the configuration file, if present.</summary>
+/// <summary>
+/// Reads <c>ha.cluster.key</c>. If that setting is empty, uses the file cluster.key next to the configuration file, if it exists.
+/// </summary>
 internal static class ClusterKeyReader
 {
     private const string DefaultFileName = "cluster.key";

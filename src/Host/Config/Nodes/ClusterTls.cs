@@ -34,7 +34,10 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
                 : null));
     }
 
-    /// <summary>Returns why peers would reject a certificate, phrased to follow its name, or null if it is valid.</summary>
+    /// <summary>
+    /// Returns the reason why peers would reject a certificate, or null if it is valid. The reason is a sentence fragment that the caller
+    /// appends to the certificate's name.
+    /// </summary>
     /// <param name="caFile">The CA file, for the message.</param>
     public static string? Validate(X509Certificate2 certificate, X509Certificate2Collection caCertificates, string caFile)
     {

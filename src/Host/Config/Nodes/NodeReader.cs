@@ -56,7 +56,8 @@ internal static class NodeReader
     private static IPAddress FindInterfaceAddress(
         Section section, ConfigScalar interfaceName, Interfaces interfaces, IReadOnlySet<IPAddress> vipAddresses)
     {
-        // Skip VIPs that a killed earlier process left on the interface.
+        // Skip VIP addresses when choosing the node's address, because an earlier process that was killed may have left them on the
+        // interface.
         var own = interfaces.AddressesOf(interfaceName.Text, AddressFamily.InterNetwork)
             .Select(p => p.Address)
             .FirstOrDefault(a => !vipAddresses.Contains(a));

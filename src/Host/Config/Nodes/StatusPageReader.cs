@@ -7,7 +7,7 @@ namespace HaActors.Host.Config.Nodes;
 /// <summary>Reads <c>ha.admin.http</c>.</summary>
 internal static class StatusPageReader
 {
-    /// <summary>Null: no pages.</summary>
+    /// <summary>Returns null if the status pages are off.</summary>
     public static StatusPageSettings? Read(Section section)
     {
         var bind = section.GetScalar("bind");

@@ -38,7 +38,9 @@ internal sealed partial class AclReader
     public HttpCondition? ParseCondition(string expression, ConfigScalar at) =>
         Parse(at, onFile => ConditionExpression.Parse(expression, _acls, onFile));
 
-    /// <summary>Runs a parser for a line, reports its error, and records the files that it reads for reloads.</summary>
+    /// <summary>
+    /// Runs a parser on a line and reports any error. Records the files that the parser reads, so that a reload detects changes to them.
+    /// </summary>
     public T? Parse<T>(ConfigScalar line, Func<Action<string>, T?> parse)
         where T : class => RuleErrors.ParseOrReport(_section.Reading, line, () =>
         {
@@ -52,7 +54,7 @@ internal sealed partial class AclReader
     private HttpCondition? ParseAcl(ConfigScalar line) =>
         Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));
 
-    // Must match the map syntax of templates.
+    // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
     [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]
     private static partial Regex MapFilePattern();
 }

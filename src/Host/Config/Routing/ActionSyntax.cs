@@ -28,7 +28,9 @@ internal sealed record ActionSyntax(string[] Words, RuleKind Kind, IReadOnlyDict
     public static string ValidatePrintable(string text) =>
         text.Any(c => c is < ' ' or '\x7f' or > '\xff') ? throw new FormatException("a header may contain only printable Latin-1") : text;
 
-    /// <summary>Reads a file of limited size, which may be a device.</summary>
+    /// <summary>
+    /// Reads a file up to a size limit. The limit is enforced while reading, because the path may be an endless device file.
+    /// </summary>
     /// <exception cref="FormatException">The file is unreadable or too large.</exception>
     public static ImmutableArray<byte> ReadFile(string file, int maxMegabytes)
     {

@@ -159,8 +159,8 @@ internal static class ActionTable
     {
         if (call.Arguments is not [var name, var text] || !HttpNames.IsToken(name))
             return null;
-        // To prevent spoofing, headers that a rule sets to the user name are removed from client requests. A header set through a variable
-        // would not be recognized, so the user name must not be stored in one.
+        // Reject rules that store the authenticated user name in a variable. To prevent spoofing, any header that a rule sets to the user
+        // name is removed from client requests, and a header that is set indirectly through a variable would escape that protection.
         return HttpRule.ContainsUser(text)
             ? throw new FormatException("auth_user: cannot be stored in a variable; use %[auth_user] or the condition auth-user directly")
             : new HttpAction.SetVariable(name, call.ValidateTemplate(text));
@@ -192,7 +192,7 @@ internal static class ActionTable
         return regex;
     }
 
-    /// <param name="Parse">Returns null if the call does not fit the syntax.</param>
+    /// <param name="Parse">Returns null if the arguments do not match the action's syntax.</param>
     internal sealed record Entry(
         string Syntax, string Description, string Example, RuleKind[] Stages, Func<ActionSyntax, HttpAction?> Parse)
         : SyntaxEntry(Syntax, Description, Example);

@@ -3,7 +3,7 @@ using HaActors.Net.Passwords;
 
 namespace HaActors.Host.Config.Routing;
 
-/// <summary>Parses the authentication actions. Each returns null if the call does not fit its syntax.</summary>
+/// <summary>Parses the authentication actions. Each method returns null if the arguments do not match the action's syntax.</summary>
 internal static class AuthActions
 {
     public static HttpAction? ParseBasicAuth(ActionSyntax call) => call.Arguments switch

@@ -49,19 +49,25 @@ internal sealed class ConditionSyntax
 
     public bool HasFile { get; private set; }
 
-    /// <summary>True if the call has options that only a comparison of text supports.</summary>
+    /// <summary>True if the condition has options that are valid only for text comparisons.</summary>
     public bool HasTextOptions => _match is not null || _converters.Length > 0 || (_ignoreCase && Values.IsEmpty);
 
-    /// <summary>Compares a part that has no name, such as the path. Null if the call does not fit.</summary>
+    /// <summary>
+    /// Parses a condition on a part of the message that needs no name argument, such as the path. Returns null if the syntax does not
+    /// match.
+    /// </summary>
     public HttpCondition.Text? ParseText(HttpSubject subject, bool ignoreCase = false) =>
         Argument is null ? CreateComparison(subject, _match ?? HttpMatch.Exact, ignoreCase) : null;
 
-    /// <summary>Compares a named part, such as a header, or tests that it exists. Null if the call does not fit.</summary>
+    /// <summary>
+    /// Parses a condition that compares a named part of the message, such as a header, or tests that it exists. Returns null if the syntax
+    /// does not match.
+    /// </summary>
     public HttpCondition.Text? ParseNamedText(HttpSubject subject)
     {
         if (Argument is null)
             return null;
-        // Names such as filter[id] are common in queries.
+        // Allow square brackets in query parameter names, because names such as filter[id] are common.
         if (!HttpNames.IsToken(subject == HttpSubject.QueryParameter ? Argument.Replace('[', '-').Replace(']', '-') : Argument))
             throw new FormatException($"{Argument}: must be a name without spaces or separators");
         return CreateComparison(subject, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);

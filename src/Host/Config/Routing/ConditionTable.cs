@@ -10,8 +10,8 @@ using HaActors.Net.Syntax;
 namespace HaActors.Host.Config.Routing;
 
 /// <summary>
-/// The conditions of ACLs and rules. MATCH is beg, end, sub, reg or found. A RANGE is a number, FIRST-LAST, or eq, ge, gt, le or lt and a
-/// number. An underscore may replace any hyphen in a keyword.
+/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, reg and found. RANGE is a number,
+/// FIRST-LAST, or a comparison operator (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
 /// </summary>
 internal static class ConditionTable
 {
@@ -181,13 +181,14 @@ internal static class ConditionTable
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {
-            // The rule's stage selects the request or the response, so "hdr" is suggested for HAProxy's req.hdr and res.hdr.
+            // Drop the prefix before suggesting a keyword, so that HAProxy's req.hdr and res.hdr both lead to "hdr". This product needs no
+            // prefix, because the rule's stage determines whether the request or the response is meant.
             throw RuleErrors.SuggestKeyword(call.Word.Split('.')[^1], GetKeywords()) is { } suggestion
                 ? new FormatException($"{call.Word}: unknown condition{suggestion}")
                 : new KeywordException(call.Word, "condition", Entries);
         }
 
-        // An empty list matches nothing. It must not make a reload fail.
+        // An empty list file is valid and matches nothing, so that emptying the file does not make a reload fail.
         if (call is { HasFile: true, Values: [] })
             return new HttpCondition.Any([]);
         return (call.HasTextOptions && !entry.Syntax.Contains(MatchSuffix) ? null : entry.Parse(call))
@@ -236,7 +237,7 @@ internal static class ConditionTable
     private static IPNetwork ParseNetwork(string text) =>
         Networks.Parse(text) ?? throw new FormatException($"{text}: must be an address, or a network without host bits such as 10.0.0.0/8");
 
-    /// <param name="Parse">Returns null if the call does not fit the syntax.</param>
+    /// <param name="Parse">Returns null if the arguments do not match the condition's syntax.</param>
     internal sealed record Entry(string Syntax, string Description, string Example, Func<ConditionSyntax, HttpCondition?> Parse)
         : SyntaxEntry(Syntax, Description, Example);
 }

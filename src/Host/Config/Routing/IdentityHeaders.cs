@@ -3,8 +3,8 @@ using HaActors.Net.Model;
 namespace HaActors.Host.Config.Routing;
 
 /// <summary>
-/// Extends the protection of identity headers to all frontends of a backend. Its servers cannot tell which frontend a request came
-/// through, so a frontend without authentication must remove those headers too.
+/// Prevents clients from spoofing identity headers, which carry the authenticated user, through another frontend of the same backend. The
+/// servers cannot tell which frontend a request came through, so a frontend without authentication must remove those headers too.
 /// </summary>
 internal static class IdentityHeaders
 {

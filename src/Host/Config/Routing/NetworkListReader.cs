@@ -47,7 +47,7 @@ internal static class NetworkListReader
             foreach (var line in File.ReadLines(file.Text))
             {
                 number++;
-                // Published lists put the network's owner after one of these characters.
+                // Strip comments. Published network lists often add the network's owner after a '#' or ';'.
                 var text = line.Split(['#', ';'], 2)[0].Trim();
                 if (text.Length == 0)
                     continue;

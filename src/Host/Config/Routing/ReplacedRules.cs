@@ -50,7 +50,10 @@ internal static partial class ReplacedRules
         }
     }
 
-    /// <summary>The block that contains a key and, if that holds defaults, the entries that override them.</summary>
+    /// <summary>
+    /// Returns the block that contains the key. If that is a block of defaults, also returns the frontends or backends that override the
+    /// default rules.
+    /// </summary>
     private static IEnumerable<ConfigObject> AffectedBlocks(ConfigObject root, ImmutableArray<string> path)
     {
         var entries = path[1] is "frontend-defaults" or "backend-defaults"

@@ -3,7 +3,9 @@ using HaActors.Net.Proxy.Rules;
 
 namespace HaActors.Host.Config.Routing;
 
-/// <summary>Parses the actions that respond in place of a server. Each returns null if the call does not fit its syntax.</summary>
+/// <summary>
+/// Parses the actions that respond in place of a server. Each method returns null if the arguments do not match the action's syntax.
+/// </summary>
 internal static class ResponseActions
 {
     // The body must fit in one buffer together with the response headers.

@@ -11,7 +11,8 @@ namespace HaActors.Host.Config.Routing;
 internal static partial class RuleSecrets
 {
     /// <summary>
-    /// The line with each possible credential replaced by <see cref="Secrets.Hidden"/>; other values are returned unchanged.
+    /// Returns the ACL or rule with each possible credential replaced by <see cref="Secrets.Hidden"/>. A value that is neither an ACL nor a
+    /// rule is returned unchanged.
     /// </summary>
     /// <param name="onlyKnownSecrets">Hides only values under a name that indicates a credential, such as Authorization.</param>
     public static string Hide(string path, string line, bool onlyKnownSecrets)
@@ -27,7 +28,10 @@ internal static partial class RuleSecrets
         return shown.Append(line[end..]).ToString();
     }
 
-    /// <summary>Removes the line's credentials from an error message about it, which may quote an invalid pattern.</summary>
+    /// <summary>
+    /// Removes the credentials of a line from an error message about that line. The message may contain them because it quotes an invalid
+    /// pattern.
+    /// </summary>
     public static string HideInMessage(string path, string line, string message) =>
         FindSecrets(path, line, onlyKnownSecrets: false)
             .SelectMany(span => RuleTokenizer.Split(line[span]) ?? [line[span].Trim('"', '\'')])
@@ -48,7 +52,8 @@ internal static partial class RuleSecrets
                 .Concat(FindInCondition(words, onlyKnownSecrets));
     }
 
-    // Also finds conditions whose braces are missing or misplaced, because an error message would quote them.
+    // Finds the possible credentials in conditions. Conditions with missing or misplaced braces are included, because an error message
+    // would quote them.
     private static IEnumerable<Range> FindInCondition(Match[] words, bool onlyKnownSecrets) =>
         from start in Enumerable.Range(0, words.Length)
         where SecretConditionPattern().IsMatch(words[start].Value) || (start > 0 && RuleTokenizer.OpensBrace(words[start - 1]))
@@ -105,7 +110,8 @@ internal static partial class RuleSecrets
     [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|percent|.*hdr[-_]cnt)\z")]
     private static partial Regex NumericConditionPattern();
 
-    // Also matches misspelled actions, which an error message would quote.
+    // Matches the actions that set headers. The pattern is loose enough to match misspelled actions too, because an error message would
+    // quote their values.
     [GeneratedRegex(@"^(?:set|add|replace)[-_](?!path)|header")]
     private static partial Regex NamedActionPattern();
 

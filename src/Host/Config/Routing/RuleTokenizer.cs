@@ -17,7 +17,10 @@ internal static partial class RuleTokenizer
     /// <summary>A word without its quotes.</summary>
     public static string TextOf(Match word) => string.Concat(word.Groups["text"].Captures.Select(part => part.Value));
 
-    /// <summary>The index of the <c>if</c> or <c>unless</c> that starts a rule's condition, or the number of words.</summary>
+    /// <summary>
+    /// Returns the index of the <c>if</c> or <c>unless</c> that starts a rule's condition. Returns the number of words if there is no
+    /// condition.
+    /// </summary>
     public static int FindCondition(Match[] words)
     {
         // "if" and "unless" may also occur as arguments of the action, or as values inside braces.

@@ -10,7 +10,9 @@ internal static class UserListReader
     public static Dictionary<string, UserList> Read(Section ha) =>
         ha.GetEntries("userlists").ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
 
-    /// <summary>Adds the users of an htpasswd file to a dictionary, and returns that. An empty file admits no user.</summary>
+    /// <summary>
+    /// Adds the users of an htpasswd file to the given dictionary and returns that dictionary. An empty file admits no user.
+    /// </summary>
     /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
     public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
     {

@@ -79,7 +79,7 @@ internal static class ConfigTree
         return new ConfigError("", null, $"invalid HOCON: {message.ReplaceLineEndings(" ")}{cause}", source);
     }
 
-    /// <summary>The file and line where a key was last set, with the same for its child keys.</summary>
+    /// <summary>The file and line where a key was last set, together with the origins of its child keys.</summary>
     private sealed class KeyOrigin
     {
         private Dictionary<string, KeyOrigin>? _children;
@@ -127,7 +127,9 @@ internal static class ConfigTree
             };
         }
 
-        /// <summary>Rejects characters that are not UTF-8, because their recipient would misinterpret them.</summary>
+        /// <summary>
+        /// Rejects a value that was not valid UTF-8 in the file, because a client or server that receives the value would misinterpret it.
+        /// </summary>
         private string ValidateEncoding(string text, string path, string source)
         {
             if (text.Contains(TypoHints.Unreadable))

@@ -5,8 +5,8 @@ using System.Text.Unicode;
 namespace HaActors.Host.Config.Syntax;
 
 /// <summary>
-/// Decodes a text file: UTF-8 with or without a byte-order mark, UTF-16 and UTF-32 with one, and UTF-16 without one if its zero bytes
-/// identify it. Other bytes are decoded as one character each, as on older Windows and Linux systems.
+/// Decodes a text file. Supports UTF-8 with or without a byte-order mark (BOM), UTF-16 and UTF-32 with a BOM, and UTF-16 without a BOM if
+/// the pattern of zero bytes identifies it. Any other byte is decoded as one character, as in the legacy encodings of Windows and Linux.
 /// </summary>
 internal static class FileText
 {
@@ -29,7 +29,10 @@ internal static class FileText
         return isUtf ? Encoding.UTF8.GetString(bytes) : DecodeMixed(bytes);
     }
 
-    /// <summary>Keeps valid UTF-8 sequences, because two editors may have saved the file in different encodings.</summary>
+    /// <summary>
+    /// Decodes valid UTF-8 sequences as UTF-8 and all other bytes as single characters, because two editors may have saved parts of the
+    /// file in different encodings.
+    /// </summary>
     private static string DecodeMixed(ReadOnlySpan<byte> bytes)
     {
         var text = new StringBuilder(bytes.Length);

@@ -17,7 +17,9 @@ internal sealed record HoconStatement(ImmutableArray<string> Path, int Start, in
     public int ValueEnd { get; init; }
 }
 
-/// <summary>The kinds of include of the HOCON specification: <c>"x"</c>, <c>file("x")</c>, and those that do not name a file.</summary>
+/// <summary>
+/// The target of an include statement. The HOCON forms <c>"x"</c> and <c>file("x")</c> name a file; the other forms do not.
+/// </summary>
 internal sealed record HoconInclude(string Target, bool NamesFile);
 
 /// <summary>
@@ -26,7 +28,10 @@ internal sealed record HoconInclude(string Target, bool NamesFile);
 /// </summary>
 internal sealed class HoconScanner
 {
-    /// <summary>Real configurations nest about five levels deep. Hocon 2.0.4 crashes the process at a few thousand.</summary>
+    /// <summary>
+    /// The maximum nesting depth. Real configurations nest about five levels deep, and Hocon 2.0.4 crashes the process at a few thousand
+    /// levels.
+    /// </summary>
     public const int MaxDepth = 100;
 
     private const string Include = "include";
@@ -159,7 +164,7 @@ internal sealed class HoconScanner
         }
     }
 
-    /// <summary>Skips a value; an object in it is entered, so that its keys are found as well.</summary>
+    /// <summary>Advances past a value. If the value contains an object, scans the keys of that object as well.</summary>
     /// <returns>True if the value contains neither an object to merge nor a substitution.</returns>
     private bool ScanValue(ImmutableArray<string> path)
     {
@@ -203,7 +208,7 @@ internal sealed class HoconScanner
         return isPlain;
     }
 
-    /// <summary>Reads a string with one or three quotes and leaves the position after it.</summary>
+    /// <summary>Reads a string in plain or triple quotes, and advances the position past it.</summary>
     private string ScanQuotedString()
     {
         var fence = string.CompareOrdinal(_text, _position, "\"\"\"", 0, 3) == 0 ? "\"\"\"" : "\"";

@@ -9,7 +9,7 @@ internal static partial class TypoHints
 {
     private const string Typographic = "“”„‟‘’‚";
 
-    /// <summary>Replaces characters that are not UTF-8.</summary>
+    /// <summary>The Unicode replacement character, which stands for bytes that were not valid UTF-8.</summary>
     public const char Unreadable = '\uFFFD';
 
     private const string TypographicQuotesHint = "; typographic quotes are not valid: use \"";

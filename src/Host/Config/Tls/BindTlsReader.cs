@@ -21,7 +21,7 @@ internal static class BindTlsReader
         var files = section.GetList("certificates").SelectMany(file => CertificateFiles.Expand(section.Reading, file)).ToArray();
         var key = CertificateFiles.ReadKey(section, files.Length);
         var acme = AcmeReader.Read(section.GetSection("acme"));
-        // The default ALPN list is for mode http. In mode tcp, the operator must specify the servers' protocols.
+        // The default ALPN list applies only in mode http. In mode tcp, the operator must list the protocols that the servers support.
         var protocols = !http && ReferenceConf.IsDefault(section.Find("alpn")) ? [] : ReadAlpnProtocols(section);
         var minimum = section.GetChoice("min-version", Versions);
         var auth = ClientAuthReader.ReadDefault(section);

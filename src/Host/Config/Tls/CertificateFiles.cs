@@ -37,7 +37,7 @@ internal static class CertificateFiles
     }
 
     /// <summary>Loads a certificate chain and its key. Returns null after an error.</summary>
-    /// <param name="key">The key's file; null to look in and next to the chain's file.</param>
+    /// <param name="key">The private key file. If null, the key is searched for in the chain file and then in files next to it.</param>
     /// <param name="isPartOfConfiguration">Whether a reload treats a renewed file as a configuration change.</param>
     public static TlsCertificate? Load(ConfigReadContext reading, ConfigScalar file, ConfigScalar? key, bool isPartOfConfiguration = true)
     {
@@ -71,7 +71,10 @@ internal static class CertificateFiles
         }
     }
 
-    /// <summary>Reads a block's <c>key</c>, which belongs to its only certificate. Returns null if it is not set.</summary>
+    /// <summary>
+    /// Reads the <c>key</c> setting of a block, which is the private key file and is valid only with a single certificate. Returns null if
+    /// it is not set.
+    /// </summary>
     public static ConfigScalar? ReadKey(Section section, int certificates)
     {
         if (section.GetScalar("key") is not { Text.Length: > 0 } key)
@@ -83,7 +86,7 @@ internal static class CertificateFiles
     }
 
     /// <summary>Reads a certificate's files again.</summary>
-    /// <param name="reason">If the result is null, the file and what is wrong with it.</param>
+    /// <param name="reason">If the result is null, a message that names the faulty file and describes the error.</param>
     public static TlsCertificate? Reload(TlsCertificate certificate, out string reason)
     {
         var reading = new ConfigReadContext();

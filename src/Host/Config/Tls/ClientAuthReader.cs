@@ -27,7 +27,7 @@ internal static class ClientAuthReader
         None,
     }
 
-    /// <summary>The authentication for names that no entry of <c>client-auth</c> lists.</summary>
+    /// <summary>Reads the default client authentication, which applies to host names that no entry of <c>client-auth</c> lists.</summary>
     public static ClientAuthSettings ReadDefault(Section tls)
     {
         var verify = tls.GetChoice("client-verify", Modes);
@@ -38,7 +38,7 @@ internal static class ClientAuthReader
     }
 
     /// <summary>
-    /// The entries of <c>client-auth</c>. Each takes the CAs and revocation lists that it omits from the <c>tls</c> block.
+    /// Reads the entries of <c>client-auth</c>. An entry without its own CAs or revocation lists inherits them from the <c>tls</c> block.
     /// </summary>
     public static ImmutableArray<NamedClientAuth> ReadNamed(Section tls)
     {
@@ -47,7 +47,8 @@ internal static class ClientAuthReader
         foreach (var (_, block) in tls.GetEntries("client-auth"))
         {
             var entry = tls.DefaultsFor(block);
-            // client-verify is not inherited: an entry exists to protect its host names, even if the tls block has "none" or "optional".
+            // An entry does not inherit client-verify from the tls block. Its purpose is to protect its host names, so it defaults to
+            // "required" even if the tls block has "none" or "optional".
             var verify = entry.FindOwn("client-verify") is null ? VerifyMode.Required : entry.GetChoice("client-verify", Modes);
             var (ca, crl) = Files(entry);
             if (ca is null && verify != VerifyMode.None)

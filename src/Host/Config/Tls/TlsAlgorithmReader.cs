@@ -14,11 +14,11 @@ internal static class TlsAlgorithmReader
     /// <summary>The names in a list in OpenSSL's syntax.</summary>
     public static string[] Split(string list) => list.Split([':', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Whether OpenSSL knows a name. It skips unknown names in a list without an error, so each is tried alone.</summary>
+    /// <summary>Whether OpenSSL knows a name. OpenSSL silently skips unknown names in a list, so each name is tested separately.</summary>
     /// <param name="key">The configuration key of the list.</param>
     public static bool IsKnown(string key, string name) => IsCipherOperator(key, name) || IsSupported(key, name);
 
-    // Operators remove or reorder ciphers, and select none themselves.
+    // Whether the item is an operator of OpenSSL's cipher list syntax. An operator removes or reorders ciphers and does not select any.
     private static bool IsCipherOperator(string key, string name) => key == "ciphers" && name[0] is '!' or '-' or '+' or '@';
 
     private static bool IsSupported(string key, string list) => TlsValidation.IsSupported(key switch
@@ -32,7 +32,7 @@ internal static class TlsAlgorithmReader
     {
         var items = section.GetList(key);
         var list = string.Join(':', items.SelectMany(item => Split(item.Text)));
-        // The defaults need no check, so a node without TLS never loads OpenSSL.
+        // Skip validation for the default values, so that a node without TLS never has to load OpenSSL.
         if (list.Length == 0 || ReferenceConf.IsDefault(section.Find(key)))
             return list;
         var unknown = (from item in items from name in Split(item.Text) where !IsKnown(key, name) select (Item: item, Name: name))

@@ -10,7 +10,7 @@ internal static partial class TlsReader
 {
     private static readonly TimeSpan MaxExpiryWarning = TimeSpan.FromDays(365);
 
-    // Several times the size of the public CA bundle. A device file may be endless.
+    // The limit is several times the size of the public CA bundle. It is needed because the path may be an endless device file.
     private const int MaxFileSize = 1024 * 1024;
 
     // HAProxy's values for `verify` on a server line.

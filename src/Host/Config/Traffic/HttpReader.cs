@@ -12,7 +12,7 @@ internal static class HttpReader
 
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(24);
 
-    // Rejected in mode tcp, where they would be silently ignored.
+    // The keys that apply only in mode http. They are rejected in mode tcp, where they would otherwise be silently ignored.
     private static readonly string[] HttpOnlyKeys =
     [
         "rules", "response-rules", "forwarded-for", "forwarded-proto", "forwarded", "compression", "monitor-uri", "monitor-fail",

@@ -47,7 +47,7 @@ internal static class TrafficReader
         ["v2-ssl-cn"] = ProxyHeader.Version2TlsName,
     };
 
-    // HAProxy: hash-balance-factor 0, or 101 and more.
+    // As in HAProxy, hash-balance-factor must be either 0 or at least 101.
     private const int MinBalanceFactor = 101;
 
     private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(10);
@@ -111,7 +111,7 @@ internal static class TrafficReader
         var frontend = ReadCommon(
             section,
             blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
-        // In mode http the backend is optional: rules may respond to every request, or select all backends.
+        // In mode http the default backend is optional, because rules may respond to every request or select a backend for it.
         frontend = frontend with
         {
             Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend")
@@ -198,7 +198,7 @@ internal static class TrafficReader
             serverDefaults.RejectUnknownKeys();
         var trust = section.GetSection("tls");
         var tls = ServerTlsReader.Read(trust);
-        // Checks inherit the backend's TLS settings, because they see the same certificates as the traffic.
+        // Health checks inherit the backend's TLS settings, because a server presents the same certificate to checks as to regular traffic.
         var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
         var servers = section.GetEntries("servers")
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
@@ -316,7 +316,7 @@ internal static class TrafficReader
 
     private static ServerSettings ReadServerCommon(Section section, ServerSettings server) => server with
     {
-        // HAProxy: weight 0-256, 0 takes no new connections.
+        // As in HAProxy, the weight is 0-256, and a server with weight 0 gets no new connections.
         Weight = section.GetInt("weight", 0, 256),
         Backup = section.GetBool("backup"),
         MaxConnections = section.GetInt("maxconn", 0, 1_000_000),

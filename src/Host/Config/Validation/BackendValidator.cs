@@ -43,7 +43,10 @@ internal sealed class BackendValidator(ConfigValidationContext context)
     private IEnumerable<FrontendSettings> HttpFrontendsOf(BackendSettings backend) =>
         _frontendsByBackend[backend.Name].Where(frontend => frontend.Http is not null);
 
-    /// <summary>The configured servers, and one that stands for all discovered servers.</summary>
+    /// <summary>
+    /// Returns the configured servers. If the backend uses discovery, adds the server defaults as a representative of all discovered
+    /// servers.
+    /// </summary>
     private static IEnumerable<ServerSettings> AllServers(BackendSettings backend) =>
         backend.Discovery is null ? backend.Servers : backend.Servers.Add(backend.ServerDefaults);
 
@@ -76,8 +79,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                 continue;
             var last = context.Services.Backends.FirstOrDefault(b => b.Name == all[^1].Backend);
             var target = last?.Servers.FirstOrDefault(s => s.Name == all[^1].Server);
-            // Report a missing server only if this server tracks it directly. Otherwise the error is reported for the server further along
-            // the chain.
+            // Report a missing server only if this server tracks it directly. If it is tracked indirectly, the error is reported for the
+            // server in the chain that does track it directly.
             if (target is null && all.Length == 1)
             {
                 context.Fail(PathOf(backend, server, "track"), $"{track.Backend}/{track.Server}", "must be a server of a backend");
@@ -90,7 +93,9 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         }
     }
 
-    /// <summary>Mode tcp sees no responses, so layer 7 errors would accumulate forever.</summary>
+    /// <summary>
+    /// Rejects layer 7 observation in mode tcp. That mode sees no HTTP responses, so no success would ever reset the error count.
+    /// </summary>
     private void ValidateObserve(BackendSettings backend)
     {
         if (TcpFrontendsOf(backend).FirstOrDefault() is not { } tcp
@@ -127,7 +132,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
 
     private void ValidateUnixSockets(BackendSettings backend)
     {
-        // sun_path of struct sockaddr_un, less the final zero.
+        // The size of sun_path in struct sockaddr_un, minus the terminating NUL.
         const int maxPathLength = 107;
         foreach (var server in backend.Servers.Where(server => server.IsUnixSocket))
         {

@@ -18,7 +18,7 @@ internal sealed class BindValidator(ConfigValidationContext context)
             Reserve(petabridge.Endpoint, "ha.admin.petabridge.bind", $"{petabridge.Endpoint}");
         if (admin.Http?.Endpoint is { } pages)
             Reserve(pages, "ha.admin.http.bind", Format(pages));
-        // A disabled frontend may share a port with an enabled one, to prepare a switch.
+        // A disabled frontend may share a port with an enabled one, so that an operator can prepare to switch from one to the other.
         var binds = context.Services.Frontends.Where(frontend => !frontend.Disabled)
             .SelectMany(f => f.Binds.Select(b => (Key: b, Path: $"ha.frontends.{f.Name}.bind", Value: Format(b)))).ToList();
         foreach (var (bind, path, value) in binds)

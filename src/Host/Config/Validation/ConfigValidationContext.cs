@@ -18,7 +18,10 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     /// <summary>The interfaces of the target machine.</summary>
     public Interfaces Interfaces => interfaces;
 
-    /// <summary>Whether the key's value was valid on its own. The placeholder for an invalid value must not be validated further.</summary>
+    /// <summary>
+    /// Whether the key's value was valid on its own. An invalid value has been replaced by a placeholder, which must not be validated
+    /// further.
+    /// </summary>
     public bool IsValid(string path) => !_invalidPaths.Contains(path);
 
     /// <summary>Whether the key is set directly, not inherited from defaults.</summary>
@@ -81,7 +84,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
             ? found
             : null;
 
-    /// <summary>The value of a key, or the nearest block around it.</summary>
+    /// <summary>Returns the value of a key or, if the key is not set, the nearest enclosing block that exists.</summary>
     private ConfigValue FindValueOrParent(string path)
     {
         ConfigValue at = root;

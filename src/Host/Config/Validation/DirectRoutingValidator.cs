@@ -63,10 +63,11 @@ internal sealed class DirectRoutingValidator(ConfigValidationContext context)
 
     private string? FindBrokenRule(ServerSettings server, FrontendSettings[] users)
     {
-        // A server that is found by an SRV record has no port yet.
+        // Skip the port check for port 0: a server that is discovered through an SRV record has no port yet.
         if (server.Port > 0 && !users.Any(frontend => frontend.Kernel is { IsDirect: true } && frontend.HasPort(server.Port)))
             return "must have a port of the frontend, because ports are not translated";
-        // KernelModeValidator rejects loopback addresses. Routes change, so ForwardingInspection reports a server behind a gateway.
+        // Loopback addresses are skipped here because KernelModeValidator rejects them. Whether a server is behind a gateway is not checked
+        // here either, because routes can change; ForwardingInspection reports that at run time.
         if (!IPAddress.TryParse(server.Host, out var address) || IPAddress.IsLoopback(address))
             return null;
         var isLocal = context.Interfaces.ByName.Values.SelectMany(prefixes => prefixes).Any(own => own.Address.Equals(address));

@@ -4,8 +4,8 @@ using HaActors.Host.Config.Values;
 namespace HaActors.Host.Config.Validation;
 
 /// <summary>
-/// Validates constraints that span several keys. Runs even after errors in single values and skips those keys, so that one run reports all
-/// errors.
+/// Validates constraints that span several keys. Runs even if individual values are invalid, and skips only the affected keys, so that one
+/// run reports all errors.
 /// </summary>
 internal static class HaConfigValidator
 {

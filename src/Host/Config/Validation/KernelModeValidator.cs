@@ -7,9 +7,9 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Host.Config.Validation;
 
 /// <summary>
-/// Rejects settings that kernel forwarding cannot honor, on frontends in mode kernel and their backends. Keys that decide which clients are
-/// served, and how, are rejected wherever they are set. Other keys are rejected only if set specifically for such a frontend or backend,
-/// because defaults apply to all.
+/// Rejects settings that kernel forwarding cannot honor, on frontends in mode kernel and their backends. Keys that control which clients
+/// are served and how they are served are rejected even if inherited from a block of defaults. Other unsupported keys are rejected only if
+/// set directly on such a frontend or backend, because the defaults also apply to frontends and backends in other modes.
 /// </summary>
 internal sealed class KernelModeValidator(ConfigValidationContext context)
 {

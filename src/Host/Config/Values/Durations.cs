@@ -3,8 +3,8 @@ using System.Globalization;
 namespace HaActors.Host.Config.Values;
 
 /// <summary>
-/// HOCON durations with a mandatory unit. A bare number would mean milliseconds, which HAProxy users expect, but keepalived users expect
-/// seconds.
+/// Parses and formats HOCON durations. A unit is mandatory because a bare number is ambiguous: HOCON and HAProxy read it as milliseconds,
+/// but keepalived users expect seconds.
 /// </summary>
 internal static class Durations
 {
@@ -43,7 +43,7 @@ internal static class Durations
         return true;
     }
 
-    /// <summary>In the largest unit that divides it, as in <c>1500ms</c>.</summary>
+    /// <summary>Formats a duration in the largest unit that gives a whole number, as in <c>1500ms</c>.</summary>
     public static string Format(TimeSpan duration)
     {
         var (unit, length) = duration == TimeSpan.Zero

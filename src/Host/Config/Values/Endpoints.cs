@@ -6,7 +6,9 @@ using HaActors.Net.Model;
 
 namespace HaActors.Host.Config.Values;
 
-/// <summary>Strict address parsing. <see cref="IPAddress.Parse(string)"/> also accepts 10.1 and 0x0a000001.</summary>
+/// <summary>
+/// Parses addresses strictly. <see cref="IPAddress.Parse(string)"/> alone is too lenient: it also accepts 10.1 and 0x0a000001.
+/// </summary>
 internal static class Endpoints
 {
     public static bool TryParseIPv4(string text, out IPAddress address)
@@ -92,7 +94,9 @@ internal static class Endpoints
         return true;
     }
 
-    /// <summary><c>HOST:PORT</c> with an address or name that can be connected to; a name is not looked up.</summary>
+    /// <summary>
+    /// Parses <c>HOST:PORT</c>, where HOST is a host name or an address that is valid as a destination. A name is not resolved.
+    /// </summary>
     public static bool TryParseHostPort(string text, out HostPort hostPort)
     {
         var isValid = TrySplitHostPort(text, out var host, out var port) && (IsUnicast(host) || Names.IsHostName(host));
@@ -100,7 +104,7 @@ internal static class Endpoints
         return isValid;
     }
 
-    /// <summary><c>ADDRESS:PORT</c> with an address that can be connected to.</summary>
+    /// <summary>Parses <c>ADDRESS:PORT</c>, where the address must be valid as a destination.</summary>
     public static bool TryParseAddressPort(string text, out HostPort hostPort)
     {
         if (!TryParseIPv6Endpoint(text, out var endpoint))
@@ -116,7 +120,7 @@ internal static class Endpoints
         return TryParseNumber(text[(colon + 1)..], 1, 65535, out port) && host.Length > 0;
     }
 
-    /// <summary>Not 0/8, 224/4 or above (RFC 6890).</summary>
+    /// <summary>True for an IPv4 address that is outside 0.0.0.0/8 and below 224.0.0.0 (RFC 6890).</summary>
     private static bool IsUnicast(string host) => TryParseIPv4(host, out var address) && address.GetAddressBytes()[0] is > 0 and < 224;
 
     public static bool TryParseNumber(string text, int min, int max, out int number) =>

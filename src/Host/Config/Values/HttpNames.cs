@@ -5,7 +5,8 @@ namespace HaActors.Host.Config.Values;
 /// <summary>Validates HTTP tokens and header names.</summary>
 internal static partial class HttpNames
 {
-    // Changing these would give a message different framing or a different host than the proxy saw.
+    // Rules must not change these headers, because the recipient would then see different message framing or a different host than the
+    // proxy did.
     private static readonly HashSet<string> Framing = new(StringComparer.OrdinalIgnoreCase)
         { "Content-Length", "Transfer-Encoding", "Connection", "Keep-Alive", "Upgrade", "Trailer", "TE", "Expect" };
 

@@ -10,7 +10,7 @@ internal static partial class Names
 
     public const string GroupRule = "must be a group name of 1-63 letters, digits, '-', '_' or '.', shared by the VIPs to keep";
 
-    /// <summary>15 characters: IFNAMSIZ of linux/if.h less the final zero.</summary>
+    /// <summary>The limit of 15 characters is IFNAMSIZ from linux/if.h, minus the terminating NUL.</summary>
     public const string InterfaceRule = "must be the name of a network interface: 1-15 characters without spaces or slashes";
 
     public const string ClusterRule = "must start with a letter and have 1-63 letters, digits, '-' or '_'";
@@ -18,7 +18,7 @@ internal static partial class Names
     public const string AccountRule =
         "must be the name of an account or group: 1-32 letters, digits, '-', '_' or '.', starting with a letter or '_'";
 
-    /// <summary>RFC 1035 section 2.3.4: 255 octets, less those for the first length and the root.</summary>
+    /// <summary>The 255 octets of RFC 1035 section 2.3.4, minus the first length byte and the terminating root label.</summary>
     private const int MaxHostNameLength = 253;
 
     public static bool IsEntryName(string name) => EntryNamePattern().IsMatch(name);

@@ -8,10 +8,10 @@ namespace HaActors.Host.Config.Values;
 /// <summary>Reads and validates PEM files of certificates and keys (RFC 7468).</summary>
 internal static class PemFile
 {
-    // A chain and its key are a few kB, but a device file may be endless.
+    // The limit guards against endless device files. A real certificate chain with its key is only a few kB.
     private const int MaxFileSize = 1024 * 1024;
 
-    /// <summary>The certificates of a file, at least one; null after an error.</summary>
+    /// <summary>Returns the certificates in a file, which must contain at least one. Returns null after reporting an error.</summary>
     public static X509Certificate2Collection? ReadCertificates(ConfigReadContext reading, ConfigScalar file)
     {
         if (ReadText(reading, file) is not { } text)

@@ -14,8 +14,8 @@ internal static class Subnets
         && NetworkBitsOf(network.Address, network.Length) == NetworkBitsOf(address, network.Length);
 
     /// <summary>
-    /// True for an address that is reserved in its network. For IPv4 these are the first and last, except in /31 and /32 (RFC 3021). For
-    /// IPv6 it is the first, which all routers share (RFC 4291 section 2.6.1), except in /127 and /128 (RFC 6164).
+    /// True for an address that is reserved in its network. For IPv4 these are the first and last addresses, except in /31 and /32 (RFC
+    /// 3021). For IPv6 it is the first address, which all routers share (RFC 4291 section 2.6.1), except in /127 and /128 (RFC 6164).
     /// </summary>
     public static bool IsNetworkOrBroadcast(IpPrefix prefix)
     {

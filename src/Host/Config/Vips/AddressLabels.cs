@@ -48,7 +48,10 @@ internal static partial class AddressLabels
 
     public static bool IsWellFormed(string label) => label.Length <= MaxLength && Label().IsMatch(label);
 
-    /// <summary>getifaddrs(3) reports a label in place of the interface's name, so programs derive the interface from it.</summary>
+    /// <summary>
+    /// Whether the label has the form INTERFACE:SUFFIX. getifaddrs(3) reports the label in place of the interface's name, so programs rely
+    /// on that prefix to identify the interface.
+    /// </summary>
     public static bool BelongsTo(string label, string link) => label.StartsWith($"{link}:", StringComparison.Ordinal);
 
     [GeneratedRegex(@"^[!-.0-9;-~]+:[!-.0-~]+\z")]

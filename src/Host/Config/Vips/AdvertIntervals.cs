@@ -10,12 +10,13 @@ internal static class AdvertIntervals
     /// <summary>Selects the protocol's default interval.</summary>
     private const string AutoKeyword = "auto";
 
-    // The advert interval while heartbeats monitor the Master; it equals keepalived's default. 250 VIPs at this interval send no more
-    // adverts than 13 VIPs at the default of 50 ms.
+    // The slower advert interval that is used while cluster heartbeats monitor the Master. It equals keepalived's default. At this
+    // interval, 250 VIPs send no more adverts than 13 VIPs do at the default interval of 50 ms.
     private static readonly TimeSpan ThrottledVrrp3 = TimeSpan.FromSeconds(1);
 
-    // Above this number of VIPs, the default advert interval is increased. 32 VIPs send 640 adverts per second. At 5,000 per second, the
-    // queues of three busy machines overflowed and Backups took over from live owners.
+    // Above this number of VIPs, the default advert interval is increased. At the default interval, 32 VIPs send 640 adverts per second. In
+    // a test with 5,000 adverts per second, the queues of three busy machines overflowed and Backups took over from Masters that were still
+    // alive.
     private const int MaxVipsAtDefault = 32;
 
     /// <summary>RFC 9568 section 5.2.7: Max Advertise Interval has 12 bits of centiseconds.</summary>
@@ -52,8 +53,8 @@ internal static class AdvertIntervals
     }
 
     /// <summary>
-    /// Reads the interval used while the nodes receive each other's heartbeats. Zero means no throttling. An explicitly configured interval
-    /// is never throttled.
+    /// Reads the slower advert interval that is used while the nodes receive each other's heartbeats. Zero means that adverts are not
+    /// slowed down, which is always the case if the interval is configured explicitly.
     /// </summary>
     public static TimeSpan ReadThrottled(Section section, RedundancyProtocol protocol) =>
         protocol == RedundancyProtocol.Vrrp3 && section.GetScalar("advert-interval") is not { Text: not AutoKeyword }
@@ -61,8 +62,8 @@ internal static class AdvertIntervals
             : TimeSpan.Zero;
 
     /// <summary>
-    /// Doubles the default interval each time the number of VIPs doubles, so that adding one VIP rarely changes it. The result stays below
-    /// the throttled interval.
+    /// Doubles the default advert interval each time the number of VIPs doubles. Because of these coarse steps, adding one VIP rarely
+    /// changes the interval. The result stays below the slower interval that is used while heartbeats monitor the Master.
     /// </summary>
     public static ImmutableArray<VipSettings> ScaleForVipCount(ImmutableArray<VipSettings> vips)
     {
@@ -79,6 +80,6 @@ internal static class AdvertIntervals
             : [.. vips.Select(vip => vip.ThrottledInterval > TimeSpan.Zero ? vip with { AdvertInterval = interval } : vip)];
     }
 
-    /// <param name="Min">Also the step size.</param>
+    /// <param name="Min">The shortest interval. Every valid interval is a multiple of it.</param>
     private sealed record IntervalRange(TimeSpan Min, TimeSpan Max, TimeSpan Default, string Reason);
 }

@@ -47,7 +47,7 @@ internal static partial class ProviderReader
     private static ProviderSettings ReadProvider(Section section, string name, string node)
     {
         var provider = ReadCommon(section, name, section.GetChoice("type", Types));
-        // The other keys depend on the type, so errors about them would only mislead.
+        // Stop if the type is missing or invalid. The other keys depend on the type, so errors about them would only mislead.
         if (section.FindOwn("type") is not ConfigScalar type || !Types.ContainsKey(type.Text))
             return provider;
 
@@ -92,7 +92,7 @@ internal static partial class ProviderReader
     private static string ReadTokenPath(Section section)
     {
         var path = section.GetScalar("token-file");
-        // The error omits the value, which may be the token itself.
+        // The error message omits the value, because the operator may have written the secret token here instead of a file path.
         if (path is not null && (!path.Text.StartsWith('/') || path.Text.Contains('\0')))
             section.Reading.Fail(path.Path, null, "must be the absolute path of a file", path.Source);
         return path?.Text ?? "";
@@ -106,7 +106,10 @@ internal static partial class ProviderReader
         return [.. words.Select(word => word.Text)];
     }
 
-    /// <summary>Returns an empty string if the node has no entry. That is an error only if it is eligible for one of the VIPs.</summary>
+    /// <summary>
+    /// Reads the provider's id for this node from <c>servers</c>. Returns an empty string if the node has no entry, which is an error only
+    /// if the node is eligible for one of the provider's VIPs.
+    /// </summary>
     private static string ReadServer(Section section, ProviderType type, string node)
     {
         if (section.GetBlock("servers") is not { } servers)

@@ -8,7 +8,7 @@ namespace HaActors.Host.Config.Vips;
 
 /// <summary>
 /// Reads <c>ha.track</c> with <c>ha.track-defaults</c> as its defaults. All keys are read regardless of the type, so that one pass finds
-/// every error. A key that does not apply to the type is an error if the entry itself sets it.
+/// every error. A key that does not apply to the type is an error if it is set in the entry itself rather than inherited from the defaults.
 /// </summary>
 internal static class TrackReader
 {
@@ -121,7 +121,7 @@ internal static class TrackReader
             new ProcessTarget("", section.GetInt("quorum", 0, MaxProcesses), section.GetInt("quorum-max", 0, MaxProcesses)));
     }
 
-    /// <summary>Reads the key that identifies the tracked object. It is required for one track type.</summary>
+    /// <summary>Reads the key that identifies the tracked object. The key is required only if the track's type is <c>needed</c>.</summary>
     private static string ReadTarget(Section section, string key, TrackType type, TrackType needed, Func<string, bool> isValid, string rule)
     {
         var value = section.Find(key) is null ? null : section.GetScalar(key);

@@ -11,7 +11,7 @@ namespace HaActors.Host.Config.Vips;
 /// <summary>Reads <c>ha.vips</c> with <c>ha.vip-defaults</c> as its defaults.</summary>
 internal static class VipReader
 {
-    /// <summary>Addresses per VIP, the same limit as for the advert of a keepalived VRRP instance.</summary>
+    /// <summary>The maximum number of addresses per VIP. keepalived has the same limit for the advert of one VRRP instance.</summary>
     private const int MaxAddresses = 20;
 
     private static readonly Dictionary<string, RedundancyProtocol> Protocols = new()

@@ -8,11 +8,11 @@ namespace HaActors.Host.Admin.Commands.Metrics;
 
 /// <summary>
 /// Exports this node's counters under the names of HAProxy's Prometheus exporter (promex), so that existing dashboards and alerts keep
-/// working. HAProxy metrics without a value here are omitted.
+/// working. HAProxy metrics for which this product has no value are omitted.
 /// </summary>
 internal static class HaproxyMetrics
 {
-    // METRIC:COLUMN pairs. /ms marks a statistics column in milliseconds.
+    // Maps metric names to statistics columns, as METRIC:COLUMN pairs. The suffix /ms marks a column whose values are in milliseconds.
     private const string Columns =
         "current_queue:qcur max_queue:qmax current_sessions:scur max_sessions:smax limit_sessions:slim sessions_total:stot "
         + "bytes_in_total:bin "
@@ -114,7 +114,7 @@ internal static class HaproxyMetrics
         ? new LabelSet(("proxy", line.GetValue("pxname")), ("server", line.GetValue("svname")))
         : new LabelSet(("proxy", line.GetValue("pxname")));
 
-    // Most counters of a large backend are 0.
+    // Skips parsing for "0" as an optimization, because most counters of a large backend are 0.
     private static double ParseNumber(string value) => value == "0" ? 0 : double.Parse(value, CultureInfo.InvariantCulture);
 
     private sealed record LabeledLine(Line Line, LabelSet Labels, string State);

@@ -6,7 +6,8 @@ namespace HaActors.Host.Admin.Commands.Metrics;
 
 /// <summary>
 /// Writes metrics in the Prometheus text format 0.0.4: one line per sample, grouped under the metric's HELP line. The text for thousands of
-/// servers has many megabytes, so it is never held as a whole: samples are enumerated while they are written, and must not change.
+/// servers is many megabytes long, so it is never held in memory as a whole. Samples are enumerated lazily while the text is written, so
+/// their source must not change until then.
 /// </summary>
 internal sealed class PrometheusText
 {
@@ -20,15 +21,15 @@ internal sealed class PrometheusText
 
     private readonly List<Metric> _metrics = [];
 
-    /// <summary>A value that goes up and down.</summary>
+    /// <summary>Adds a gauge, which is a value that can go up and down.</summary>
     /// <param name="help">One sentence that describes the metric and its unit.</param>
     public PrometheusText AddGauge(string name, string help, IEnumerable<Sample> samples) => AddMetric(name, "gauge", help, samples);
 
-    /// <summary>A count since the start of a process; its name ends with <c>_total</c>.</summary>
+    /// <summary>Adds a counter, which counts from the start of a process. Its name ends with <c>_total</c>.</summary>
     /// <inheritdoc cref="AddGauge"/>
     public PrometheusText AddCounter(string name, string help, IEnumerable<Sample> samples) => AddMetric(name, "counter", help, samples);
 
-    /// <summary>Counts by upper bounds, with their sum.</summary>
+    /// <summary>Adds a histogram: a count for each bucket's upper bound, and the sum of all observed values.</summary>
     /// <inheritdoc cref="AddGauge"/>
     public PrometheusText AddHistogram(string name, string help, IEnumerable<Distribution> distributions) =>
         AddMetric(name, "histogram", help, distributions.SelectMany(SamplesOf));
@@ -103,7 +104,8 @@ internal sealed class PrometheusText
         return text.Length;
     }
 
-    // Most values are integers, which are several times cheaper to format as such.
+    // Formats whole numbers as integers. Most values are whole, and formatting an integer is several times cheaper than formatting a
+    // double.
     private static int Format(double value, Span<byte> destination)
     {
         int length;
@@ -120,7 +122,9 @@ internal sealed class PrometheusText
     }
 
     /// <summary>One value of a metric, with its labels.</summary>
-    /// <param name="MoreLabels">Follow <paramref name="Labels"/>, so that samples can share both sets.</param>
+    /// <param name="MoreLabels">
+    /// Further labels, written after <paramref name="Labels"/>. The two sets are separate so that each can be shared between samples.
+    /// </param>
     public readonly record struct Sample(double Value, LabelSet Labels, LabelSet MoreLabels = default)
     {
         public Sample(double value, params ReadOnlySpan<(string Name, string Value)> labels)

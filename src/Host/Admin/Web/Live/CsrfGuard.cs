@@ -8,12 +8,17 @@ namespace HaActors.Host.Admin.Web.Live;
 /// Protects the live page's commands against cross-site request forgery, because browsers send basic credentials automatically. A command
 /// needs a token that only the page receives, and a matching SameSite cookie. Thread-safe.
 /// </summary>
-/// <param name="node">Part of the cookie's name: tunnels reach several nodes under one host name, and cookies ignore ports.</param>
+/// <param name="node">
+/// The node's name, which becomes part of the cookie's name. Through tunnels, a browser may reach several nodes on different ports of one
+/// host name, and cookies are shared across ports.
+/// </param>
 internal sealed class CsrfGuard(string node)
 {
     public const string Header = "X-HaActors-Token";
 
-    /// <summary>Tokens expire with the process. The page gets a new one when it reconnects.</summary>
+    /// <summary>
+    /// The key is random for each process, so tokens become invalid on a restart. The page gets a new token when it reconnects.
+    /// </summary>
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(32);
 
     private string CookieName => $"haactors-{node}";

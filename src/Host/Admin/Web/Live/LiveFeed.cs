@@ -10,12 +10,15 @@ namespace HaActors.Host.Admin.Web.Live;
 /// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory history, TimeProvider time)
 {
-    /// <summary>Each viewer may hold a connection all day.</summary>
+    /// <summary>The number of viewers is limited because each viewer may hold a connection all day.</summary>
     public const int MaxViewers = 64;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>A frame is sent at least this often even without changes, so silence means that the node is down.</summary>
+    /// <summary>
+    /// A frame is sent at least once per this many ticks, even without changes, so that the page can treat silence as a sign that the node
+    /// is down.
+    /// </summary>
     private const int KeepAliveTicks = 5;
 
     private readonly Lock _lock = new();

@@ -18,14 +18,14 @@ internal sealed record LiveState(
 
     private static readonly JsonSerializerOptions CamelCase = new() { PropertyNamingPolicy = JsonNamingPolicy.CamelCase };
 
-    /// <summary>The newest events, oldest first, up to this moment.</summary>
+    /// <summary>The most recent events at the time of this snapshot, in chronological order.</summary>
     public ImmutableArray<EventMessages.EventRow> Events { get; private init; } = [];
 
     /// <summary>The state before the first poll.</summary>
     public static readonly LiveState None = new("", [], [], 0);
 
     /// <param name="console">Null if the node is not in service yet.</param>
-    /// <param name="lines">The last hour of traffic, by <see cref="LiveTraffic.Key"/>.</param>
+    /// <param name="lines">The traffic history of the last hour, keyed by <see cref="LiveTraffic.Key"/>.</param>
     /// <param name="before">The previous snapshot.</param>
     public static async Task<LiveState> ReadAsync(NodeConsole? console, IReadOnlyDictionary<string, TrafficSeries> lines, LiveState before)
     {

@@ -42,9 +42,10 @@ internal sealed record LiveTraffic(
     private static LiveTraffic Sum(
         string type, string name, IReadOnlyCollection<AdminMessages.TrafficRow> nodes, IReadOnlyDictionary<string, TrafficSeries> lines)
     {
-        // Latency is weighted by each node's rate. Nodes without traffic have none and are skipped.
+        // Average the latency over the nodes, weighted by each node's rate. Nodes without traffic have no latency value and are skipped.
         var timed = nodes.Where(node => node.LatencyMs > 0).ToList();
-        // In mode http, a request that reaches no server is counted both as a connect error and as a 5xx response.
+        // Take the maximum instead of the sum, because in mode http a request that reaches no server is counted both as a connect error and
+        // as a 5xx response.
         var failed = nodes.Sum(node => Math.Max(node.Answers5xx, node.ConnectErrors) + node.BadRequests + node.BadAnswers);
         var line = lines.GetValueOrDefault($"{type} {name}", TrafficSeries.Empty);
         return new LiveTraffic(

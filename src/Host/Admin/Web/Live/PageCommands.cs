@@ -48,7 +48,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
         new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator))
             .ShowAsync(GetQueryValue(context, "frontend"), GetQueryValue(context, "backend"), GetQueryValue(context, "view"), "json"));
 
-    // Rules are configuration, which read-only users may not see.
+    // Responds only to operators, because the result shows rules. Rules are part of the configuration, which read-only users may not see.
     private Task RespondToOperatorAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query) =>
         context.User.IsInRole(PageAuthentication.Operator)
             ? RespondAsync(context, query)

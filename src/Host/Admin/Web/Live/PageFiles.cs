@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Admin.Web.Live;
 
 /// <summary>
-/// Serves the live page's files from <c>src/Host/Http/Page</c>. They are embedded resources with no external dependencies.
+/// Serves the live page's files from <c>src/Host/Admin/Web/Page</c>. They are embedded resources with no external dependencies.
 /// </summary>
 internal static class PageFiles
 {
@@ -21,7 +21,7 @@ internal static class PageFiles
         .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
         .ToDictionary(name => name[Prefix.Length..], Read);
 
-    /// <summary>All files together, in bytes.</summary>
+    /// <summary>The total size of all files, in bytes.</summary>
     public static int Size => Files.Values.Sum(file => file.Length);
 
     /// <param name="isReady">Whether the node is in service. Monitors read this from the status code of the root page.</param>

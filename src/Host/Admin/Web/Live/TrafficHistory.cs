@@ -16,7 +16,7 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
 
     private volatile ImmutableDictionary<string, TrafficSeries> _lines = ImmutableDictionary<string, TrafficSeries>.Empty;
 
-    /// <summary>By <see cref="LiveTraffic.Key"/>.</summary>
+    /// <summary>The time series of each frontend and backend, keyed by <see cref="LiveTraffic.Key"/>.</summary>
     public IReadOnlyDictionary<string, TrafficSeries> Lines => _lines;
 
     /// <summary>Samples until the node stops.</summary>
@@ -50,7 +50,7 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
         }
         catch (Akka.Actor.AskTimeoutException)
         {
-            // Skip this sample. The next one includes the traffic in between.
+            // Skip this sample. The counters are cumulative, so the next sample includes the traffic of the skipped interval.
         }
     }
 }

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Admin.Web.Live;
 
 /// <summary>
-/// An immutable time series of up to an hour for one frontend or backend: at most 120 points, oldest first. A short series has a finer
-/// resolution.
+/// An immutable time series of up to an hour for one frontend or backend: at most 120 points, oldest first. While the series covers less
+/// than an hour, its points are closer together.
 /// </summary>
 /// <param name="Counts">Sessions or requests per point.</param>
 /// <param name="Latencies">The highest latency among each point's samples, in milliseconds.</param>
@@ -21,16 +21,18 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
     /// <summary>A series without samples.</summary>
     public static readonly TrafficSeries Empty = new([], [], 1);
 
-    /// <summary>The unfinished point: its number of samples, its sessions or requests, and its highest latency.</summary>
+    /// <summary>
+    /// The point that is still being accumulated: its number of samples, its count of sessions or requests, and its highest latency.
+    /// </summary>
     private (int Looks, long Count, long Latency) Next { get; init; }
 
     /// <summary>The cumulative failure count at each point.</summary>
     private ImmutableArray<long> Failed { get; init; } = [];
 
-    /// <summary>The total at the last sample, or null before the first.</summary>
+    /// <summary>The cumulative number of sessions or requests at the last sample, or null before the first sample.</summary>
     private long? Total { get; init; }
 
-    /// <summary>Formatted for the page's chart.</summary>
+    /// <summary>The values of the series, separated by spaces, for the page's chart.</summary>
     public string CountText { get; } = string.Join(' ', Counts);
 
     /// <inheritdoc cref="CountText"/>
@@ -53,7 +55,9 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
     /// <summary>The number of failures since the start of the series.</summary>
     public long FailuresInWindow(long failed) => Failed.IsEmpty ? 0 : Math.Max(failed - Failed[0], 0);
 
-    /// <summary>Halves the resolution of a full series. Once it covers an hour, drops the oldest point instead.</summary>
+    /// <summary>
+    /// Makes room in a full series by halving its resolution. If the series already covers an hour, drops the oldest point instead.
+    /// </summary>
     private TrafficSeries Compact() => Counts.Length < MaxPoints || (Step == MaxStep && Counts.Length == MaxPoints) ? this
         : Step == MaxStep
             ? new TrafficSeries(Counts.RemoveAt(0), Latencies.RemoveAt(0), Step) { Total = Total, Failed = Failed.RemoveAt(0) }

@@ -1,4 +1,4 @@
-// The certificates that this node presents, as rows for showRows.
+// Builds the table rows, in the format of showRows, for the certificates that this node presents.
 import { html } from './html.js';
 
 const looks = { valid: 'up', expired: 'down', failing: 'down' };

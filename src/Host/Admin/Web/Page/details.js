@@ -1,4 +1,4 @@
-// What is known of one address, node, server or backend, and what can be done with it.
+// The details dialog for one VIP, node, server or backend: its state and the actions that are available for it.
 import { errorContent, frontendConfiguration, loadErrors, routeContent } from './diagnosis.js';
 import { html, showRows } from './html.js';
 import { mayAct, order, table } from './orders.js';

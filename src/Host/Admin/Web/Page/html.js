@@ -1,4 +1,4 @@
-// HTML out of values: whatever is put into a template is text, unless it came out of a template itself.
+// Builds HTML from template literals. Every interpolated value is escaped as text, unless it is itself the result of such a template.
 
 class Markup {
   constructor(text) { this.text = text; }
@@ -17,11 +17,11 @@ export function html(parts, ...values) {
   return new Markup(parts.reduce((text, part, i) => text + escaped(values[i - 1]) + part));
 }
 
-// The name of something; a click opens what is known of it.
+// Renders the name of an object, such as a VIP or server, as a button that opens its details dialog.
 export const subject = (kind, name, text = name) => html`<button class="subject" data-kind="${kind}" data-name="${name}">${text}</button>`;
 
-// Shows rows in a table or list, and touches only what has changed, so that focus, selection and hover stay.
-// A row is { key, tag, look, cells }, a cell { tag, look, span, content } or its content alone.
+// Shows rows in a table or list. Updates only the elements that have changed, so that focus, selection and hover are preserved. A row is {
+// key, tag, look, cells }. A cell is { tag, look, span, content }, or just its content. `look` is the CSS class.
 export function showRows(parent, rows) {
   const shown = parent.shownRows ??= new Map();
   const keys = new Set(rows.map(row => row.key));
@@ -56,7 +56,7 @@ function asCell(cell, i) {
   return { tag, look, span, text: escaped(content) };
 }
 
-// All cells at once: a long table is there sooner.
+// Creates a row with all its cells in one innerHTML assignment, so that a long table renders faster.
 function create(tag, cells, scope) {
   const element = document.createElement(tag);
   element.innerHTML = cells.map(cell =>

@@ -1,4 +1,5 @@
-// The live page: shows what comes, and keeps what the visitor chose in the address, so that it can be a bookmark.
+// The entry point of the live page. Renders the updates from the node, and stores the user's view choices in the URL so that they can be
+// bookmarked.
 import { html, showRows, subject } from './html.js';
 import { follow, silentFor, state } from './stream.js';
 import { exact, since, spoken, tick } from './time.js';
@@ -45,7 +46,8 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// The worst first; within a level the addresses, then the nodes, as the others follow from them.
+// Findings are sorted by severity, worst first. Within one severity, VIPs come first and nodes second, because the other findings are
+// usually consequences of those.
 const order = ['vip', 'node', 'backend', 'server', 'frontend'];
 const rank = finding => order.indexOf(finding.kind) - 10 * (finding.level ?? 0);
 
@@ -57,7 +59,7 @@ function showVerdict(findings) {
   const level = Math.max(...findings.map(finding => finding.level ?? 0));
   const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.subjects}">${findingText(finding)}${since(finding.since, ' for ')}</span>`);
   showRows($('#verdict'), parts.map((part, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: part }] })));
-  // For those who listen to the page, and not every second.
+  // Announce the findings to screen readers, but only when the text changes rather than on every update.
   const words = findings.map(finding => finding.text).join(', ');
   if (!silent && $('#heard').textContent !== words) $('#heard').textContent = words;
   if ($('#verdict').dataset.level === String(level)) return;
@@ -65,7 +67,7 @@ function showVerdict(findings) {
   $('link[rel=icon]').href = `data:image/svg+xml,${encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colours[level]}"/></svg>`)}`;
 }
 
-// What is about one thing opens that; what is about several shows them.
+// Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects shows the problems view.
 function findingText({ kind, subjects = '', text }) {
   if (!subjects) return text;
   return subjects.includes(' ') ? subject('problems', '', text) : subject(kind, subjects, text);

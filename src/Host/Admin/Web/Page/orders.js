@@ -1,4 +1,4 @@
-// What an operator has the node do. The token tells the node that the order comes from this page.
+// Sends operator commands to the node. The CSRF token proves to the node that a command comes from this page.
 import { state } from './stream.js';
 
 export const mayAct = () => state.token !== '';
@@ -10,7 +10,7 @@ export async function order(name, parameters) {
   return ok;
 }
 
-// Rows of a table that is asked for once, or the reason why there are none.
+// Fetches a table with a single request. Returns its rows, or the reason why they are not available.
 export async function table(path, parameters) {
   const [ok, text] = await ask(`${path}?${new URLSearchParams(parameters)}`);
   return ok ? { rows: JSON.parse(text) } : { rows: [], problem: text };

@@ -1,4 +1,4 @@
-// What this node knows of the cluster, kept up to date by the events that it sends.
+// Holds the cluster state as the serving node sees it, and keeps it up to date from that node's server-sent events.
 import { setClock } from './time.js';
 
 const silence = 15000;          // the node says something every 5 s
@@ -22,7 +22,7 @@ export function follow(changed) {
   });
 }
 
-// Milliseconds for which the node has been silent for too long; 0: it has not.
+// Returns the milliseconds since the last message from the node if it has been silent for too long, and 0 otherwise.
 export function silentFor() {
   const quiet = Date.now() - heard;
   return source && Date.now() - connected > again && quiet > silence ? quiet : 0;
@@ -66,7 +66,7 @@ function merge(event) {
   tell();
 }
 
-// A node that was started anew tells again what happened.
+// Adds events to the list and skips duplicates, because a restarted node sends earlier events again.
 function remember(events) {
   const id = event => `${event.time} ${event.node} ${event.subject} ${event.text}`;
   const known = new Set(state.events.map(id));

@@ -1,11 +1,11 @@
-// Times as people say them, by the clock of the node; the exact ones are in the tooltip.
+// Formats times as relative, human-readable text, based on the node's clock. The exact time is shown in a tooltip.
 import { html } from './html.js';
 
 let ahead = 0;   // of the node's clock, milliseconds
 
 export const setClock = now => { ahead = now - Date.now(); };
 
-// An element that keeps itself up to date; nothing for no time.
+// Returns a <time> element whose relative time updates automatically, or an empty string if `iso` is not a valid time.
 export function since(iso, before = '') {
   const at = Date.parse(iso);
   return at ? html`<time data-at="${at}" data-before="${before}"></time>` : '';

@@ -1,4 +1,4 @@
-// What frontends and backends carry, now and in the last hour.
+// Shows the traffic of frontends and backends: the current values and the last hour.
 import { html, subject } from './html.js';
 import { spoken } from './time.js';
 
@@ -14,7 +14,7 @@ export const count = (number, one, many = `${one}s`) => `${short(number)} ${numb
 
 const lately = row => `last ${spoken(1000 * row.pointSeconds * (row.counts ?? '').split(' ').length)}`;
 
-// A small line of up to an hour, from numbers with spaces between them; the newest is at the right.
+// Draws a sparkline of up to an hour. `text` holds the values, separated by spaces. The newest value is drawn on the right.
 function line(row, text, most) {
   const points = (text ?? '').split(' ').filter(Boolean).map(Number);
   if (points.length < 3) return '';
@@ -51,7 +51,7 @@ export function frontendRows(tables) {
   });
 }
 
-// What stands beside the name of a backend.
+// Renders the traffic summary that is shown next to a backend's name.
 export function backendTraffic(row) {
   if (!row) return '';
   return html`<small>${count(row.sessions, 'session')}${row.waiting ? html`, <span class="bad">${short(row.waiting)} waiting</span>` : ''}</small>

@@ -1,4 +1,4 @@
-// What the tables show, as rows for showRows.
+// Builds the rows of the page's tables, in the format of showRows.
 import { html, subject } from './html.js';
 import { since } from './time.js';
 import { backendTraffic, count, short } from './traffic.js';
@@ -7,7 +7,7 @@ const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 export const nodesOf = tables => Object.keys(tables.nodes ?? {}).sort(byName);
 
-// Colours of HAProxy's statistics page, by the word that stands beside them.
+// Returns the CSS class for a node's status. The classes are named after the states on HAProxy's statistics page and use the same colours.
 export function nodeLook(node) {
   if (node.status === 'down' || node.status === 'unreachable' || node.status === 'silent') return 'down';
   return node.drained ? 'drain' : node.status === 'up' ? 'up' : 'going';
@@ -111,7 +111,7 @@ function serverRow(tables, key, nodes) {
   };
 }
 
-// Newest first. What several nodes tell within seconds is one thing that happened.
+// Builds the event rows, newest first. Identical events that several nodes report within a few seconds are merged into one row.
 export function eventRows(events) {
   const rows = [];
   for (const event of events.toReversed()) {
