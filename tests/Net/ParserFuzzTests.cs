@@ -13,7 +13,7 @@ public sealed class ParserFuzzTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Parser_neither_fails_nor_hangs_nor_grows(string name)
+    public void Fuzzed_input_causes_no_crash_hang_or_excessive_memory_use_in_any_parser(string name)
     {
         var fuzzer = new Fuzzer(All.Single(target => target.Name == name), seed: 1);
         var finding = fuzzer.Run(Inputs, isAlone: false);

@@ -10,7 +10,7 @@ public sealed class MaglevTableTests
     [InlineData(new[] { 100, 100, 100 })]
     [InlineData(new[] { 256, 1, 128, 64 })]
     [InlineData(new[] { 3, 7, 11, 13, 17, 19, 23, 29 })]
-    public void Shares_follow_the_weights_within_one_percent_of_the_table(int[] weights)
+    public void Each_server_gets_a_share_of_the_table_within_one_percent_of_its_weight_share(int[] weights)
     {
         var entries = Entries(Table(weights));
 
@@ -22,7 +22,7 @@ public sealed class MaglevTableTests
     }
 
     [Fact]
-    public void Table_depends_on_names_and_weights_not_on_their_order()
+    public void Table_does_not_depend_on_the_order_of_the_servers()
     {
         (string, int)[] servers = [("web1", 100), ("web2", 50), ("db", 7), ("x", 256)];
         var one = new MaglevTable([.. servers]);

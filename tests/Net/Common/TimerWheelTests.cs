@@ -40,7 +40,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Cancelled_timer_does_not_fire_and_its_neighbours_do()
+    public void Cancelled_timer_does_not_fire_but_other_timers_with_the_same_deadline_do()
     {
         Recorder[] timers = [new(this), new(this), new(this)];
         foreach (var timer in timers)
@@ -66,7 +66,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Timer_may_set_itself_again_and_cancel_others_when_it_fires()
+    public void Timer_callback_can_reschedule_its_timer_and_cancel_other_timers()
     {
         var other = new Recorder(this);
         var timer = new Recorder(this);
@@ -121,7 +121,7 @@ public sealed class TimerWheelTests
     }
 
     [Fact]
-    public void Timeout_is_the_time_to_the_next_timer()
+    public void Wait_timeout_is_the_time_until_the_next_timer_is_due()
     {
         Assert.Equal(-1, _wheel.TimeoutMilliseconds(Start));
         var timer = new Recorder(this);

@@ -65,7 +65,7 @@ public sealed class ServerSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Docker_yields_the_published_ports_of_ready_containers_and_skips_invalid_ones()
+    public async Task Docker_discovery_returns_the_published_ports_of_ready_containers_and_skips_invalid_containers()
     {
         using var engine = new DockerStandIn(
             Container("web.1", 32001),

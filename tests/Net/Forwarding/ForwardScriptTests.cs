@@ -68,7 +68,7 @@ public sealed class ForwardScriptTests
     }
 
     [Fact]
-    public void Source_hash_with_client_address_lets_connections_continue_on_any_node()
+    public void Source_hash_with_preserved_client_address_also_forwards_packets_of_established_connections()
     {
         var settings = new BalanceSettings { SourceClient = true };
         var rules = Rules(

@@ -22,7 +22,7 @@ public sealed class KernelForwardingTests
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public Task Externally_removed_state_is_restored_and_is_cleaned_up_on_dispose(bool ownsTables) => Run(nft =>
+    public Task Kernel_state_deleted_by_another_program_is_restored_and_then_removed_on_dispose(bool ownsTables) => Run(nft =>
     {
         var losses = new ConcurrentQueue<string>();
         var driftEvents = new KernelDriftEvents();
@@ -86,7 +86,7 @@ public sealed class KernelForwardingTests
         Assert.Equal(pause, KernelForwarding.NextPollDelay(took));
 
     [SkippableFact]
-    public Task Rejected_frontend_leaves_no_kernel_state() => Run(nft =>
+    public Task Frontend_that_fails_to_open_leaves_no_nftables_table_or_sysctl_change() => Run(nft =>
     {
         using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
 
@@ -136,7 +136,7 @@ public sealed class KernelForwardingTests
 
     /// <summary>Docker and libvirt turn forwarding on only if they find it off.</summary>
     [SkippableFact]
-    public Task Stop_keeps_forwarding_that_another_program_turned_on_later() => Run(nft =>
+    public Task Shutdown_leaves_ip_forwarding_on_if_another_program_enabled_it_after_startup() => Run(nft =>
     {
         using (var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance))
         {
@@ -151,7 +151,7 @@ public sealed class KernelForwardingTests
     });
 
     [SkippableFact]
-    public Task Stop_reverts_only_the_interfaces_that_the_node_enabled() => Run(_ =>
+    public Task Shutdown_disables_ip_forwarding_only_on_interfaces_where_this_node_enabled_it() => Run(_ =>
     {
         const string later = "net/ipv4/conf/eth2/forwarding";
         var driftEvents = new KernelDriftEvents();
@@ -172,7 +172,7 @@ public sealed class KernelForwardingTests
     [SkippableTheory]
     [InlineData(0)]
     [InlineData(1)]
-    public Task Crash_guard_keeps_forwarding_that_another_program_turned_on_later(int global) => Run(_ =>
+    public Task Cleanup_after_a_crash_leaves_ip_forwarding_on_if_another_program_enabled_it_after_startup(int global) => Run(_ =>
     {
         using var nft = new Nft();
         var forwarding = new InterfaceForwarding(nft);

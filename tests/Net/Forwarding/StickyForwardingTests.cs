@@ -18,7 +18,7 @@ public sealed class StickyForwardingTests
     private static readonly PoolServer Second = new("s2", IPEndPoint.Parse("10.0.0.1:8002"), 1);
 
     [SkippableFact]
-    public Task Client_keeps_its_server_until_that_becomes_unusable() => Run((use, serverOf) =>
+    public Task Client_sticks_to_its_server_until_the_server_becomes_unusable() => Run((use, serverOf) =>
     {
         use([First, Second], []);
         Assert.Equal(["s1", "s1", "s2", "s2", "s1"], [serverOf(1), serverOf(1), serverOf(2), serverOf(2), serverOf(1)]);
@@ -40,7 +40,7 @@ public sealed class StickyForwardingTests
     });
 
     [SkippableFact]
-    public Task Client_leaves_a_backup_server_when_an_active_one_returns() => Run((use, serverOf) =>
+    public Task Sticky_client_moves_off_a_backup_server_when_an_active_server_returns() => Run((use, serverOf) =>
     {
         var backup = Second with { Backup = true };
         use([backup], []);
@@ -52,7 +52,7 @@ public sealed class StickyForwardingTests
     });
 
     [SkippableFact]
-    public Task Clients_beyond_the_size_of_the_table_are_served() => Run((use, serverOf) =>
+    public Task New_clients_are_still_served_when_the_stick_table_is_full() => Run((use, serverOf) =>
     {
         use([First], []);
 

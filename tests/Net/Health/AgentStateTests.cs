@@ -19,7 +19,7 @@ public sealed class AgentStateTests
     [InlineData("0%\tdrain", false, 0, null, AdminState.Drain, "")]
     [InlineData("99999999999% maxconn:-1 maxconn: sideways %", false, 100, null, AdminState.Ready, "")]
     [InlineData("", false, 100, null, AdminState.Ready, "")]
-    public void Each_agent_reply_keyword_changes_only_its_own_field(
+    public void Each_keyword_in_an_agent_reply_changes_only_the_corresponding_state_field(
         string line, bool isDown, int weight, int? maxConnections, AdminState admin, string reason) =>
         Assert.Equal(new AgentState(isDown, weight, maxConnections, admin, reason), AgentState.Initial.ApplyReply(line));
 
@@ -37,14 +37,14 @@ public sealed class AgentStateTests
     [InlineData(1, "50%", 1)]
     [InlineData(100, "0%", 0)]
     [InlineData(200, "300%", 256)]
-    public void Weight_is_a_percentage_of_the_configured_weight(int configured, string line, int weight) =>
+    public void Weight_in_an_agent_reply_is_a_percentage_of_the_configured_weight(int configured, string line, int weight) =>
         Assert.Equal(weight, AgentState.Initial.ApplyReply(line).ScaleWeight(configured));
 
     [Theory]
     [InlineData("up 75%\n", ProbeCode.L7OK, "up 75%")]
     [InlineData("down", ProbeCode.L7OK, "down")]
     [InlineData("", ProbeCode.L7RSP, "closed without a response")]
-    public async Task Agent_reply_line_becomes_the_result(string reply, ProbeCode code, string detail)
+    public async Task Agent_reply_line_is_returned_as_the_check_result(string reply, ProbeCode code, string detail)
     {
         using var server = ScriptedServer.Replying(System.Text.Encoding.ASCII.GetBytes(reply));
 
@@ -64,7 +64,7 @@ public sealed class AgentStateTests
     }
 
     [Fact]
-    public async Task Endless_agent_reply_is_L7RSP()
+    public async Task Endless_agent_reply_fails_the_check_with_L7RSP()
     {
         var filler = new byte[16 * 1024];
         using var server = new ScriptedServer(async stream =>

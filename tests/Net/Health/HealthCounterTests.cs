@@ -31,7 +31,8 @@ public sealed class HealthCounterTests
     [InlineData(Draining, 0, true, Up, 0)]
     [InlineData(Draining, 0, false, Draining, 1)]
     [InlineData(Draining, 2, false, Down, 0)]
-    public void State_transitions_follow_the_table(HealthState state, int consecutive, bool success, HealthState next, int nextConsecutive)
+    public void Check_result_leads_to_the_expected_health_state_and_consecutive_count(
+        HealthState state, int consecutive, bool success, HealthState next, int nextConsecutive)
     {
         Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterCheck(success, Check));
     }
@@ -52,7 +53,8 @@ public sealed class HealthCounterTests
     [InlineData(Up, 0, Draining, 0)]
     [InlineData(GoingDown, 2, Draining, 0)]
     [InlineData(Draining, 2, Draining, 0)]
-    public void Success_with_a_drain_request_sets_draining(HealthState state, int consecutive, HealthState next, int nextConsecutive)
+    public void Successful_check_that_requests_draining_puts_the_server_in_the_draining_state(
+        HealthState state, int consecutive, HealthState next, int nextConsecutive)
     {
         Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterCheck(true, Check, drains: true));
     }
@@ -64,7 +66,7 @@ public sealed class HealthCounterTests
     [InlineData(Draining, ProbeCode.L7OKC)]
     [InlineData(Down, ProbeCode.L7STS)]
     [InlineData(GoingUp, ProbeCode.L7STS)]
-    public void Drain_request_counts_as_failure_for_a_down_server(HealthState state, ProbeCode code)
+    public void Check_result_that_requests_draining_counts_as_a_failure_while_the_server_is_down(HealthState state, ProbeCode code)
     {
         var counter = new HealthCounter(state, 0);
 
@@ -75,7 +77,7 @@ public sealed class HealthCounterTests
     [Theory]
     [InlineData(CheckStatus.AlwaysFail, Down)]
     [InlineData(CheckStatus.AlwaysSuccess, Up)]
-    public void Forced_state_applies_immediately_and_persists(CheckStatus status, HealthState state)
+    public void Forced_health_state_overrides_check_results_and_traffic_errors(CheckStatus status, HealthState state)
     {
         foreach (var before in Enum.GetValues<HealthState>())
         {
@@ -103,7 +105,8 @@ public sealed class HealthCounterTests
     [InlineData(Down, false, 5)]
     [InlineData(GoingUp, false, 1)]
     [InlineData(Draining, true, 2)]
-    public void State_determines_usability_and_interval(HealthState state, bool usable, int intervalSeconds)
+    public void Health_state_determines_whether_the_server_is_usable_and_the_next_check_interval(
+        HealthState state, bool usable, int intervalSeconds)
     {
         var counter = new HealthCounter(state, 0);
 
@@ -121,13 +124,13 @@ public sealed class HealthCounterTests
     [InlineData(Down, 0, TrafficErrorAction.MarkDown, Down, 0)]
     [InlineData(GoingUp, 1, TrafficErrorAction.FailCheck, GoingUp, 1)]
     [InlineData(Draining, 0, TrafficErrorAction.MarkDown, Draining, 0)]
-    public void Traffic_errors_apply_the_on_error_action(
+    public void Traffic_error_changes_the_health_state_according_to_the_on_error_action(
         HealthState state, int consecutive, TrafficErrorAction effect, HealthState next, int nextConsecutive)
     {
         Assert.Equal(new HealthCounter(next, nextConsecutive), new HealthCounter(state, consecutive).AfterTrafficError(effect, Check));
     }
 
     [Fact]
-    public void Sudden_death_marks_the_server_down_when_fall_is_1() => Assert.Equal(
+    public void On_error_action_sudden_death_marks_the_server_down_when_fall_is_1() => Assert.Equal(
         new HealthCounter(Down, 0), new HealthCounter(Up, 0).AfterTrafficError(TrafficErrorAction.SuddenDeath, Check with { Fall = 1 }));
 }

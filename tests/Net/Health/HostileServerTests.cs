@@ -59,7 +59,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Endless_line_fails_after_64_kB(string kind)
+    public async Task Endless_response_line_fails_the_check_after_64_kB(string kind)
     {
         long sent = 0;
         using var server = new ScriptedServer(async stream =>
@@ -85,7 +85,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Early_close_is_L7RSP(string kind)
+    public async Task Server_that_closes_without_a_response_fails_the_check_with_L7RSP(string kind)
     {
         using var server = ScriptedServer.Sending("");
 
@@ -101,7 +101,7 @@ public sealed class HostileServerTests
     }
 
     [Fact]
-    public async Task Trickled_response_is_L7TOUT()
+    public async Task Response_that_arrives_too_slowly_fails_the_check_with_L7TOUT()
     {
         await EachAsync(AllKinds, async kind =>
         {
@@ -124,7 +124,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Random_bytes_give_a_printable_result(string kind)
+    public async Task Response_of_random_bytes_produces_a_printable_check_result(string kind)
     {
         var random = new Random(6);
         for (var i = 0; i < 20; i++)
@@ -143,7 +143,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Invalid_UTF_8_gives_a_printable_result(string kind)
+    public async Task Response_with_invalid_UTF8_produces_a_printable_check_result(string kind)
     {
         using var server =
             ScriptedServer.Replying([.. Start(kind), 0xff, 0xfe, 0xc3, 0x28, 0xed, 0xa0, 0x80, 0x1b, (byte)'[', 0x0d, 0x0a, 0x0d, 0x0a]);
@@ -156,7 +156,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(TlsKinds))]
-    public async Task Garbage_instead_of_a_handshake_is_L6RSP(string kind)
+    public async Task Garbage_instead_of_a_TLS_handshake_fails_the_check_with_L6RSP(string kind)
     {
         foreach (var garbage in new[]
         {
@@ -171,7 +171,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(TlsKinds))]
-    public async Task Endless_handshake_is_L6RSP(string kind)
+    public async Task Endless_TLS_handshake_fails_the_check_with_L6RSP(string kind)
     {
         // Handshake records of 16 kB, of which the first announces a certificate message that never ends.
         byte[] record = [0x16, 0x03, 0x03, 0x40, 0x00, 0x0b, 0xff, 0xff, 0xff, .. new byte[0x4000 - 4]];
@@ -186,7 +186,7 @@ public sealed class HostileServerTests
 
     [Theory]
     [MemberData(nameof(TlsKinds))]
-    public async Task Endless_line_over_TLS_fails_after_64_kB(string kind)
+    public async Task Endless_response_line_over_TLS_fails_the_check_after_64_kB(string kind)
     {
         using var certificate = new TestCertificate(TimeSpan.FromDays(90));
         using var server = new ScriptedServer(async stream =>
@@ -206,7 +206,7 @@ public sealed class HostileServerTests
     }
 
     [Fact]
-    public async Task Silence_in_the_handshake_is_L6TOUT()
+    public async Task Unanswered_TLS_handshake_fails_the_check_with_L6TOUT()
     {
         using var server = ScriptedServer.SendingAndStayingOpen("");
         await EachAsync(TlsProbes.Keys, async kind =>

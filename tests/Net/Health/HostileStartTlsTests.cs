@@ -27,7 +27,7 @@ public sealed class HostileStartTlsTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Garbage_for_a_handshake_is_L6RSP(string kind)
+    public async Task Garbage_instead_of_a_TLS_handshake_fails_the_check_with_L6RSP(string kind)
     {
         using var server = AfterStartTls(kind, async stream =>
         {
@@ -41,7 +41,7 @@ public sealed class HostileStartTlsTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Close_instead_of_a_handshake_is_L6RSP(string kind)
+    public async Task Server_that_closes_during_the_TLS_handshake_fails_the_check_with_L6RSP(string kind)
     {
         using var server = AfterStartTls(kind, ReadAsync);
 
@@ -50,7 +50,7 @@ public sealed class HostileStartTlsTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Endless_handshake_is_L6RSP(string kind)
+    public async Task Endless_TLS_handshake_fails_the_check_with_L6RSP(string kind)
     {
         // The first record announces a certificate message that never ends.
         byte[] record = [0x16, 0x03, 0x03, 0x40, 0x00, 0x0b, 0xff, 0xff, 0xff, .. new byte[0x4000 - 4]];
@@ -65,7 +65,7 @@ public sealed class HostileStartTlsTests
     }
 
     [Fact]
-    public async Task Silence_in_the_handshake_is_L6TOUT()
+    public async Task Unanswered_TLS_handshake_fails_the_check_with_L6TOUT()
     {
         var results = await Task.WhenAll(Kinds.Keys.Select(async kind =>
         {

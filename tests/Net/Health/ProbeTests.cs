@@ -33,7 +33,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Refused_connection_is_L4CON()
+    public async Task Refused_connection_fails_the_probe_with_L4CON()
     {
         _listener.Stop();
 
@@ -45,7 +45,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Name_that_does_not_resolve_is_L4CON()
+    public async Task Unresolvable_host_name_fails_the_probe_with_L4CON()
     {
         // RFC 6761: names under .invalid never resolve.
         var result = await Run(null, host: "server.invalid");
@@ -55,7 +55,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Dual_stack_name_is_probed_at_the_address_used_for_traffic()
+    public async Task Host_name_with_IPv4_and_IPv6_addresses_is_probed_over_IPv4()
     {
         // Resolves like localhost on Debian. The server listens on IPv4 only.
         var names = new HostNames(_ => [IPAddress.IPv6Loopback, IPAddress.Loopback]);
@@ -64,7 +64,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Silent_name_server_is_L4TOUT_with_its_reason()
+    public async Task DNS_lookup_timeout_fails_the_probe_with_L4TOUT_and_names_the_cause()
     {
         using var silence = new ManualResetEventSlim();
         var names = new HostNames(_ =>
@@ -80,7 +80,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Full_accept_queue_is_L4TOUT()
+    public async Task Server_with_a_full_accept_queue_fails_the_probe_with_L4TOUT()
     {
         using var full = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         full.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -136,7 +136,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Silent_server_is_L7TOUT()
+    public async Task Server_that_never_responds_fails_the_probe_with_L7TOUT()
     {
         // Long enough to connect within it on a busy machine.
         var run = Run(Get, timeoutMilliseconds: 2000);
@@ -148,7 +148,7 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Endless_head_fails_after_64_kB()
+    public async Task Response_header_larger_than_64_kB_fails_the_probe()
     {
         var run = Run(Get);
         using var server = await _listener.AcceptSocketAsync();
@@ -176,7 +176,7 @@ public sealed class ProbeTests : IDisposable
     [InlineData(SocketError.AddressNotAvailable)]
     [InlineData(SocketError.TooManyOpenSockets)]
     [InlineData(SocketError.NoBufferSpaceAvailable)]
-    public async Task Local_resource_shortage_is_SOCKERR(SocketError error) =>
+    public async Task Local_resource_shortage_is_reported_as_SOCKERR(SocketError error) =>
         Assert.Equal(ProbeCode.SOCKERR, (await new Failing(new SocketException((int)error)).RunAsync(default)).Code);
 
     public void Dispose() => _listener.Dispose();

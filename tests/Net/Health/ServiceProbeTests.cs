@@ -63,7 +63,7 @@ public sealed class ServiceProbeTests
         await AssertResultAsync(new MysqlProbeSettings("u"), replies, code, detail);
 
     [Fact]
-    public async Task Script_sends_and_expects_in_order()
+    public async Task Scripted_check_runs_its_send_and_expect_steps_in_order()
     {
         using var server = Dialogue("* hello\r\nready> ", ("one", "got: 1\r\n"), ("two", "got: 2\r\n"));
         ImmutableArray<ScriptStep> steps =
@@ -77,7 +77,7 @@ public sealed class ServiceProbeTests
     }
 
     [Fact]
-    public async Task Script_does_not_match_consumed_input_again()
+    public async Task Expect_step_does_not_match_input_that_an_earlier_step_consumed()
     {
         await AssertResultAsync(
             new ScriptProbeSettings([Expect("a"), Expect("a")], null), "ba", ProbeCode.L7RSP, "step 2, a: closed without a response");

@@ -14,7 +14,7 @@ public sealed class InterfaceInfoTests
     }
 
     [SkippableFact]
-    public Task Own_addresses_exclude_host_scoped_vips_but_include_addresses_with_a_lifetime() => TestNetworkNamespace.Run(() =>
+    public Task Own_address_list_excludes_host_scoped_vips_but_includes_addresses_with_a_lifetime() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.77.0.11/24 dev eth0 valid_lft 600 preferred_lft 600");
         TestNetworkNamespace.Ip("addr add 10.77.0.101/32 dev eth0 scope host");

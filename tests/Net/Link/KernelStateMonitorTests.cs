@@ -34,7 +34,7 @@ public sealed class KernelStateMonitorTests
 
     /// <summary>Covers rounding on kernels with HZ = 250, such as Debian's.</summary>
     [SkippableFact]
-    public Task Settings_of_a_virtual_mac_are_reported_only_when_they_change() => TestNetworkNamespace.Run(() =>
+    public Task Sysctl_of_a_virtual_mac_interface_is_reported_only_after_an_external_change() => TestNetworkNamespace.Run(() =>
     {
         var links = new VirtualLinks(new ArpSettings(), _states);
         var vip = LoopUnderTest.Vip() with { Interface = "eth0", VirtualMac = new VirtualMacSettings("vrrp.55", FromOwnMac: false) };

@@ -83,7 +83,7 @@ public sealed class PcapLinkPortTests
     });
 
     [SkippableFact]
-    public Task Capture_ends_with_its_interface() => Run(() =>
+    public Task Packet_capture_stops_when_its_interface_is_deleted() => Run(() =>
     {
         using var ended = new ManualResetEventSlim();
         using var cable = new Cable();

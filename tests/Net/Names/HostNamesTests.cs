@@ -47,7 +47,7 @@ public sealed class HostNamesTests
     [InlineData("10.0.0.1", "::1", "10.0.0.1")]
     [InlineData("10.0.0.2", "10.0.0.1", "10.0.0.2")]
     [InlineData("fd00::1", "fd00::2", "fd00::1")]
-    public async Task First_IPv4_address_is_preferred_then_resolver_order(string one, string other, string chosen)
+    public async Task IPv4_address_is_preferred_and_otherwise_the_first_resolved_address_is_used(string one, string other, string chosen)
     {
         _resolve = () => [one, other];
         Assert.Equal(IPAddress.Parse(chosen), (await _names.FindAsync("web.example")).Address);
@@ -88,7 +88,7 @@ public sealed class HostNamesTests
     }
 
     [Fact]
-    public async Task Silent_name_server_blocks_one_thread_per_name_and_no_cached_lookup()
+    public async Task Unresponsive_DNS_server_causes_one_pending_lookup_per_name_and_does_not_block_cached_lookups()
     {
         await _names.FindAsync("web.example");
         using var silence = new ManualResetEventSlim();

@@ -30,7 +30,7 @@ public sealed class TemplateTests
     }
 
     [Fact]
-    public void Resized_template_keeps_its_servers()
+    public void Servers_keep_their_addresses_when_the_server_template_is_resized()
     {
         var node = new Node(startedAt: 1);
         node.Resolve("21 22 23");

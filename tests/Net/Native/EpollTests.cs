@@ -33,7 +33,7 @@ public sealed class EpollTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void High_resolution_wait_ends_on_a_signal_or_timeout(bool isFine)
+    public void High_resolution_wait_returns_when_an_event_is_signalled_or_the_timeout_expires(bool isFine)
     {
         using var epoll = new Epoll(4) { UsesPwait2 = isFine };
         epoll.Add(_event.Fd, EpollEvents.In, 7);
@@ -93,7 +93,7 @@ public sealed class EpollTests : IDisposable
     }
 
     [Fact]
-    public void Failure_names_the_call_and_the_reason()
+    public void Exception_message_names_the_failed_system_call_and_the_errno()
     {
         _epoll.Add(_event.Fd, EpollEvents.In, 1);
 

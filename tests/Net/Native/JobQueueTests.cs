@@ -29,7 +29,7 @@ public sealed class JobQueueTests
     }
 
     [Fact]
-    public void Empty_queue_times_out()
+    public void Waiting_for_a_job_times_out_when_the_queue_is_empty()
     {
         using var jobs = new JobQueue();
         Assert.False(jobs.TryRunNext(TimeSpan.FromMilliseconds(1)));

@@ -16,7 +16,7 @@ public sealed class HetznerTests : IDisposable
     private readonly ScriptedApi _api = new();
 
     [Fact]
-    public async Task Cloud_API_query_finds_an_IPv6_network_on_a_later_page_and_reports_it_as_blocked()
+    public async Task Cloud_API_query_finds_an_IPv6_floating_IP_on_the_second_page_and_reads_its_blocked_flag()
     {
         var cloud = Create(
             ProviderType.HetznerCloud,
@@ -30,7 +30,7 @@ public sealed class HetznerTests : IDisposable
     }
 
     [Fact]
-    public async Task Cloud_claim_fails_if_its_action_fails_later()
+    public async Task Floating_IP_assignment_fails_if_the_asynchronous_Cloud_API_action_ends_in_an_error()
     {
         var cloud = Create(
             ProviderType.HetznerCloud,
@@ -44,7 +44,7 @@ public sealed class HetznerTests : IDisposable
     }
 
     [Fact]
-    public async Task Robot_API_claim_succeeds_if_the_failover_IP_is_already_routed()
+    public async Task Robot_API_request_to_route_a_failover_IP_succeeds_if_the_IP_is_already_routed()
     {
         var robot = Create(
             ProviderType.HetznerDedicated,

@@ -20,7 +20,7 @@ public sealed class ProgramProviderTests : IDisposable
     [InlineData("echo $HA_NODE,$HA_SERVER,$HA_ADDRESS", "h1,11,203.0.113.7")]
     [InlineData("echo None", null)]
     [InlineData(@"printf '11\r\n'", "11")]
-    public async Task Query_returns_the_printed_server(string script, string? server) =>
+    public async Task Route_query_returns_the_server_name_that_the_program_prints(string script, string? server) =>
         Assert.Equal(new RouteTarget(server), await Create(["/bin/sh", "-c", script]).QueryAsync(Address, _timeout.Token));
 
     [Theory]
@@ -28,11 +28,11 @@ public sealed class ProgramProviderTests : IDisposable
     [InlineData("echo connection refused")]
     [InlineData(@"printf '11\t12\377'")]
     [InlineData("echo 11; exit 1")]
-    public Task Query_without_a_clear_result_fails(string script) =>
+    public Task Route_query_throws_if_the_program_gives_no_valid_result(string script) =>
         Assert.ThrowsAsync<ProviderException>(() => Create(["/bin/sh", "-c", script]).QueryAsync(Address, _timeout.Token));
 
     [Fact]
-    public async Task Aws_example_reassigns_the_address()
+    public async Task Example_script_for_AWS_reassigns_the_private_IP_address()
     {
         var aws = CreateAws($"echo \"$*\" >>{_folder}/calls; echo a warning >&2; echo eni-2");
 
@@ -44,7 +44,7 @@ public sealed class ProgramProviderTests : IDisposable
     }
 
     [Fact]
-    public async Task Aws_example_shows_the_error_of_the_CLI()
+    public async Task Example_script_for_AWS_reports_the_error_message_of_the_AWS_CLI()
     {
         var aws = CreateAws(@"printf '\nAn error occurred\n' >&2; exit 254");
         var error = await Assert.ThrowsAsync<ProviderException>(() => aws.ClaimAsync(Address, _timeout.Token));
@@ -52,7 +52,7 @@ public sealed class ProgramProviderTests : IDisposable
     }
 
     [Fact]
-    public async Task Ovh_example_signs_its_requests()
+    public async Task Example_script_for_OVH_signs_its_API_requests()
     {
         using var api = new TcpListener(IPAddress.Loopback, 0);
         api.Start();

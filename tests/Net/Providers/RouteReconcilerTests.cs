@@ -9,7 +9,7 @@ public sealed class RouteReconcilerTests
     private readonly HeldProvider _provider = new();
 
     [Fact]
-    public async Task Call_that_hangs_times_out_before_the_next_one_begins()
+    public async Task Hanging_provider_API_call_times_out_before_the_next_call_starts()
     {
         using var route = Start(TimeSpan.FromMilliseconds(200));
         var first = await _provider.NextQueryAsync();
@@ -21,7 +21,7 @@ public sealed class RouteReconcilerTests
     }
 
     [Fact]
-    public async Task Unexpected_exception_is_reported_without_its_text_and_retried()
+    public async Task Unexpected_provider_exception_is_reported_without_its_message_and_the_call_is_retried()
     {
         using var route = Start(TimeSpan.FromMinutes(10));
         (await _provider.NextQueryAsync()).SetException(new FormatException("secret"));

@@ -16,7 +16,7 @@ public sealed class RouteStateTests
     private TimeSpan _now;
 
     [Fact]
-    public void Backup_queries_rarely_and_never_claims()
+    public void Backup_node_rarely_queries_the_provider_API_and_never_claims_the_route()
     {
         RunUntil(4000);
         Assert.Equal([0, 3000], _queries);
@@ -24,7 +24,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Backup_backs_off_during_an_outage_and_clears_its_error_soon_afterwards()
+    public void Backup_node_backs_off_during_a_provider_API_outage_and_clears_the_error_after_recovery()
     {
         _fails = _ => _now.TotalSeconds < 10;
         RunUntil(100);
@@ -33,7 +33,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Owner_claims_once_after_the_delay()
+    public void Vip_owner_claims_the_provider_route_once_after_the_configured_delay()
     {
         OwnUntil(1000);
         Assert.Equal([0.5], _claims);
@@ -50,7 +50,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Query_from_before_the_takeover_does_not_confirm_the_route()
+    public void Provider_query_started_before_the_vip_takeover_does_not_confirm_the_route()
     {
         _state.OnCallStarted(_state.Next, _now);
         _state.SetOwner(true, TimeSpan.FromSeconds(1));
@@ -63,7 +63,7 @@ public sealed class RouteStateTests
     [InlineData(100, 100)]
     [InlineData(120.5, 121)]
     [InlineData(200, 430)]
-    public void Route_that_changes_after_a_conflict_is_claimed_again(double changedAt, double claimedAt)
+    public void Vip_owner_reclaims_a_provider_route_that_moves_away_after_an_address_conflict(double changedAt, double claimedAt)
     {
         OwnUntil(100);
         _state.ScheduleRecheck(_now);
@@ -74,7 +74,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Ineffective_route_claims_back_off_until_the_end_of_an_address_conflict()
+    public void Claims_that_do_not_move_the_route_are_retried_with_backoff_until_a_recheck_resets_the_delay()
     {
         _afterClaim = Elsewhere;
         OwnUntil(50);
@@ -85,7 +85,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Failed_claims_back_off_and_keep_their_error()
+    public void Failed_route_claims_are_retried_with_backoff_and_the_error_stays_visible()
     {
         _fails = call => call.IsClaim;
         OwnUntil(12);
@@ -94,7 +94,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Confirmed_route_stays_valid_during_an_API_outage_until_an_address_conflict()
+    public void Confirmed_route_stays_valid_during_a_provider_API_outage_until_a_recheck_is_requested()
     {
         OwnUntil(100);
         _fails = _ => true;
@@ -105,7 +105,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Blocked_address_is_neither_routed_nor_claimed()
+    public void Address_blocked_by_the_provider_is_not_claimed_and_not_reported_as_routed()
     {
         _route = Here with { IsBlocked = true };
         OwnUntil(100);
@@ -114,7 +114,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Changed_provider_must_confirm_the_route_again()
+    public void Route_must_be_confirmed_again_after_the_provider_query_command_changes()
     {
         OwnUntil(100);
         _state.SetProvider(_state.Provider with { Timings = _state.Provider.Timings with { CallsPerHour = 200 } }, _now);
@@ -130,7 +130,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Changed_provider_is_queried_before_a_claim()
+    public void Route_is_queried_before_it_is_claimed_after_the_provider_settings_change()
     {
         OwnUntil(0.4);
         _state.SetProvider(_state.Provider with { Url = "https://api.invalid" }, _now);
@@ -138,7 +138,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Claim_that_takes_effect_after_the_vip_moved_is_flagged_until_the_route_moves_away()
+    public void Route_claim_that_completes_after_the_node_lost_the_vip_is_reported_as_late_until_the_route_moves_away()
     {
         LoseVipDuringClaim();
         RunUntil(5);
@@ -154,7 +154,7 @@ public sealed class RouteStateTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Claim_still_pending_after_the_vip_moved_expires_after_the_timeout(bool isApiDown)
+    public void Route_claim_still_pending_when_the_node_loses_the_vip_is_reported_as_late_only_until_a_timeout(bool isApiDown)
     {
         LoseVipDuringClaim();
         _fails = _ => isApiDown;
@@ -165,7 +165,7 @@ public sealed class RouteStateTests
     }
 
     [Fact]
-    public void Confirmed_claim_is_not_flagged_as_late_after_the_vip_moves()
+    public void Route_claim_confirmed_before_the_node_loses_the_vip_is_not_reported_as_late()
     {
         OwnUntil(2);
         _state.SetOwner(false, _now);

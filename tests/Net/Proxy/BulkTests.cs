@@ -46,7 +46,7 @@ public sealed class BulkTests
     }
 
     [Fact]
-    public async Task Small_messages_between_bulk_arrive_in_order()
+    public async Task Small_messages_between_bulk_transfers_arrive_in_order()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
@@ -68,7 +68,7 @@ public sealed class BulkTests
     }
 
     [Fact]
-    public async Task Bytes_left_in_the_pipe_of_a_killed_session_do_not_leak_into_the_next_session()
+    public async Task Bytes_left_in_the_splice_pipe_of_a_killed_session_do_not_leak_into_the_next_session()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();

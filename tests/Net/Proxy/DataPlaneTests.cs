@@ -38,7 +38,7 @@ public sealed class DataPlaneTests
     }
 
     [Fact]
-    public void Every_loop_accepts_connections()
+    public void Every_event_loop_accepts_connections()
     {
         using var plane = new ProxyFixture(loops: 4);
         using var listener = plane.Listen();
@@ -156,7 +156,7 @@ public sealed class DataPlaneTests
     }
 
     [Fact]
-    public void Closed_frontend_keeps_sessions_and_frees_the_port()
+    public void Closing_a_frontend_frees_its_port_and_keeps_existing_sessions_open()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -244,7 +244,7 @@ public sealed class DataPlaneTests
     [Theory]
     [InlineData(0)]
     [InlineData(65)]
-    public void Rejects_a_number_of_loops_out_of_range(int loops) =>
+    public void Constructor_rejects_an_event_loop_count_that_is_out_of_range(int loops) =>
         Assert.Throws<ArgumentOutOfRangeException>(() => new DataPlane(loops));
 
     private static int PortOf(Socket client) => ((IPEndPoint)client.LocalEndPoint!).Port;

@@ -8,7 +8,7 @@ public sealed class DescriptorBudgetTests
     [InlineData(1024, 2, 4)]
     [InlineData(20_000, 2, 20)]
     [InlineData(1_048_576, 64, 6400)]
-    public void Maximum_traffic_leaves_a_tenth_of_the_descriptors_plus_the_node_reserve(int maxDescriptors, int loops, int listeners)
+    public void Session_limit_leaves_a_tenth_of_the_file_descriptors_plus_200_unused(int maxDescriptors, int loops, int listeners)
     {
         var shares = new DescriptorBudget(maxDescriptors, loops);
         var taken = (2 * shares.MaxSessions(listeners)) + listeners + (loops * ((2 * shares.Pipes) + shares.IdleConnections));

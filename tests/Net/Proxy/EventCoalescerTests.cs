@@ -14,7 +14,7 @@ public sealed class EventCoalescerTests
     }
 
     [Fact]
-    public void Single_client_is_rarely_delayed()
+    public void Events_of_a_single_client_are_rarely_delayed_by_coalescing()
     {
         var coalescer = new EventCoalescer(minBatchSize: 5);
 

@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy;
 public sealed class LoopMemoryTests
 {
     [Fact]
-    public void Rented_pipes_are_limited_to_the_maximum()
+    public void Renting_a_splice_pipe_fails_while_the_maximum_number_is_in_use()
     {
         using var memory = new LoopMemory(maxPipes: 3, NodeSettings.MinBufferSize);
         Pipe?[] held = [.. Enumerable.Range(0, 3).Select(_ => memory.RentPipe())];

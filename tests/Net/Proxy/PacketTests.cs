@@ -99,7 +99,7 @@ public sealed class PacketTests
     }
 
     [Fact]
-    public void Server_that_speaks_first_need_not_wait_for_the_client()
+    public void Server_greeting_is_not_delayed_when_the_client_sends_nothing()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();

@@ -15,7 +15,7 @@ public sealed class ResourceTests
     private const int Sessions = 500;
 
     [Fact]
-    public void Requests_and_sessions_allocate_nothing_on_the_loop()
+    public void Requests_and_sessions_allocate_no_memory_on_the_event_loop()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
@@ -108,7 +108,7 @@ public sealed class ResourceTests
     }
 
     [Fact]
-    public void Listener_is_retried_until_epoll_accepts_it()
+    public void Failed_epoll_registration_of_a_listener_is_retried_until_it_succeeds()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
@@ -135,7 +135,7 @@ public sealed class ResourceTests
     }
 
     [Fact]
-    public void Session_without_a_descriptor_for_its_server_is_RC()
+    public void Session_logs_RC_when_no_file_descriptor_is_left_for_the_server_connection()
     {
         using var plane = new ProxyFixture(loops: 1, logSampling: 1);
         plane.UseServers(plane.Listen());
@@ -160,7 +160,7 @@ public sealed class ResourceTests
     }
 
     [Fact]
-    public void Request_without_a_descriptor_for_its_server_gives_500_and_is_RC()
+    public void Request_gets_500_and_logs_RC_when_no_file_descriptor_is_left_for_the_server_connection()
     {
         using var plane = new HttpProxyFixture();
         var client = plane.Connect();

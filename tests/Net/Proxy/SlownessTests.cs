@@ -19,7 +19,7 @@ public sealed class SlownessTests
 
     // An occasional byte does not extend the timeout, which applies to the whole head.
     [Fact]
-    public void Trickled_head_hits_the_request_timeout()
+    public void Request_header_sent_byte_by_byte_too_slowly_hits_the_request_timeout()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = Short });
         Socket[] slow = [.. Enumerable.Range(0, 20).Select(_ => plane.Connect())];
@@ -45,7 +45,7 @@ public sealed class SlownessTests
     }
 
     [Fact]
-    public void Trickled_body_blocks_no_other_client()
+    public void Slowly_sent_request_body_does_not_block_other_clients()
     {
         using var plane = new HttpProxyFixture();
         const string head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 200\r\n\r\n";
@@ -200,7 +200,7 @@ public sealed class SlownessTests
 
     // Both sides have the same timeout, so the side that was active last is not the one to blame.
     [Fact]
-    public void Idle_session_after_a_slow_client_catches_up_ends_with_a_client_timeout()
+    public void Session_that_goes_idle_after_a_slow_client_has_read_all_data_ends_with_a_client_timeout()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(TestTimeout, 4 * Short, 4 * Short));
         using var listener = plane.Listen();

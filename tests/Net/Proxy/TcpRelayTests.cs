@@ -11,7 +11,7 @@ public sealed class TcpRelayTests
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
 
     [Fact]
-    public void Bytes_go_both_ways_and_are_counted()
+    public void Data_is_relayed_and_counted_in_both_directions()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -29,7 +29,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Server_may_speak_first()
+    public void Server_can_send_data_before_the_client_does()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -63,7 +63,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Server_that_finished_sending_still_gets_bytes()
+    public void Server_that_half_closed_still_receives_client_data()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -114,7 +114,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Reset_after_half_close_is_noticed()
+    public void Client_reset_after_a_half_close_ends_the_session()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -131,7 +131,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Silent_client_is_cut_off_after_its_timeout()
+    public void Idle_client_is_disconnected_after_the_client_timeout()
     {
         using var plane = new ProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, Short, TestTimeout));
         using var listener = plane.Listen();
@@ -144,7 +144,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Silent_server_is_cut_off_after_its_timeout()
+    public void Idle_server_is_disconnected_after_the_server_timeout()
     {
         using var plane = new ProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, TestTimeout, Short));
         using var listener = plane.Listen();
@@ -171,7 +171,7 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
-    public void Empty_pool_resets_the_client_at_once()
+    public void Client_is_reset_immediately_when_the_backend_has_no_servers()
     {
         using var plane = new ProxyFixture();
         using var client = plane.Connect();

@@ -33,7 +33,7 @@ public sealed class BackupStateTests
     }
 
     [Fact]
-    public void End_of_the_preempt_delay_does_not_replace_a_pending_takeover()
+    public void Expiry_of_the_preempt_delay_does_not_affect_a_takeover_pending_after_a_priority_0_advert()
     {
         var backup = Started(Delayed);
         backup.ReceiveAdvert(50);
@@ -53,7 +53,7 @@ public sealed class BackupStateTests
     }
 
     [Fact]
-    public void Second_sender_of_equal_priority_does_not_replace_the_known_master()
+    public void Advert_from_a_second_router_with_the_same_priority_as_the_master_is_ignored()
     {
         var backup = Started(Delayed);
         backup.ReceiveAdvert(50, Higher);

@@ -38,7 +38,7 @@ public sealed class CarpElectionTests
     }
 
     [Fact]
-    public void Bow_out_advert_maps_to_priority_0_even_with_a_long_local_advbase() =>
+    public void Carp_shutdown_advert_maps_to_priority_0_even_with_a_long_local_advbase() =>
         Assert.Equal(0, AdvertEvent(255, 255, 0, 100 * AdvBase).Priority);
 
     [Theory]

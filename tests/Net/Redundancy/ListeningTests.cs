@@ -22,14 +22,14 @@ public sealed class ListeningTests
     }
 
     [Fact]
-    public void Startup_wait_is_not_shortened_while_another_host_has_the_address()
+    public void Startup_wait_for_a_master_is_not_shortened_while_another_host_holds_the_vip()
     {
         Assert.Equal("MasterDown=3609375", _machine.Apply(RedundancyEventKind.AddressAnswered));
         Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }
 
     [Fact]
-    public void Track_change_or_low_planned_priority_does_not_shorten_the_startup_wait()
+    public void Startup_wait_for_a_master_is_not_shortened_by_a_track_change_or_a_small_planned_priority_increase()
     {
         Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(150)));
         Assert.Equal("", _machine.Apply(RedundancyEvent.PriorityChanged(101, isPlanned: true)));
@@ -43,7 +43,7 @@ public sealed class ListeningTests
     [InlineData(Interval, 0, true)]
     [InlineData(MachineDriver.Interval, 1_000_000, true)]
     [InlineData(Interval, 1_000_000, false)]
-    public void Startup_wait_is_not_shortened_with_fast_or_unthrottled_adverts_or_without_probing(
+    public void Startup_wait_for_a_master_is_not_shortened_if_adverts_are_fast_or_unthrottled_or_the_vip_cannot_be_probed(
         long interval, long throttledInterval, bool hasSegment)
     {
         var machine =
@@ -53,7 +53,7 @@ public sealed class ListeningTests
     }
 
     [Fact]
-    public void Known_owner_is_preempted_normally()
+    public void Planned_priority_increase_starts_a_normal_preemption_once_the_master_is_known()
     {
         _machine.ReceiveAdvert(100, MachineDriver.Lower, Interval);
         Assert.Equal("MasterDown=3125", _machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));

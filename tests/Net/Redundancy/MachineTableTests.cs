@@ -163,7 +163,8 @@ public sealed class MachineTableTests
 
     [Theory]
     [MemberData(nameof(Cells))]
-    public void Transition_matches_the_table(RedundancyProtocol protocol, VipState state, string e, VipState next, string effects)
+    public void Each_state_and_event_produces_the_expected_next_state_and_effects(
+        RedundancyProtocol protocol, VipState state, string e, VipState next, string effects)
     {
         var parameters = MachineDriver.Of(protocol);
         var machine = MachineDriver.In(state, parameters);
@@ -180,7 +181,7 @@ public sealed class MachineTableTests
     }
 
     [Fact]
-    public void Table_covers_every_state_event_timer_and_protocol() => Assert.Empty(
+    public void Transition_test_cases_cover_every_state_event_timer_and_protocol() => Assert.Empty(
         Times.Keys.SelectMany(protocol => MachineTable.Complete(AdvertPriorities).Select(cell => (protocol, cell.State, cell.Event)))
             .Except(Cells().Select(row => ((RedundancyProtocol)row[0], (VipState)row[1], (string)row[2]))));
 }

@@ -20,7 +20,7 @@ public sealed class OwnerTests
     }
 
     [Fact]
-    public void Owner_stays_master_whatever_other_nodes_advertise()
+    public void Address_owner_stays_master_regardless_of_what_other_nodes_advertise()
     {
         var machine = new MachineDriver(Default, Owner);
         machine.Apply(RedundancyEventKind.Startup);
@@ -30,7 +30,7 @@ public sealed class OwnerTests
     }
 
     [Fact]
-    public void Higher_address_wins_between_two_owners()
+    public void Higher_ip_address_wins_between_two_address_owners()
     {
         var machine = new MachineDriver(Default, Owner);
         machine.Apply(RedundancyEventKind.Startup);
@@ -41,7 +41,7 @@ public sealed class OwnerTests
     }
 
     [Fact]
-    public void Owner_preempts_even_without_preempt()
+    public void Address_owner_preempts_even_when_preemption_is_disabled()
     {
         var machine = new MachineDriver(Default with { Preempt = false }, Owner);
         machine.Apply(RedundancyEventKind.Startup);
@@ -54,7 +54,7 @@ public sealed class OwnerTests
     }
 
     [Fact]
-    public void Owner_hands_over_on_shutdown_like_other_nodes()
+    public void Address_owner_hands_over_the_vip_on_shutdown_like_any_other_master()
     {
         var machine = new MachineDriver(Default, Owner);
         machine.Apply(RedundancyEventKind.Startup);

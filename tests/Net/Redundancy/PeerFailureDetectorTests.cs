@@ -36,7 +36,8 @@ public sealed class PeerFailureDetectorTests
     [InlineData(Stalled, Closed, Stalled, End)]
     [InlineData(Gone, Closed, Gone, End)]
     [InlineData(Dead, Closed, Dead, None)]
-    public void Transition_matches_the_table(PeerPhase phase, PeerEventKind kind, PeerPhase next, PeerEffect effect)
+    public void Each_peer_state_and_event_produces_the_expected_next_state_and_effect(
+        PeerPhase phase, PeerEventKind kind, PeerPhase next, PeerEffect effect)
     {
         var state = PeerFailureDetector.Step(In(phase), new PeerEvent(kind, Now, 2), out var done);
         Assert.Equal((next, effect), (state.Phase, done));
@@ -55,7 +56,7 @@ public sealed class PeerFailureDetectorTests
     /// Heartbeats are read late, so one sent before the connections closed does not prove that the process is still alive.
     /// </summary>
     [Fact]
-    public void Peer_is_probed_after_29_ms_once_its_connections_have_closed()
+    public void Heartbeat_timeout_drops_to_29_ms_after_the_connections_to_the_peer_close()
     {
         var state = PeerFailureDetector.Step(In(Alive), new PeerEvent(Closed, Now + 5000), out _);
         Assert.Equal(28_800, state.Due - state.LastHeartbeatAt);
@@ -66,7 +67,7 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Process_is_declared_ended_if_its_connections_close_and_its_heartbeats_stop()
+    public void Peer_process_is_declared_exited_if_its_connections_close_and_its_heartbeats_stop()
     {
         var state = PeerFailureDetector.Step(In(Alive), new PeerEvent(Closed, Now), out _);
         state = PeerFailureDetector.Step(state, new PeerEvent(Due, state.Due), out _);
@@ -100,7 +101,7 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Probing_of_a_silent_process_eventually_stops()
+    public void Probing_of_a_peer_that_sends_no_heartbeats_eventually_stops()
     {
         var state = In(Stalled);
         for (var i = 0; i < 10_000 && state.Due != long.MaxValue; i++)
@@ -109,7 +110,7 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Peer_pause_raises_the_timeout_to_150_percent_of_the_pause_for_one_day()
+    public void Peer_stall_raises_the_heartbeat_timeout_to_150_percent_of_the_stall_duration_for_one_day()
     {
         var state = AfterSilence(In(Alive), 200_000, sequence: 2);
         Assert.Equal(300_000, PeerFailureDetector.SuspectTimeout(state));
@@ -122,7 +123,7 @@ public sealed class PeerFailureDetectorTests
         Assert.Equal(36_000, PeerFailureDetector.SuspectTimeout(AfterSilence(In(Alive), 5 * Second, sequence: 501)));
 
     [Fact]
-    public void Late_reply_from_a_host_declared_dead_raises_the_timeout()
+    public void Late_probe_reply_from_a_host_declared_dead_raises_its_heartbeat_timeout()
     {
         var state = PeerFailureDetector.Step(In(Dead), new PeerEvent(ProbeReply, Now + 40_000), out _);
         Assert.Equal(60_000 + 15_000, PeerFailureDetector.SuspectTimeout(state));

@@ -18,16 +18,18 @@ public sealed class PeerTimeoutTests
     [InlineData(0.05, 84_000)]
     [InlineData(0.2, 180_000)]
     [InlineData(0.9, 492_000)]
-    public void Suspect_timeout_grows_with_packet_loss_up_to_20_heartbeats(double loss, long timeout) =>
+    public void Heartbeat_timeout_grows_with_packet_loss_up_to_20_heartbeat_intervals(double loss, long timeout) =>
         Assert.Equal(timeout, PeerFailureDetector.SuspectTimeout(Alive with { Loss = loss }));
 
     [Fact]
-    public void First_probe_reply_starts_the_suspect_timeout() => Assert.Equal((Start + 36_000, false), (Alive.Due, Alive.IsStalled));
+    public void Heartbeat_timeout_starts_when_the_peer_first_replies_to_a_probe() =>
+        Assert.Equal((Start + 36_000, false), (Alive.Due, Alive.IsStalled));
 
     [Theory]
     [InlineData(10 * Second, Start + (11 * Second))]
     [InlineData((10 * Second) + 1, long.MaxValue)]
-    public void Peer_that_never_replied_is_probed_every_second_until_10_s_without_heartbeats(long silence, long due) =>
+    public void Peer_that_never_replied_to_a_probe_is_probed_every_second_until_its_heartbeats_stop_for_10_seconds(
+        long silence, long due) =>
         Assert.Equal(due, Step(Unproven, Due, silence).Due);
 
     [Fact]
@@ -59,7 +61,8 @@ public sealed class PeerTimeoutTests
     [InlineData(2, 1, 144_000)]
     [InlineData(2, 2, 0)]
     [InlineData(1, 0, 0)]
-    public void Heartbeat_gap_counts_as_a_peer_pause_if_a_probe_timed_out_and_under_half_were_lost(int probes, int lost, long pause)
+    public void Heartbeat_gap_counts_as_a_peer_stall_if_a_probe_timed_out_and_fewer_than_half_of_the_heartbeats_were_lost(
+        int probes, int lost, long pause)
     {
         var probing = Alive with { Phase = PeerPhase.Probing, ProbesSent = probes };
 
@@ -69,7 +72,7 @@ public sealed class PeerTimeoutTests
     [Theory]
     [InlineData(Day, 200_000)]
     [InlineData(Day + 1, 0)]
-    public void Pause_is_remembered_for_one_day(long age, long pause) =>
+    public void Duration_of_a_peer_stall_is_remembered_for_one_day(long age, long pause) =>
         Assert.Equal(pause, Step(Alive with { Pause = 200_000, PausedAt = Start }, Heartbeat, age, 2).Pause);
 
     [Theory]

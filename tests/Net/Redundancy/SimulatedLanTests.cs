@@ -16,7 +16,7 @@ public sealed class SimulatedLanTests
 
     [Theory]
     [MemberData(nameof(Protocols))]
-    public void Best_node_is_the_only_master_once_delivery_resumes(RedundancyProtocol protocol) =>
+    public void Highest_priority_node_becomes_the_only_master_once_packet_loss_ends(RedundancyProtocol protocol) =>
         Prop.ForAll<int>(seed =>
         {
             var random = new Random(seed);
@@ -57,7 +57,7 @@ public sealed class SimulatedLanTests
     [InlineData(RedundancyProtocol.Vrrp2, 1, 250)]
     [InlineData(RedundancyProtocol.Carp, 0, 50)]
     [InlineData(RedundancyProtocol.Carp, 1, 250)]
-    public void Planned_change_moves_the_address_within_two_intervals_and_without_a_gap(
+    public void Priority_change_moves_the_vip_within_two_advert_intervals_without_downtime(
         RedundancyProtocol protocol, int node, byte priority)
     {
         for (var seed = 0; seed < 50; seed++)
@@ -75,7 +75,7 @@ public sealed class SimulatedLanTests
 
     [Theory]
     [MemberData(nameof(Protocols))]
-    public void Master_shutdown_hands_over_without_a_gap(RedundancyProtocol protocol)
+    public void Master_shutdown_hands_over_the_vip_without_downtime(RedundancyProtocol protocol)
     {
         for (var seed = 0; seed < 50; seed++)
         {
@@ -92,7 +92,7 @@ public sealed class SimulatedLanTests
 
     [Theory]
     [MemberData(nameof(Protocols))]
-    public void Takeover_follows_a_release_within_the_skew_time(RedundancyProtocol protocol)
+    public void Backup_takes_over_within_the_skew_time_after_a_priority_0_advert(RedundancyProtocol protocol)
     {
         var hub = Settled(1, protocol, 200, 150, 100);
         hub.ResetGaps();

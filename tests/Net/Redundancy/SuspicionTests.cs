@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Redundancy;
 public sealed class SuspicionTests
 {
     [Fact]
-    public void Master_that_does_not_reply_is_replaced()
+    public void Suspected_master_that_does_not_reply_to_a_probe_is_replaced()
     {
         var machine = Suspecting();
         Assert.Equal("stop advert:100 add garp GarpRound=10000 Advert=50000", machine.Fire(RedundancyTimer.MasterDown));
@@ -23,7 +23,7 @@ public sealed class SuspicionTests
     }
 
     [Fact]
-    public void Second_suspicion_does_not_postpone_the_takeover() =>
+    public void Suspecting_the_master_a_second_time_does_not_postpone_the_takeover() =>
         Assert.Equal("", Suspecting().Apply(RedundancyEventKind.MasterSuspected));
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class SuspicionTests
     }
 
     [Fact]
-    public void Unknown_master_is_not_probed()
+    public void Backup_sends_no_probe_while_no_master_is_known()
     {
         var machine = new MachineDriver(Default, 100);
         machine.Apply(RedundancyEventKind.Startup);

@@ -40,7 +40,7 @@ public sealed class ThrottledMachineTests
     }
 
     [Fact]
-    public void Advert_request_during_fast_adverts_only_extends_the_fast_period()
+    public void Advert_request_while_the_master_advertises_fast_only_prolongs_the_fast_rate()
     {
         var master = In(VipState.Master, Throttled);
         SendAdverts(master, 19);
@@ -52,11 +52,12 @@ public sealed class ThrottledMachineTests
     [Theory]
     [InlineData(40_000, "MasterDown=140468")]
     [InlineData(Second, "MasterDown=0")]
-    public void Stalled_master_times_out_at_the_short_interval_counted_from_its_last_heartbeat(long silence, string effects) =>
+    public void Backup_times_out_a_stalled_master_after_the_unthrottled_interval_counted_from_the_last_heartbeat(
+        long silence, string effects) =>
         Assert.Equal(effects, BackupOfSlowMaster().Apply(RedundancyEvent.MasterStalled(silence)));
 
     [Fact]
-    public void Resumed_master_times_out_at_its_advertised_interval_again()
+    public void Backup_uses_the_advertised_interval_again_when_a_stalled_master_resumes()
     {
         var backup = BackupOfSlowMaster();
         backup.Apply(RedundancyEvent.MasterStalled(40_000));
@@ -74,7 +75,7 @@ public sealed class ThrottledMachineTests
     }
 
     [Fact]
-    public void Master_that_resumes_after_it_was_declared_dead_is_probed()
+    public void Backup_probes_a_master_that_resumes_after_being_declared_dead()
     {
         var backup = BackupOfSlowMaster();
         backup.Apply(MasterDead);

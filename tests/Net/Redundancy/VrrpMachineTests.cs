@@ -80,7 +80,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Preempt_delay_restarts_after_a_better_master()
+    public void Advert_from_a_higher_priority_master_resets_the_preempt_delay()
     {
         var machine = In(VipState.Backup, Default with { PreemptDelay = 1_000_000 });
         machine.ReceiveAdvert(99);
@@ -154,7 +154,8 @@ public sealed class VrrpMachineTests
     [InlineData(50_000, 70_000, 50_000)]
     [InlineData(10_000, 5_001, 5_001)]
     [InlineData(10_000, 40_000, 10_000)]
-    public void Late_timer_is_extended_once_by_its_lateness_up_to_one_interval(long interval, long lateness, long wait)
+    public void Master_down_timer_that_fires_late_is_extended_once_by_the_delay_up_to_one_advert_interval(
+        long interval, long lateness, long wait)
     {
         var machine = In(VipState.Backup);
         machine.ReceiveAdvert(200, interval: interval);
@@ -168,7 +169,7 @@ public sealed class VrrpMachineTests
         Assert.Equal(Takeover, In(VipState.Backup).Fire(RedundancyTimer.MasterDown, lateness: 25_000));
 
     [Fact]
-    public void Late_timer_can_be_extended_again_after_a_new_advert()
+    public void Master_down_timer_that_fires_late_can_be_extended_again_after_a_new_advert()
     {
         var machine = In(VipState.Backup);
         machine.Fire(RedundancyTimer.MasterDown, lateness: 50_000);
@@ -217,7 +218,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Neighbours_are_probed_the_configured_number_of_times_then_evaluated()
+    public void New_master_probes_its_neighbours_the_configured_number_of_times_and_then_evaluates_the_replies()
     {
         var machine = In(VipState.Backup, Default with { Garp = Garp with { Verify = 2 } });
         Assert.Equal(Takeover + " Verify=100000", machine.Fire(RedundancyTimer.MasterDown));
@@ -245,7 +246,7 @@ public sealed class VrrpMachineTests
     [Theory]
     [InlineData(RedundancyEventKind.Shutdown)]
     [InlineData(RedundancyEventKind.EffectFailed)]
-    public void Closing_master_releases_immediately_on_a_second_shutdown_or_a_failure(RedundancyEventKind kind)
+    public void Master_that_is_shutting_down_releases_the_vip_immediately_on_a_second_shutdown_or_a_failure(RedundancyEventKind kind)
     {
         var machine = In(VipState.Master);
         machine.Apply(RedundancyEventKind.Shutdown);
@@ -254,7 +255,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Closing_master_stops_when_a_successor_advertises()
+    public void Master_that_is_shutting_down_stops_when_the_new_master_advertises()
     {
         var machine = In(VipState.Master);
         machine.Apply(RedundancyEventKind.Shutdown);
@@ -263,7 +264,7 @@ public sealed class VrrpMachineTests
     }
 
     [Fact]
-    public void Reopening_a_closing_master_cancels_the_handover()
+    public void Reopening_a_vip_while_its_master_is_shutting_down_cancels_the_handover()
     {
         var machine = In(VipState.Master);
         machine.Apply(RedundancyEventKind.Shutdown);

@@ -13,7 +13,7 @@ public sealed class ConnectionCountsTests
     private int _scans;
 
     [Fact]
-    public void Simultaneous_queries_share_a_scan_and_a_later_query_rescans()
+    public void Simultaneous_queries_share_one_scan_of_the_connections_and_a_later_query_scans_again()
     {
         var counts = new ConnectionCounts(Scan);
         var requestedAt = Stopwatch.GetTimestamp();

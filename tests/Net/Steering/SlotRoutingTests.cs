@@ -17,7 +17,7 @@ public sealed class SlotRoutingTests
     private static readonly SlotRouting Stable = Rules([Here, First, First, Second], [NoNode, NoNode, NoNode, NoNode]);
 
     [Fact]
-    public void Slots_of_a_silent_node_move_to_their_successors_immediately()
+    public void Hash_slots_of_a_failed_node_are_reassigned_to_their_standby_nodes_immediately()
     {
         var failover = (Stable with { Successors = [First, Here, Second, First] }).WithoutNode(First);
 
@@ -30,7 +30,7 @@ public sealed class SlotRoutingTests
     }
 
     [Fact]
-    public void Slot_without_a_successor_keeps_its_holder()
+    public void Hash_slot_without_a_standby_node_stays_assigned_to_the_failed_node()
     {
         Assert.Null(Stable.WithoutNode(First));
         Assert.Equal(

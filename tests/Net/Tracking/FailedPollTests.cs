@@ -43,7 +43,7 @@ public sealed class FailedPollTests
     }
 
     [Fact]
-    public void Unreadable_process_name_throws_instead_of_counting_as_gone()
+    public void Process_track_throws_if_a_process_name_is_unreadable_instead_of_treating_the_process_as_exited()
     {
         var folder = Directory.CreateTempSubdirectory("hatest");
         try

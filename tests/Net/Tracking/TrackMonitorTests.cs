@@ -31,7 +31,7 @@ public sealed class TrackMonitorTests : IDisposable
     [Theory]
     [InlineData("", "empty")]
     [InlineData("soon", "not a number")]
-    public void File_without_a_number_gives_no_value(string text, string detail)
+    public void File_track_has_no_value_if_the_file_contains_no_number(string text, string detail)
     {
         var path = Path.Combine(_folder, "number");
         Write(path, text);
@@ -39,7 +39,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Script_gets_HA_TRACK_and_its_exit_code_determines_the_track_state()
+    public void Track_script_receives_the_HA_TRACK_variable_and_its_exit_code_determines_the_track_state()
     {
         var flag = Path.Combine(_folder, "flag");
         using var board = Start(Track(Shell($"echo \"$HA_TRACK says so\"; test ! -e {flag}")));
@@ -60,7 +60,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Fall_and_rise_are_counted()
+    public void Track_changes_state_only_after_fall_failures_or_rise_successes()
     {
         var polls = Path.Combine(_folder, "looks");
         var flag = Path.Combine(_folder, "flag");
@@ -95,7 +95,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Processes_of_a_name_are_counted()
+    public void Process_track_passes_only_if_the_number_of_processes_with_the_name_is_within_range()
     {
         foreach (var (id, name) in new[] { ("1", "init"), ("12", "nginx"), ("13", "nginx"), ("self", "nginx") })
             Write(Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, id)).FullName, "comm"), name + "\n");
@@ -106,7 +106,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Interface_that_does_not_exist_has_failed()
+    public void Interface_track_fails_if_the_interface_does_not_exist()
     {
         using var board = Start(Track(new InterfaceTarget("nosuch0")));
         Expect(new(true, 0), pending: true);
@@ -125,7 +125,7 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Reconfigured_track_keeps_its_effect_until_its_first_poll_and_other_tracks_keep_running()
+    public void Reconfiguration_keeps_the_old_result_of_a_changed_track_until_its_first_poll_and_does_not_restart_other_tracks()
     {
         var path = Path.Combine(_folder, "number");
         var script = Track(Shell("false")) with { Name = "s" };

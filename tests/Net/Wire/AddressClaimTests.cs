@@ -16,7 +16,7 @@ public sealed class AddressClaimTests
         Assert.Equal(new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteGratuitous(frame, operation, Mac, V4.V4))));
 
     [Fact]
-    public void Request_claims_the_senders_address() =>
+    public void ARP_request_is_parsed_as_a_claim_to_the_sender_address() =>
         Assert.Equal(
             new AddressClaim(V4, Mac, default), Read(Frame(frame => ArpFrame.WriteRequest(frame, Mac, V4.V4, Requester, 0xc0000201))));
 
@@ -50,7 +50,7 @@ public sealed class AddressClaimTests
     }
 
     [Fact]
-    public void Random_frames_never_throw_and_truncated_ones_claim_nothing()
+    public void Parsing_random_frames_never_throws_and_truncated_frames_yield_no_address_claim()
     {
         foreach (var good in new[]
             {

@@ -18,7 +18,7 @@ public sealed class ArpFrameTests
     }
 
     [Fact]
-    public void Written_frame_reads_back_as_gratuitous()
+    public void Written_gratuitous_ARP_frame_is_parsed_as_gratuitous()
     {
         var frame = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(frame, ArpFrame.Reply, Mac, 0xc0000264);

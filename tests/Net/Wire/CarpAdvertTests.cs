@@ -68,7 +68,7 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Advert_with_advbase_and_advskew_255_is_parsed_as_a_bow_out()
+    public void Advert_with_advbase_and_advskew_255_is_parsed_as_a_shutdown_advert()
     {
         Assert.Equal(DropReason.None, CarpFrames.Read(CarpFrames.Good(advBase: 255, advSkew: 255), out var advert));
         Assert.True(advert.IsBowOut);
@@ -84,7 +84,7 @@ public sealed class CarpAdvertTests
     }
 
     [Fact]
-    public void Vrrp_with_seven_addresses_is_not_taken_for_carp()
+    public void Vrrp_advert_with_seven_addresses_is_not_mistaken_for_carp()
     {
         Assert.True(CarpAdvert.IsCarp(CarpFrames.Good().AsSpan(34)));
         var vrrp = VrrpFrames.Good(addresses: new byte[28]).AsSpan(34).ToArray();
@@ -102,7 +102,7 @@ public sealed class CarpAdvertTests
         CodecAssert.RejectsTruncation(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() =>
+    public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match() =>
         CodecAssert.SurvivesRandomBytes(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]

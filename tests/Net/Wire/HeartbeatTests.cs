@@ -45,7 +45,7 @@ public sealed class HeartbeatTests
     }
 
     [Fact]
-    public void Silent_peer_list_is_appended_after_the_existing_fields_and_truncated_to_fit()
+    public void List_of_unreachable_peers_is_appended_to_the_heartbeat_and_truncated_to_fit_the_frame()
     {
         var (released, frame) = (Written([V4]), new byte[2 * Heartbeat.MaxFrameLength]);
         var length = Heartbeat.Write(frame, Mac, 1, 2, [V4]);

@@ -70,7 +70,7 @@ public sealed class Ipv6AdvertTests
         Convert.ToHexStringLower(Carp(CarpKey()).AsSpan(MessageOffset)));
 
     [Fact]
-    public void Carp_authenticates_with_and_without_the_link_local_address()
+    public void Carp_advert_authenticates_whether_or_not_its_digest_includes_the_link_local_address()
     {
         Assert.True(CarpKey().Accepts(ReadCarp(Carp(CarpKey()))));
         Assert.True(CarpKey().Accepts(ReadCarp(Carp(new CarpKey("love", 42, [Address("2001:db8::100"), 0x0a0101fcu])))));
@@ -86,7 +86,7 @@ public sealed class Ipv6AdvertTests
     }
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision()
+    public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match()
     {
         CodecAssert.SurvivesRandomBytes(Good(), frame => VrrpAdvert.TryRead(frame, out _));
         CodecAssert.SurvivesRandomBytes(Carp(CarpKey()), frame => CarpFrames.Read(frame, out _));

@@ -20,7 +20,7 @@ public sealed class NeighbourAdvertTests
     }
 
     [Fact]
-    public void Source_mac_is_used_without_the_link_layer_option()
+    public void Ethernet_source_mac_is_used_when_the_advert_has_no_link_layer_address_option()
     {
         var frame = Keepalived()[..^8];
         frame[19] -= 8;     // payload length

@@ -73,7 +73,7 @@ public sealed class Vrrp2AdvertTests
         CodecAssert.RejectsTruncation(Frame(), frame => Read(frame, out _));
 
     [Fact]
-    public void Random_bytes_never_throw_and_pass_only_by_checksum_collision() =>
+    public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match() =>
         CodecAssert.SurvivesRandomBytes(Frame(), frame => Read(frame, out _));
 
     [Fact]

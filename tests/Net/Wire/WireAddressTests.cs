@@ -13,7 +13,7 @@ public sealed class WireAddressTests
     [InlineData("fe80::1", false, true, 16)]
     [InlineData("febf::1", false, true, 16)]
     [InlineData("fec0::1", false, false, 16)]
-    public void Family_and_scope_follow_from_the_address(string text, bool v4, bool linkLocal, int size)
+    public void Parsed_address_reports_its_family_scope_and_size_and_round_trips(string text, bool v4, bool linkLocal, int size)
     {
         var address = WireAddress.From(IPAddress.Parse(text));
         Assert.Equal((v4, !v4, linkLocal, size, false), (address.IsV4, address.IsV6, address.IsLinkLocal, address.Size, address.IsNone));

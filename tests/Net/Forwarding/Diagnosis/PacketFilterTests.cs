@@ -17,7 +17,7 @@ public sealed class PacketFilterTests
     [InlineData("drop", "jump user", "return|accept")]
     [InlineData("accept", "counter reject with icmp type host-prohibited|accept", "")]
     [InlineData("accept", "goto user", "log prefix \"dropped \" drop")]
-    public void Chain_that_drops_every_new_connection_is_found(string policy, string forward, string user) =>
+    public void Firewall_chain_that_drops_every_new_connection_is_reported(string policy, string forward, string user) =>
         Assert.Equal(("inet filter", "forward"), Filter(policy, forward, user).FindDrop(Path));
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class PacketFilterTests
     [InlineData("-j RETURN", false, false)]
     [InlineData("-m conntrack --ctstate DNAT -j ACCEPT", true, false)]
     [InlineData("! -i docker0 -p tcp -m tcp --dport 8000:9000 -j ACCEPT", true, false)]
-    public void Rules_of_iptables_legacy_are_understood(string userRule, bool isV4, bool isDropped)
+    public void Dropping_rule_is_detected_in_an_iptables_legacy_listing(string userRule, bool isV4, bool isDropped)
     {
         var listing = FilterListing.FromIptables("ip", $"""
             *filter

@@ -7,7 +7,7 @@ public sealed class PathHealthTests
     private readonly PathHealth _health = new();
 
     [Fact]
-    public void Lost_connections_are_reported_after_a_minute_without_a_success_and_the_report_expires()
+    public void Warning_about_lost_connections_appears_after_a_minute_without_a_success_and_later_expires()
     {
         Assert.Null(Update(0, translated: 1, passed: 1));
         Assert.Null(Update(30, translated: 50, passed: 1));

@@ -24,7 +24,7 @@ public sealed class LdapProbeTests
     [InlineData("3083ffffff", ProbeCode.L7RSP, "the LDAP message is too long: 16777215 bytes")]
     [InlineData("48545450", ProbeCode.L7RSP, "not an LDAP message: HT")]
     [InlineData("300c", ProbeCode.L7RSP, "closed without a response")]
-    public async Task Bind_response_determines_the_result(string answer, ProbeCode code, string detail)
+    public async Task Ldap_bind_response_determines_the_check_result(string answer, ProbeCode code, string detail)
     {
         using var server = Replying(answer);
 

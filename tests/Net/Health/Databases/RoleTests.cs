@@ -24,7 +24,7 @@ public sealed class RoleTests
     [InlineData("4", "Primary", ProbeCode.L7OK)]
     [InlineData("2", "Primary", ProbeCode.L7STS)]
     [InlineData("4", "non-Primary", ProbeCode.L7STS)]
-    public async Task Galera_node_must_be_synced(string state, string component, ProbeCode expected) => Assert.Equal(
+    public async Task Galera_check_passes_only_if_the_node_is_synced(string state, string component, ProbeCode expected) => Assert.Equal(
         expected,
         await ProbeMysqlAsync(
             Result("Value", ["read_only", "OFF"], ["wsrep_on", "ON"]),

@@ -54,7 +54,7 @@ public sealed class GrpcProbeTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public async Task Response_determines_the_result(string kind)
+    public async Task Grpc_health_response_determines_the_check_result(string kind)
     {
         var (frames, code, detail) = Responses[kind];
         using var server = ScriptedServer.Replying([.. Hello, .. frames]);

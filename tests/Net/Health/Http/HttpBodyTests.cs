@@ -38,7 +38,7 @@ public sealed class HttpBodyTests
     [InlineData("Transfer-Encoding: chunked", "ffffffffffffffff\r\n")]
     [InlineData("Content-Length: -1", "")]
     [InlineData("Content-Length: 1, 2", "")]
-    public void Broken_framing_is_a_failure(string header, string bytes) => Assert.Throws<ProbeFailure>(() =>
+    public void Malformed_body_framing_is_reported_as_a_failure(string header, string bytes) => Assert.Throws<ProbeFailure>(() =>
         new HttpBody(Encoding.Latin1.GetBytes($"HTTP/1.1 200 OK\r\n{header}\r\n\r\n"), isEmpty: false)
             .Add(Encoding.Latin1.GetBytes(bytes)));
 
@@ -57,7 +57,7 @@ public sealed class HttpBodyTests
     [InlineData("primary running", ProbeCode.L7OK, "HTTP/1.1 200 OK")]
     [InlineData("replica running", ProbeCode.L7RSP, "no match for primary")]
     [InlineData("primary stopped", ProbeCode.L7RSP, "unexpected match for stopped")]
-    public async Task All_body_tests_must_pass(string body, ProbeCode code, string detail) => await AssertResultAsync(
+    public async Task Body_must_meet_every_configured_expectation(string body, ProbeCode code, string detail) => await AssertResultAsync(
         Get with { BodyTests = [new(new("primary"), false), new(new("stopped"), true)] }, $"HTTP/1.1 200 OK\r\n\r\n{body}", code, detail);
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class HttpBodyTests
     [InlineData(
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\nstatus: 4\r\n1\r\n2\r\n0\r\n\r\n", ProbeCode.L7OK, "HTTP/1.1 200 OK")]
     [InlineData("HTTP/1.1 200 OK\r\n\r\n\u00ff\u00fe status: 42", ProbeCode.L7OK, "HTTP/1.1 200 OK")]
-    public async Task Pattern_must_match_the_body(string response, ProbeCode code, string detail) =>
+    public async Task Check_fails_unless_the_body_matches_the_configured_pattern(string response, ProbeCode code, string detail) =>
         await AssertResultAsync(
             Get with { ExpectedPattern = new Regex("status: [0-9]+$", RegexOptions.NonBacktracking) }, response, code, detail);
 

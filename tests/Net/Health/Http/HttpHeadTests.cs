@@ -54,7 +54,7 @@ public sealed class HttpHeadTests
     }
 
     [Fact]
-    public void Random_bytes_never_throw()
+    public void Parsing_random_bytes_never_throws()
     {
         var random = new Random(1);
         for (var i = 0; i < 20_000; i++)

@@ -86,7 +86,7 @@ public sealed class MailProbeTests
     [InlineData(MailProtocol.Smtp, "220 x\r\n", "EHLO lb", "250 x\r\n", "STARTTLS", "220 go\r\n")]
     [InlineData(MailProtocol.Pop3, "+OK\r\n", null, null, "STLS", "+OK go\r\n")]
     [InlineData(MailProtocol.Imap, "* OK\r\n", null, null, "ha STARTTLS", "ha OK go\r\n")]
-    public async Task Reply_injected_before_the_handshake_is_rejected(
+    public async Task Plaintext_injected_between_the_STARTTLS_reply_and_the_handshake_fails_the_check(
         MailProtocol protocol, string greeting, string? hello, string? helloAnswer, string command, string answer)
     {
         (string, string) turn = (command, answer + answer);
@@ -99,7 +99,7 @@ public sealed class MailProbeTests
     }
 
     [Fact]
-    public async Task Starttls_that_is_not_offered_is_L7STS()
+    public async Task Server_that_refuses_STARTTLS_fails_the_check_with_L7STS()
     {
         using var server = Dialogue("+OK\r\n", ("STLS", "-ERR no TLS here\r\n"));
 
@@ -110,7 +110,7 @@ public sealed class MailProbeTests
     }
 
     [Fact]
-    public async Task Implicit_TLS_comes_before_the_greeting()
+    public async Task Probe_with_implicit_TLS_completes_the_handshake_before_reading_the_greeting()
     {
         using var certificate = new TestCertificate(TimeSpan.FromDays(100));
         using var server = new ScriptedServer(async stream =>

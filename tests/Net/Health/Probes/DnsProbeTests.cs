@@ -47,7 +47,7 @@ public sealed class DnsProbeTests : IDisposable
     [InlineData(DnsType.CNAME, "c02d")]
     [InlineData(DnsType.CNAME, "ffff")]
     [InlineData(DnsType.CNAME, "3f61")]
-    public void Broken_data_is_a_failure(DnsType type, string data)
+    public void Malformed_record_data_fails_the_probe(DnsType type, string data)
     {
         var query = DnsMessage.BuildQuery(7, "www.example.org", type);
 
@@ -72,7 +72,7 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public void Corrupt_reply_throws_only_ProbeFailure()
+    public void Parsing_a_corrupt_reply_throws_no_exception_other_than_ProbeFailure()
     {
         var query = DnsMessage.BuildQuery(7, "www.example.org", DnsType.MX);
         var reply = Reply(query, (ushort)DnsType.MX, "000a026d78c010");
@@ -113,7 +113,7 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Flood_of_invalid_UDP_replies_is_L7RSP()
+    public async Task Flood_of_invalid_UDP_replies_fails_the_probe_with_L7RSP()
     {
         var run = ScriptedServer.RunAsync(QueryA, Port);
         await ReplyAsync(_ => Enumerable.Repeat(Encoding.ASCII.GetBytes("garbage\u00ff"), 100));
@@ -122,7 +122,7 @@ public sealed class DnsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Silence_over_UDP_is_L7TOUT_and_a_closed_port_L4CON()
+    public async Task UDP_probe_reports_L7TOUT_without_a_reply_and_L4CON_for_a_closed_port()
     {
         Assert.Equal(ProbeCode.L7TOUT, (await ScriptedServer.RunAsync(QueryA, Port, timeoutMilliseconds: 500)).Code);
         var port = Port;

@@ -34,7 +34,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Environment_describes_the_target_and_is_not_inherited()
+    public async Task Program_gets_the_server_details_in_environment_variables_and_inherits_no_other_variables()
     {
         Environment.SetEnvironmentVariable("HA_TEST_OF_THIS_PROCESS", "x");
 
@@ -65,7 +65,7 @@ public sealed class ProgramProbeTests : IDisposable
     [InlineData("nobody", "nobody nogroup")]
     [InlineData("nobody:games", "nobody games")]
     [InlineData("root", "root root")]
-    public async Task Program_runs_as_the_account_that_is_named(string user, string expected)
+    public async Task Program_runs_as_the_configured_user(string user, string expected)
     {
         Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, to be somebody else");
         var result = await RunAsync(new ProgramProbeSettings("/bin/sh", ["-c", "echo $(id -un) $(id -gn)"], TestTimeout) { User = user });
@@ -80,7 +80,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Arguments_are_passed_as_they_are()
+    public async Task Arguments_are_passed_to_the_program_unchanged()
     {
         var result = await RunAsync(new ProgramProbeSettings("/bin/echo", ["a  b", "$HOME", "*"], TestTimeout));
 
@@ -90,7 +90,7 @@ public sealed class ProgramProbeTests : IDisposable
     [Theory]
     [InlineData("/nonexistent/program", "cannot be started: /nonexistent/program: No such file or directory (errno 2)")]
     [InlineData("/proc/version", "cannot be started: /proc/version: Permission denied (errno 13)")]
-    public async Task Program_that_cannot_be_started_is_a_failure_with_its_reason(string command, string detail)
+    public async Task Program_that_cannot_be_started_fails_the_probe_with_the_reason(string command, string detail)
     {
         var result = await RunAsync(new ProgramProbeSettings(command, [], TestTimeout));
 
@@ -127,7 +127,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Descendant_that_left_the_group_does_not_delay_the_result()
+    public async Task Child_process_that_left_the_process_group_does_not_delay_the_result()
     {
         var result =
             await RunAsync($"echo done; setsid sh -c 'echo $$ >{PidFile}; exec sleep 1000' & while ! [ -s {PidFile} ]; do :; done");
@@ -176,7 +176,7 @@ public sealed class ProgramProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Many_runs_leave_no_process_and_no_descriptor()
+    public async Task Repeated_probes_leak_no_zombie_processes_or_file_descriptors()
     {
         await RunAsync("exit 0");
         var before = Directory.GetFiles("/proc/self/fd").Length;

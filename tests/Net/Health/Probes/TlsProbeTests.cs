@@ -11,7 +11,7 @@ public sealed class TlsProbeTests : IDisposable
     private readonly TestCertificate _certificate = new(TimeSpan.FromDays(100));
 
     [Fact]
-    public async Task Handshake_with_a_trusted_certificate_is_L6OK()
+    public async Task Handshake_with_a_trusted_certificate_passes_with_L6OK()
     {
         using var server = Serving(_certificate);
 
@@ -45,7 +45,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Expired_certificate_fails_with_its_reason()
+    public async Task Expired_certificate_fails_the_probe_and_is_named_as_the_cause()
     {
         using var expired = new TestCertificate(TimeSpan.FromDays(-1));
         using var server = Serving(expired);
@@ -68,7 +68,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Missing_CA_file_fails_with_its_name()
+    public async Task Missing_CA_file_fails_the_probe_and_the_error_names_the_file()
     {
         using var server = Serving(_certificate);
 
@@ -95,7 +95,7 @@ public sealed class TlsProbeTests : IDisposable
     }
 
     [Fact]
-    public async Task Silence_in_the_handshake_is_L6TOUT()
+    public async Task Unanswered_TLS_handshake_fails_the_probe_with_L6TOUT()
     {
         using var server = ScriptedServer.SendingAndStayingOpen("");
 

@@ -12,7 +12,7 @@ public sealed class NotifyQueuesTests
     private readonly BlockingCollection<NotifyOutcome> _outcomes = [];
 
     [Fact]
-    public void Programs_are_serialized_per_subject()
+    public void Notify_programs_run_sequentially_for_one_server_and_concurrently_for_different_servers()
     {
         using var queues = Queues();
         Run(queues, "app/s1", "one");
@@ -47,7 +47,7 @@ public sealed class NotifyQueuesTests
     }
 
     [Fact]
-    public void Unobserved_outcome_is_delivered_to_the_next_observer()
+    public void Program_result_is_stored_until_an_observer_is_registered()
     {
         using var queues = Queues();
         queues.Observer = null;

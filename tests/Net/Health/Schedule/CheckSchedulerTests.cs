@@ -36,7 +36,7 @@ public sealed class CheckSchedulerTests : IDisposable
     private readonly BlockingCollection<CheckReport> _reports = [];
 
     [Fact]
-    public void Tcp_check_counts_rise_and_fall_of_a_real_server()
+    public void Tcp_check_marks_a_real_server_down_after_fall_failures_and_up_after_rise_successes()
     {
         var patient = Quick with { Timeout = TestTimeout, Inter = TestTimeout, FastInter = Milliseconds(10), DownInter = Milliseconds(10) };
         var port = TestPorts.Next();
@@ -64,7 +64,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Tcp_check_of_a_full_queue_is_L4TOUT()
+    public void Tcp_check_of_a_server_with_a_full_accept_queue_reports_L4TOUT()
     {
         using var full = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         full.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -79,7 +79,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Only_changes_are_reported()
+    public void Repeated_identical_probe_results_are_not_reported_again()
     {
         using var probes = new Probes();
         using var check = Start(Slow, probes);
@@ -108,7 +108,7 @@ public sealed class CheckSchedulerTests : IDisposable
     [InlineData(TrafficErrorAction.FailCheck, GoingDown)]
     [InlineData(TrafficErrorAction.SuddenDeath, GoingDown)]
     [InlineData(TrafficErrorAction.MarkDown, Down)]
-    public void Traffic_error_changes_the_state_and_brings_the_next_probe_forward(TrafficErrorAction effect, HealthState state)
+    public void Traffic_error_changes_the_health_state_and_makes_the_next_probe_run_sooner(TrafficErrorAction effect, HealthState state)
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
@@ -122,7 +122,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Traffic_error_with_action_FastInter_only_brings_the_next_probe_forward()
+    public void Traffic_error_with_on_error_action_fastinter_makes_the_next_probe_run_sooner_without_a_state_change()
     {
         using var probes = new Probes();
         using var check = Start(Rare, probes);
@@ -137,7 +137,7 @@ public sealed class CheckSchedulerTests : IDisposable
     [Theory]
     [InlineData(ObserveLayer.Layer4, ProbeCode.L4CON)]
     [InlineData(ObserveLayer.Layer7, ProbeCode.L7STS)]
-    public void Traffic_error_code_matches_the_observed_layer(ObserveLayer layer, ProbeCode code)
+    public void Traffic_error_is_reported_with_the_check_code_of_the_observed_layer(ObserveLayer layer, ProbeCode code)
     {
         using var probes = new Probes();
         using var check = Start(Rare with { Observe = layer }, probes);
@@ -149,7 +149,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Check_stops_after_its_run_limit_and_ignores_traffic_errors()
+    public void Check_configured_for_three_probes_then_stops_probing_and_ignores_traffic_errors()
     {
         using var probes = new Probes();
         using var check = Start(Quick with { Runs = 3 }, probes);
@@ -179,7 +179,8 @@ public sealed class CheckSchedulerTests : IDisposable
     [Theory]
     [InlineData(CheckStatus.AlwaysFail, ProbeCode.L7OK, Down, "always-fail; well")]
     [InlineData(CheckStatus.AlwaysSuccess, ProbeCode.L7STS, Up, "always-success; well")]
-    public void Forced_state_is_reported_with_the_probe_result(CheckStatus status, ProbeCode code, HealthState state, string detail)
+    public void Report_contains_both_the_forced_health_state_and_the_actual_probe_result(
+        CheckStatus status, ProbeCode code, HealthState state, string detail)
     {
         using var probes = new Probes { Code = code, Detail = "well" };
         using var check = Start(Rare with { Status = status }, probes);
@@ -189,7 +190,7 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Check_resumes_from_the_previous_state()
+    public void Restarted_check_continues_from_the_previous_health_state()
     {
         using var probes = new Probes { Code = ProbeCode.L7STS };
         using var check = Start(Quick, probes, Immediately with { Counter = new HealthCounter(Up, 0) });
@@ -270,7 +271,7 @@ public sealed class CheckSchedulerTests : IDisposable
     [InlineData(10_000, 17)]
     [InlineData(2000, 64)]
     [InlineData(100, 1000)]
-    public void Probe_starts_are_batched_within_one_percent_of_the_interval(long interval, int turns)
+    public void Batching_shifts_a_probe_start_by_at_most_one_percent_of_the_interval(long interval, int turns)
     {
         long[] due = [.. Enumerable.Range(4096, 1000)];
 

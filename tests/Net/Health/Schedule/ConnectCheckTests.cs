@@ -42,7 +42,7 @@ public sealed class ConnectCheckTests : IDisposable
     [InlineData("127.0.0.1")]
     [InlineData("::1")]
     [InlineData("::ffff:127.0.0.1")]
-    public void Sockets_are_reusable_after_refused_and_successful_connects(string host)
+    public void Repeated_probes_give_consistent_results_for_an_open_and_a_closed_port(string host)
     {
         using var good = Listening(host == "::1" ? IPAddress.IPv6Loopback : IPAddress.Loopback);
         var (well, ill) = (new ConcurrentQueue<CheckReport>(), new ConcurrentQueue<CheckReport>());
@@ -58,7 +58,7 @@ public sealed class ConnectCheckTests : IDisposable
     }
 
     [Fact]
-    public void First_probe_waits_until_its_name_has_an_address()
+    public void First_probe_waits_for_the_host_name_to_resolve()
     {
         using var server = Listening(IPAddress.Loopback);
         using var silence = new ManualResetEventSlim();
@@ -85,7 +85,7 @@ public sealed class ConnectCheckTests : IDisposable
     }
 
     [Fact]
-    public void Name_without_an_address_is_L4CON()
+    public void Host_name_without_an_address_fails_the_check_with_L4CON()
     {
         using var reports = new BlockingCollection<CheckReport>();
         using var check =

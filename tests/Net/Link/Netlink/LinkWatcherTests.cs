@@ -9,7 +9,7 @@ namespace HaActors.Net.Tests.Link.Netlink;
 public sealed class LinkWatcherTests
 {
     [SkippableFact]
-    public Task New_hardware_address_is_noticed() => Run(() =>
+    public Task Mac_address_change_of_an_interface_is_detected() => Run(() =>
     {
         using var watcher = new LinkWatcher();
         Ip("link set eth0 address 02:00:00:00:00:07");

@@ -5,7 +5,7 @@ namespace HaActors.Net.Tests.Link.Netlink;
 public sealed class NetlinkMessageTests
 {
     [Fact]
-    public void Message_is_laid_out_as_the_kernel_reads_it()
+    public void Written_message_matches_the_binary_layout_that_the_kernel_expects()
     {
         // struct nlmsghdr, struct ifaddrmsg, IFA_LOCAL 192.0.2.100, an odd attribute with padding; little-endian machine.
         var message = new byte[64];

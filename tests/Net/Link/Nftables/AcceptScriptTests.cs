@@ -6,7 +6,7 @@ namespace HaActors.Net.Tests.Link.Nftables;
 public sealed class AcceptScriptTests
 {
     [Fact]
-    public void Script_replaces_the_table_with_one_rule_per_address_family() => Assert.Equal(
+    public void Nftables_script_recreates_the_table_with_one_drop_rule_per_address_family() => Assert.Equal(
         """
         add table inet haactors_accept
         delete table inet haactors_accept

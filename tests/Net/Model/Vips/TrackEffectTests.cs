@@ -12,7 +12,8 @@ public sealed class TrackEffectTests
     [InlineData(-20, false, false, -20)]
     [InlineData(20, true, false, 0)]
     [InlineData(20, false, false, -20)]
-    public void Weight_determines_the_effect_of_success_and_failure(int weight, bool passed, bool fault, int priority) =>
+    public void Track_weight_determines_whether_a_result_causes_a_fault_or_a_priority_change(
+        int weight, bool passed, bool fault, int priority) =>
         Assert.Equal(new TrackEffect(fault, priority), TrackEffect.FromResult(Track(weight), passed));
 
     [Theory]
@@ -25,14 +26,14 @@ public sealed class TrackEffectTests
     [InlineData(253, 1000, false, 253)]
     [InlineData(-1, 254, true, 0)]
     [InlineData(253, long.MinValue, true, 0)]
-    public void File_number_is_multiplied_by_the_weight(int weight, long number, bool fault, int priority) =>
+    public void Value_in_a_track_file_is_multiplied_by_the_track_weight(int weight, long number, bool fault, int priority) =>
         Assert.Equal(new TrackEffect(fault, priority), TrackEffect.FromNumber(Track(weight), number));
 
     [Theory]
     [InlineData(0, 0, true, 0)]
     [InlineData(0, 1, false, 0)]
     [InlineData(2, 20, false, -40)]
-    public void Reverse_inverts_the_effect_of_a_file_number(int weight, long number, bool fault, int priority) =>
+    public void Reverse_option_inverts_the_effect_of_the_value_in_a_track_file(int weight, long number, bool fault, int priority) =>
         Assert.Equal(new TrackEffect(fault, priority), TrackEffect.FromNumber(Track(weight) with { Reverse = true }, number));
 
     private static TrackSettings Track(int weight) => new("t", new FileTarget("/x"), TimeSpan.FromSeconds(1), 1, 1, weight, false, false);

@@ -14,7 +14,7 @@ public sealed class FrameReaderTests
     private const int Rounds = 30;              // more frames than there are slots
 
     [SkippableFact]
-    public Task Frames_of_one_type_are_read_whole_and_in_order() => TestNetworkNamespace.Run(() =>
+    public Task Reader_returns_only_frames_of_its_ether_type_complete_and_in_order() => TestNetworkNamespace.Run(() =>
     {
         TestNetworkNamespace.Ip("link set eth0 up");
         TestNetworkNamespace.Ip("link set eth1 up");

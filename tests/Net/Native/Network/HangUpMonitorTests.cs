@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Native.Network;
 public sealed class HangUpMonitorTests
 {
     [Fact]
-    public void Callback_can_dispose_the_watch()
+    public void Hang_up_callback_can_dispose_the_monitor()
     {
         using var ended = new ManualResetEventSlim();
         var watch = new HangUpMonitor();

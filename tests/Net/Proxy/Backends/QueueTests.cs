@@ -13,7 +13,7 @@ public sealed class QueueTests
     [Theory]
     [InlineData(1)]
     [InlineData(4)]
-    public async Task Sessions_over_the_servers_limits_wait_and_are_all_served(int loops)
+    public async Task Sessions_above_the_server_maxconn_are_queued_and_all_eventually_served(int loops)
     {
         using var plane = new ProxyFixture(loops);
         using var listener = plane.Listen();
@@ -186,7 +186,7 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void Lowered_limit_applies_to_queued_clients()
+    public void Lowered_server_maxconn_also_applies_to_clients_that_are_already_queued()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();

@@ -10,7 +10,7 @@ namespace HaActors.Net.Tests.Proxy.Backends;
 public sealed class RemovedServersTests
 {
     [Fact]
-    public void Removed_servers_are_discarded_with_their_stick_entries_but_stay_in_the_totals()
+    public void Removed_servers_and_their_stick_entries_are_discarded_but_their_sessions_still_count_in_the_totals()
     {
         using var plane = new DataPlane(loops: 1);
         EventLoop? loop = null;

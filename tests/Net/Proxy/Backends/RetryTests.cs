@@ -42,7 +42,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Consecutive_errors_are_reset_by_the_first_reply()
+    public void First_reply_from_a_server_resets_its_consecutive_error_count()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();
@@ -103,7 +103,7 @@ public sealed class RetryTests
     }
 
     [Fact]
-    public void Without_redispatch_the_session_stays_with_its_server()
+    public void Without_redispatch_all_retries_go_to_the_same_server()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: QuickConnect);
         using var listener = plane.Listen();

@@ -30,7 +30,7 @@ public sealed class ServerConnectionTests
     }
 
     [Fact]
-    public void Connection_to_the_server_serves_the_next_client()
+    public void Idle_server_connection_is_reused_for_another_client()
     {
         using var plane = new HttpProxyFixture();
         (var first, var server) = plane.StartRequest();

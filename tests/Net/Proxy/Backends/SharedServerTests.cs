@@ -5,7 +5,7 @@ namespace HaActors.Net.Tests.Proxy.Backends;
 public sealed class SharedServerTests
 {
     [Fact]
-    public void Success_on_any_loop_resets_consecutive_errors_of_all_loops()
+    public void Success_on_one_event_loop_resets_the_consecutive_error_count_on_all_event_loops()
     {
         var shared = new SharedServer("app", "s1", loops: 3, new());
         LoopServer[] loops =

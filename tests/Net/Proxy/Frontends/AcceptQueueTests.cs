@@ -8,7 +8,7 @@ namespace HaActors.Net.Tests.Proxy.Frontends;
 public sealed class AcceptQueueTests
 {
     [Fact]
-    public void Full_accept_queue_is_counted_at_each_sample()
+    public void Full_queue_counter_increases_with_each_sample_taken_while_the_accept_queue_is_full()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));

@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy.Frontends;
 public sealed class DeferAcceptTests
 {
     [Fact]
-    public void Client_is_accepted_on_first_data_and_a_silent_one_after_a_delay()
+    public void Client_is_accepted_when_it_sends_data_or_after_a_delay_if_it_sends_nothing()
     {
         using var plane = new ProxyFixture(loops: 1);
         plane.Plane.CloseFrontend("www");
@@ -29,7 +29,7 @@ public sealed class DeferAcceptTests
 
     // A reload can turn the setting on or off for a port that stays open.
     [Fact]
-    public void Setting_can_change_on_an_open_frontend()
+    public void Defer_accept_can_be_turned_on_and_off_while_the_frontend_is_listening()
     {
         using var plane = new ProxyFixture(loops: 2);
         using var listener = plane.Listen();

@@ -45,7 +45,7 @@ public sealed class ListenSocketsTests
     }
 
     [Fact]
-    public void Failed_frontend_leaves_none_of_its_endpoints_open()
+    public void Frontend_that_fails_to_bind_leaves_none_of_its_sockets_open()
     {
         using var taken = new ProxyFixture();
         using var plane = new DataPlane(2);

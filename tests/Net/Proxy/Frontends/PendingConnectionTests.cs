@@ -35,7 +35,7 @@ public sealed class PendingConnectionTests : IDisposable
     [InlineData(true, "GET / HTTP/1.1\r\nHost:")]
     [InlineData(true, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")]
     [InlineData(false, "PROXY TCP4 ")]
-    public void Client_without_a_request_is_evicted_for_a_new_client(bool isHttp, string begin)
+    public void Client_that_has_sent_no_request_is_evicted_to_make_room_for_a_new_client(bool isHttp, string begin)
     {
         (var plane, var listener) = Plane(isHttp, tls: false);
         for (var i = 0; i < Slots; i++)
@@ -51,7 +51,7 @@ public sealed class PendingConnectionTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Client_without_a_handshake_is_evicted_for_a_new_client(bool isHttp)
+    public void Client_that_has_not_completed_the_TLS_handshake_is_evicted_to_make_room_for_a_new_client(bool isHttp)
     {
         (var plane, var listener) = Plane(isHttp, tls: true);
         for (var i = 0; i < Slots; i++)
@@ -94,7 +94,8 @@ public sealed class PendingConnectionTests : IDisposable
     [InlineData(3, 1000, false)]
     [InlineData(3, 1001, true)]
     [InlineData(2, 1001, false)]
-    public void Client_is_evicted_after_one_second_if_over_half_of_the_slots_are_pending(int pending, int age, bool isEvicted)
+    public void Oldest_pending_connection_can_be_evicted_after_one_second_if_pending_connections_use_over_half_of_the_slots(
+        int pending, int age, bool isEvicted)
     {
         (var plane, _) = Plane(isHttp: false, tls: false);
         Session? first = null, candidate = null;

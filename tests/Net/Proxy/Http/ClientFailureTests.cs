@@ -20,7 +20,7 @@ public sealed class ClientFailureTests
     private static readonly TrafficTimeouts QuickClient = new(TestTimeout, Short, TestTimeout);
 
     [Fact]
-    public void Head_that_does_not_end_in_time_gives_408()
+    public void Request_header_that_is_incomplete_at_the_request_timeout_gets_408()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = Short });
         var client = plane.Connect();
@@ -169,7 +169,7 @@ public sealed class ClientFailureTests
 
     // HAProxy also counts from the accept (timeout http-request), so a client that is silent at first has less time for its head.
     [Fact]
-    public void First_request_timeout_starts_at_accept()
+    public void Timeout_for_the_first_request_starts_when_the_connection_is_accepted()
     {
         var limit = TimeSpan.FromSeconds(4);
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = limit });
@@ -186,7 +186,7 @@ public sealed class ClientFailureTests
 
     // The proxy reads the rest of the request. Otherwise the kernel would send RST after the response, and the RST can overtake it.
     [Fact]
-    public void Half_closed_client_receives_an_early_response()
+    public void Client_that_half_closes_after_an_upload_still_receives_the_503_for_a_queue_timeout()
     {
         using var plane = new HttpProxyFixture(maxConnections: 1);
         plane.Plane.ReplacePool(plane.Pool with { Balancing = new() { QueueTimeout = Short } });

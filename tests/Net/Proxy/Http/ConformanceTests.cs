@@ -41,7 +41,7 @@ public sealed class ConformanceTests
     [InlineData("3;\nabc\r\n0\r\n\r\n")]
     [InlineData("0\r\nX : 1\r\n\r\n")]
     [InlineData("3\r\nabcX0\r\n\r\n")]
-    public void Body_that_becomes_malformed_never_completes_at_the_server(string rest)
+    public void Request_body_that_turns_malformed_midway_never_reaches_the_server_as_a_complete_request(string rest)
     {
         const string begin = "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n";
         using var plane = new HttpProxyFixture();
@@ -68,7 +68,7 @@ public sealed class ConformanceTests
     [InlineData("X: 1\r\n\r\n")]
     [InlineData("0\r\n\r\n")]
     [InlineData("GET / HTTP/1.1\r\nHost : a\r\n\r\n")]
-    public void Garbage_after_a_request_is_rejected_after_the_response(string garbage)
+    public void Garbage_after_a_valid_request_is_rejected_once_that_request_has_its_response(string garbage)
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -84,7 +84,7 @@ public sealed class ConformanceTests
     }
 
     [Fact]
-    public void Error_response_after_a_HEAD_request_has_a_body()
+    public void Error_page_has_a_body_even_if_the_previous_request_on_the_connection_was_HEAD()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();

@@ -22,7 +22,7 @@ public sealed class DifferentialTests : IDisposable
     }
 
     [SkippableFact]
-    public void Requests_that_haproxy_rejects_are_forwarded_only_with_a_stated_reason()
+    public void Requests_that_haproxy_rejects_are_also_rejected_except_for_listed_differences()
     {
         var endpoint = FreePort();
         Start("/usr/sbin/haproxy", "haproxy", endpoint, "-db", "-f", Write("haproxy.cfg", $"""
@@ -42,7 +42,7 @@ public sealed class DifferentialTests : IDisposable
     }
 
     [SkippableFact]
-    public void Requests_that_nginx_rejects_are_forwarded_only_with_a_stated_reason()
+    public void Requests_that_nginx_rejects_are_also_rejected_except_for_listed_differences()
     {
         var endpoint = FreePort();
         var folders = string.Concat(

@@ -20,7 +20,7 @@ public sealed class FloodTests
 
     // Interim responses are not forwarded to an HTTP/1.0 client, so only fair scheduling limits them.
     [Fact]
-    public async Task Endless_interim_responses_block_no_other_session_and_can_be_killed()
+    public async Task Session_with_endless_1xx_responses_blocks_no_other_session_and_can_be_killed()
     {
         using var plane = new HttpProxyFixture();
         var client = plane.Connect();
@@ -61,7 +61,7 @@ public sealed class FloodTests
     // RFC 9112 section 9.6: the proxy keeps reading after the response so that no RST overtakes it. It does so for a limited time and
     // yields to other sessions.
     [Fact]
-    public async Task Client_that_keeps_sending_after_the_response_blocks_no_others_and_is_closed()
+    public async Task Client_that_keeps_sending_after_the_response_is_disconnected_and_does_not_block_other_clients()
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.StartRequest(Upload);
@@ -112,7 +112,7 @@ public sealed class FloodTests
 
     // The client asked whether the server wants the body, and the server declined (RFC 9110 section 10.1.1).
     [Fact]
-    public void Body_is_not_awaited_after_a_final_response_to_expect_100()
+    public void Proxy_does_not_wait_for_the_body_when_Expect_100_continue_gets_a_final_response()
     {
         const string head = "POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 100000\r\n\r\n";
         using var plane = new HttpProxyFixture();
@@ -126,7 +126,7 @@ public sealed class FloodTests
     [Theory]
     [InlineData(true, SessionOutcome.ClientTimeout, "cD")]
     [InlineData(false, SessionOutcome.ServerTimeout, "sD")]
-    public async Task Upload_stalled_after_the_response_ends_at_the_timeout_of_the_stalled_side(
+    public async Task Upload_that_stalls_after_the_response_hits_the_client_or_server_timeout_depending_on_which_side_stalled(
         bool client, SessionOutcome outcome, string code)
     {
         var limit = TimeSpan.FromSeconds(1);

@@ -15,7 +15,7 @@ public sealed class ForwardedTests
     [InlineData("TCP6 2001:db8::7 2001:db8::1", "2001:db8::7", "\"[2001:db8::7]\"")]
     [InlineData("TCP6 ::ffff:192.0.2.7 ::1", "192.0.2.7", "192.0.2.7")]
     [InlineData("UNKNOWN", "127.0.0.1", "127.0.0.1")]
-    public void Address_is_formatted_as_each_header_requires(string source, string text, string node)
+    public void Client_address_is_formatted_correctly_in_X_Forwarded_For_and_Forwarded(string source, string text, string node)
     {
         using var plane = new HttpProxyFixture(Both);
         plane.Plane.OpenFrontend(plane.Frontend with { AcceptProxy = true });
@@ -27,7 +27,7 @@ public sealed class ForwardedTests
     }
 
     [Fact]
-    public void Client_forwarding_headers_are_appended_to_but_X_Forwarded_Proto_is_replaced()
+    public void Proxy_appends_to_incoming_forwarding_headers_but_replaces_X_Forwarded_Proto()
     {
         using var plane = new HttpProxyFixture(Both);
         using var client = plane.Connect();

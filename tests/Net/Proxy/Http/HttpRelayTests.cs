@@ -68,7 +68,7 @@ public sealed class HttpRelayTests
     [InlineData(
         "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n003;x=y\r\nabc\r\n0\r\nX: 1\r\nHost: b\r\n\r\n",
         "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX: 1\r\n\r\n")]
-    public void Request_is_normalized(string request, string expected)
+    public void Request_is_forwarded_to_the_server_in_normalized_form(string request, string expected)
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -107,7 +107,7 @@ public sealed class HttpRelayTests
     [InlineData(20_000, 0, 414)]
     [InlineData(10, 20_000, 431)]
     [InlineData(10, 14_000, 200)]
-    public void Head_larger_than_a_buffer_is_rejected(int target, int field, int status)
+    public void Request_header_larger_than_the_buffer_is_rejected(int target, int field, int status)
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -124,7 +124,7 @@ public sealed class HttpRelayTests
     }
 
     [Fact]
-    public void Garbage_after_a_request_is_rejected_after_the_response()
+    public void Garbage_after_a_valid_request_is_rejected_once_that_request_has_its_response()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -156,7 +156,7 @@ public sealed class HttpRelayTests
     }
 
     [Fact]
-    public void Request_that_comes_byte_by_byte_is_read()
+    public void Request_received_byte_by_byte_is_parsed()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -206,7 +206,7 @@ public sealed class HttpRelayTests
     }
 
     [Fact]
-    public void Response_without_length_ends_with_the_connection()
+    public void Response_without_content_length_ends_when_the_server_closes_the_connection()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -301,7 +301,7 @@ public sealed class HttpRelayTests
     }
 
     [Fact]
-    public async Task Large_bodies_pass_both_ways()
+    public async Task Large_request_and_response_bodies_are_relayed()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();

@@ -18,7 +18,7 @@ public sealed class HttpReloadTests
     }
 
     [Fact]
-    public void Switch_to_mode_tcp_closes_a_client_after_its_next_response()
+    public void Reload_to_mode_tcp_closes_an_open_http_connection_after_its_next_response()
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.CompleteRequest();
@@ -31,7 +31,7 @@ public sealed class HttpReloadTests
     }
 
     [Fact]
-    public void Draining_node_closes_a_client_after_its_next_response()
+    public void Draining_node_closes_a_keep_alive_connection_after_its_next_response()
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.CompleteRequest();

@@ -95,7 +95,7 @@ public sealed class IdleLinkTests
     }
 
     [Fact]
-    public void Connection_that_the_server_ends_is_not_used_again()
+    public void Idle_connection_closed_by_the_server_is_not_reused()
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.CompleteRequest();

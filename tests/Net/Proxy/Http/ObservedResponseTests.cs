@@ -15,7 +15,7 @@ public sealed class ObservedResponseTests
     [InlineData(501, false)]
     [InlineData(503, true)]
     [InlineData(505, false)]
-    public void Status_determines_whether_a_response_counts_as_an_error(int status, bool isBad)
+    public void Http_status_code_determines_whether_a_response_counts_as_a_server_error(int status, bool isBad)
     {
         using var plane = new HttpProxyFixture();
 

@@ -82,7 +82,7 @@ public sealed class PrivateConnectionTests
     }
 
     [Fact]
-    public void Private_connection_that_the_server_ends_is_replaced()
+    public void NTLM_connection_closed_by_the_server_is_replaced_by_a_new_connection()
     {
         using var plane = new HttpProxyFixture();
         using var client = plane.Connect();
@@ -106,7 +106,7 @@ public sealed class PrivateConnectionTests
     }
 
     [Fact]
-    public void Send_proxy_uses_one_connection_and_one_header_per_client()
+    public void With_send_proxy_each_client_gets_its_own_server_connection_and_one_PROXY_header()
     {
         using var plane = new HttpProxyFixture();
         var pool = ProxyFixture.Pool(0, plane.Listeners);

@@ -58,7 +58,8 @@ public sealed class ResponseConformanceTests
     [Theory]
     [InlineData("Content-Length: 1\r\nTransfer-Encoding: chunked\r\n")]
     [InlineData("Transfer-Encoding: chunked\r\nContent-Length: 99\r\n")]
-    public void Response_with_both_lengths_is_forwarded_as_chunked_and_its_connection_is_not_reused(string fields)
+    public void Response_with_Content_Length_and_Transfer_Encoding_is_forwarded_chunked_and_the_server_connection_is_not_reused(
+        string fields)
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.StartRequest();
@@ -76,7 +77,7 @@ public sealed class ResponseConformanceTests
     [InlineData("GET", "HTTP/1.1 204 No\r\nTransfer-Encoding: chunked\r\n\r\n", "HTTP/1.1 204 No\r\n\r\n")]
     [InlineData("GET", "HTTP/1.1 304 No\r\nContent-Length: 5\r\n\r\n", "HTTP/1.1 304 No\r\nContent-Length: 5\r\n\r\n")]
     [InlineData("HEAD", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n")]
-    public void Body_of_a_bodiless_response_is_discarded(string method, string response, string expected)
+    public void Bytes_after_a_response_that_must_not_have_a_body_are_discarded(string method, string response, string expected)
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.StartRequest($"{method} / HTTP/1.1\r\nHost: a\r\n\r\n");

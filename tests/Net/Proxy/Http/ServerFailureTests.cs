@@ -202,7 +202,7 @@ public sealed class ServerFailureTests
     [InlineData(SessionOutcome.Killed, Half, "KD")]
     [InlineData(SessionOutcome.ServerDown, "", "DH")]
     [InlineData(SessionOutcome.ServerDown, Half, "DD")]
-    public void Killed_session_logs_its_cause_and_phase(SessionOutcome outcome, string half, string code)
+    public void Log_line_of_a_killed_session_shows_the_termination_cause_and_session_phase(SessionOutcome outcome, string half, string code)
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.StartRequest();

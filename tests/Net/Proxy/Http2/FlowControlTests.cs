@@ -56,7 +56,7 @@ public sealed class FlowControlTests
     }
 
     [Fact]
-    public void Window_reaches_its_maximum_within_five_round_trips()
+    public void Receive_window_reaches_its_maximum_within_five_round_trips()
     {
         var transfer = new Transfer(new MemoryBudget(128 * Megabyte, 1));
         transfer.Run(rounds: 5, RoundTrip);
@@ -78,7 +78,7 @@ public sealed class FlowControlTests
     [Theory]
     [InlineData(0)]
     [InlineData(16 * Megabyte)]
-    public void Windows_of_many_streams_share_the_budget(int limit)
+    public void Receive_windows_of_many_streams_together_stay_within_the_memory_budget(int limit)
     {
         var budget = new MemoryBudget(limit, 1);
         var transfers = Enumerable.Range(0, 50).Select(_ => new Transfer(budget)).ToList();

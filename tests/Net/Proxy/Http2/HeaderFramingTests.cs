@@ -31,7 +31,7 @@ public sealed class HeaderFramingTests
     [Theory]
     [InlineData(24_000)]
     [InlineData(55_000)]
-    public void Long_heads_pass_in_continuation_frames(int length)
+    public void Large_header_blocks_are_relayed_in_CONTINUATION_frames(int length)
     {
         // Huffman coding does not shorten these characters.
         var field = "x=" + string.Concat(Enumerable.Range(0, length).Select(i => "~{}|^<>"[i % 7]));
@@ -91,7 +91,7 @@ public sealed class HeaderFramingTests
     }
 
     [Fact]
-    public void Response_that_is_reset_before_its_trailers_does_not_look_complete()
+    public void Stream_reset_between_response_body_and_trailers_reaches_the_client_as_a_reset()
     {
         using var call = new Http2Call(isEnd: true);
         call.Respond(1, "content-length=2");

@@ -110,7 +110,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
-    public void Oversized_head_fails_only_its_own_stream()
+    public void Oversized_header_block_fails_only_its_own_stream()
     {
         var oversized = $"x={new string('~', 40_000)}";
         using var call = new Http2Call();
@@ -131,7 +131,7 @@ public sealed class HonestPeerTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Quiet_grpc_call_outlasts_the_client_and_server_timeouts(bool isRequestComplete, bool hasResponseBegun)
+    public async Task Idle_grpc_call_is_not_closed_by_the_client_or_server_timeout(bool isRequestComplete, bool hasResponseBegun)
     {
         var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, Short, Short) { Tunnel = TimeSpan.FromHours(1) };
         using var call = new Http2Call(isRequestComplete, timeouts);
@@ -148,7 +148,7 @@ public sealed class HonestPeerTests
     [InlineData("text/event-stream", true)]
     [InlineData("application/grpc-web+proto", true)]
     [InlineData("text/html", false)]
-    public void Tunnel_timeout_ends_a_quiet_event_stream_and_no_other_response(string type, bool isTunnel)
+    public void Tunnel_timeout_applies_to_server_sent_events_and_the_server_timeout_to_other_responses(string type, bool isTunnel)
     {
         var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Short * 5) : (Short * 5, TimeSpan.FromHours(1));
         var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, ProxyFixture.TestTimeout, server) { Tunnel = tunnel };

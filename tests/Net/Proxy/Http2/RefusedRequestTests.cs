@@ -49,7 +49,7 @@ public sealed class RefusedRequestTests
     }
 
     [Fact]
-    public void Call_that_the_server_may_have_processed_is_not_sent_again()
+    public void Request_that_the_server_may_have_processed_is_not_retried()
     {
         using var call = new Http2Call(isEnd: true);
         call.Server.Send(FrameType.GoAway, 0, 0, [.. Http2TestPeer.Number(1), .. Http2TestPeer.Number(0)]);

@@ -85,7 +85,7 @@ public sealed class ServerStreamTests
     }
 
     [Fact]
-    public void Call_streams_in_both_directions_and_ends_with_trailers()
+    public void Grpc_call_streams_data_in_both_directions_and_ends_with_trailers()
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         var client = new Http2TestPeer(plane.Connect());
@@ -135,7 +135,7 @@ public sealed class ServerStreamTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Unprocessed_request_is_retried(bool sendsGoAway)
+    public void Request_is_retried_after_GOAWAY_or_REFUSED_STREAM_marks_it_as_unprocessed(bool sendsGoAway)
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         var client = plane.Connect();
@@ -223,7 +223,7 @@ public sealed class ServerStreamTests
     }
 
     [Fact]
-    public async Task Aborted_unsent_request_causes_no_reset_at_the_server()
+    public async Task Request_aborted_before_it_was_forwarded_sends_no_RST_STREAM_to_the_server()
     {
         const int Upload = 20_000_000;
         using var plane = new HttpProxyFixture(pool: Http2);

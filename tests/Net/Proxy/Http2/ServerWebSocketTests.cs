@@ -69,7 +69,7 @@ public sealed class ServerWebSocketTests
         "POST",
         "HEADERS 1 end :method=POST :scheme=http :authority=a :path=/chat sec-websocket-key=dGhlIHNhbXBsZSBub25jZQ== "
         + "sec-websocket-version=13 content-length=0 te=trailers")]
-    public void Only_a_get_request_can_ask_for_a_websocket(string method, string frame)
+    public void Websocket_upgrade_is_translated_to_extended_CONNECT_only_for_GET_requests(string method, string frame)
     {
         using var plane = new HttpProxyFixture(pool: Http2);
         using var client = plane.Connect();

@@ -14,7 +14,7 @@ public sealed class StreamEndTests
         [":method=CONNECT", ":protocol=websocket", ":scheme=http", ":authority=a", ":path=/chat", "sec-websocket-version=13"];
 
     [Fact]
-    public void Client_of_a_closed_frontend_loses_no_request()
+    public void Requests_in_flight_complete_when_their_frontend_is_closed()
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());

@@ -17,7 +17,8 @@ public sealed class StreamLimitTests
 
     [Theory]
     [MemberData(nameof(Actions))]
-    public void Request_over_a_limit_is_refused_and_the_next_one_is_served(LimitAction then, string frame, string field)
+    public void Http2_request_over_a_rate_limit_is_refused_and_the_connection_serves_the_next_request(
+        LimitAction then, string frame, string field)
     {
         using var plane = new HttpProxyFixture();
         plane.Plane.OpenFrontend(plane.Frontend with

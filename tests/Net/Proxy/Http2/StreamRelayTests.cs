@@ -89,7 +89,7 @@ public sealed class StreamRelayTests
     }
 
     [Fact]
-    public void Trailers_pass_both_ways()
+    public void Request_and_response_trailers_are_relayed()
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());
@@ -225,7 +225,7 @@ public sealed class StreamRelayTests
     }
 
     [Fact]
-    public void Oversized_head_gives_431_and_other_streams_continue()
+    public void Oversized_request_header_gets_431_and_other_streams_continue()
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());

@@ -7,7 +7,7 @@ namespace HaActors.Net.Tests.Proxy.Limits;
 public sealed class KernelBansTests
 {
     [Fact]
-    public void Script_updates_ban_timeouts_and_omits_allowed_clients()
+    public void Nftables_script_updates_ban_timeouts_and_omits_allow_listed_clients()
     {
         var guard = new ClientGuard();
         guard.ApplyLists(new ClientLists([IPNetwork.Parse("10.0.0.0/8")], []));
@@ -32,7 +32,7 @@ public sealed class KernelBansTests
     }
 
     [Fact]
-    public void Allow_list_change_republishes_bans()
+    public void Adding_a_banned_client_to_the_allow_list_removes_its_kernel_ban()
     {
         var guard = new ClientGuard();
         var (network, end) = (IPNetwork.Parse("192.0.2.1/32"), DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());

@@ -27,7 +27,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Steady_client_at_the_limit_is_never_counted_above_it()
+    public void Client_sending_steadily_at_the_rate_limit_is_never_counted_as_exceeding_it()
     {
         var counters = New(Rate);
         for (var i = 0; i < 50; i++)
@@ -39,7 +39,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Fifty_thousand_clients_are_all_counted_and_shared_in_one_interval()
+    public void Counts_of_fifty_thousand_clients_are_all_replicated_to_a_peer_in_one_sync()
     {
         var (here, there) = (New(Rate), New(Rate));
         var clients = Enumerable.Range(0, 50_000).Select(i => (UInt128)i).ToList();
@@ -64,7 +64,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Duplicate_late_and_echoed_batches_change_nothing()
+    public void Replication_batches_that_are_duplicated_reordered_or_echoed_do_not_distort_the_counts()
     {
         var (here, there) = (New(Rate), New(Rate));
         here.Add(Client, Start, 1);
@@ -80,7 +80,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Restarted_node_gets_its_counts_back_and_adds_to_them()
+    public void Restarted_node_recovers_its_counts_from_a_peer_and_adds_new_counts_to_them()
     {
         var (dead, peer, restarted) = (New(Rate), New(Rate), New(Rate));
         dead.Add(Client, Start, 3);
@@ -94,7 +94,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Full_tables_keep_the_highest_counts_and_report_the_loss()
+    public void Full_table_keeps_the_highest_counts_and_reports_how_many_were_dropped()
     {
         var (small, large, smallPeer) = (New(Rate with { Size = 64 }), New(Rate), New(Rate with { Size = 64 }));
         foreach (var counters in new[] { small, large })
@@ -126,7 +126,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Open_connections_count_on_a_peer_until_they_close()
+    public void Open_connections_are_included_in_the_count_of_a_peer_node_until_they_close()
     {
         var (here, there) = (New(Open), New(Open));
         Assert.True(here.TryAddConnection(Client));
@@ -172,7 +172,7 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
-    public void Rates_survive_a_reload_that_changes_the_size()
+    public void Request_counts_survive_a_reload_that_changes_the_table_size()
     {
         var (guard, limit, source) = (new ClientGuard(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
         guard.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);

@@ -67,7 +67,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Connection_above_the_limit_gets_429_for_its_request()
+    public void Request_on_a_connection_above_the_connection_limit_gets_429()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.OpenConnections, 1, default, Deny));
         (var first, var server) = plane.CompleteRequest();
@@ -110,7 +110,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Error_responses_count_but_limit_denials_do_not()
+    public void Error_rate_limit_counts_error_responses_but_not_its_own_429_responses()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Errors, 0, Hour, Deny));
         (var client, var server) = plane.StartRequest();
@@ -203,7 +203,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Log_only_limit_allows_all_requests_and_reports_once()
+    public void Limit_with_action_log_allows_all_requests_and_reports_the_client_once()
     {
         using var plane = WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Log()));
         (var client, var server) = plane.CompleteRequest();
@@ -267,7 +267,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Allowed_client_is_neither_banned_nor_limited()
+    public void Allow_listed_client_is_neither_banned_nor_rate_limited()
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.Connections, 0, Hour, Reject));
         using var listener = plane.Listen();
@@ -288,7 +288,7 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public void Greeting_delay_resets_early_senders_and_serves_waiting_clients()
+    public void Greeting_delay_resets_clients_that_send_too_early_and_serves_clients_that_wait()
     {
         using var plane = With(false);
         using var listener = plane.Listen();

@@ -33,7 +33,7 @@ public sealed class RateTableTests
     }
 
     [Fact]
-    public void Heavy_client_is_tracked_among_a_million_others()
+    public void Rate_of_a_frequent_client_stays_accurate_among_a_million_other_clients()
     {
         var rates = new RateTable(TimeSpan.FromSeconds(10));
         for (var i = 0; i < 1_000_000; i++)

@@ -25,7 +25,7 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void File_is_appended_to()
+    public void Existing_log_file_is_appended_to_instead_of_overwritten()
     {
         for (var run = 0; run < 2; run++)
         {
@@ -37,7 +37,7 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Renamed_file_is_written_to_until_it_is_reopened()
+    public void Log_lines_go_to_the_renamed_file_until_the_log_is_reopened()
     {
         using var sink = new FileSink(LogFile);
         Write(sink, "first");
@@ -80,7 +80,7 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Idle_log_closes_the_renamed_file()
+    public void Reopen_closes_the_rotated_file_even_when_nothing_is_being_logged()
     {
         using var log = new SessionLog(new FileSink(LogFile));
         File.Move(LogFile, Old);

@@ -68,7 +68,7 @@ public sealed class HttpLogTests
     [Theory]
     [InlineData(false, 403, "PR--")]
     [InlineData(true, 200, "LR--")]
-    public void Local_responses_log_PR_or_LR(bool returns, int status, string code)
+    public void Deny_rule_logs_termination_code_PR_and_return_rule_logs_LR(bool returns, int status, string code)
     {
         HttpAction action = returns ? new HttpAction.Return(200, "text/plain", "hi") : new HttpAction.Deny(403);
         using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new HttpRule(null, action)] });
@@ -125,7 +125,7 @@ public sealed class HttpLogTests
     }
 
     [Fact]
-    public void Timings_report_average_and_maximum()
+    public void Timing_statistics_report_the_average_and_the_maximum()
     {
         var cell = new CounterCell(ExchangeCounter.Count);
         for (var i = 1; i <= 4; i++)
@@ -139,7 +139,7 @@ public sealed class HttpLogTests
     }
 
     [Fact]
-    public void Latencies_are_counted_by_powers_of_two()
+    public void Latency_histogram_uses_power_of_two_buckets()
     {
         var cell = new CounterCell(ExchangeCounter.Count);
         foreach (var responseTime in new[] { 0, 1, 2, 3, 4, 16383, 16384, 1_000_000 })

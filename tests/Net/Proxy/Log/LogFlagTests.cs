@@ -14,7 +14,7 @@ public sealed class LogFlagTests
     [InlineData("%{+E}o%HP %{-E}HP", @"/a\\d\]#22 /a\d]#22")]
     [InlineData("[%HQ] [%{+M}HQ]", "[] [-]")]
     [InlineData("%{+X}ci", "7F000001")]
-    public void Flags_change_how_a_value_is_written(string format, string expected) => Assert.Equal(expected, LineOf(format));
+    public void Log_format_flags_change_how_a_value_is_written(string format, string expected) => Assert.Equal(expected, LineOf(format));
 
     [Theory]
     [InlineData("""{"uri":"%{+E}HU","agent":"%{+E}hr","status":%ST}""")]

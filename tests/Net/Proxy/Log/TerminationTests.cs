@@ -80,7 +80,7 @@ public sealed class TerminationTests
     }
 
     [Fact]
-    public void Backend_without_servers_is_SC_and_NOSRV()
+    public void Backend_without_servers_logs_SC_and_NOSRV()
     {
         using var plane = new ProxyFixture(loops: 1, logSampling: 1);
         using var client = plane.Connect();
@@ -90,7 +90,7 @@ public sealed class TerminationTests
     }
 
     [Fact]
-    public void Server_that_refuses_is_SC_with_the_retries()
+    public void Refused_server_connection_logs_SC_and_the_retry_count()
     {
         using var plane = new ProxyFixture(loops: 1, logSampling: 1);
         plane.UseServers(FreePort(), FreePort(), FreePort());
@@ -114,7 +114,7 @@ public sealed class TerminationTests
 
     // This is how a killed server appears to connections in progress: the port closes before the connection is accepted.
     [Fact]
-    public void Redispatch_after_a_failed_connect_logs_retries_with_a_plus()
+    public void Redispatch_after_a_failed_connect_logs_the_retry_count_with_a_plus_sign()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(Short, TestTimeout, TestTimeout), logSampling: 1);
         using var full = new FullServer();

@@ -22,7 +22,7 @@ public sealed class AddressRangesTests
     [InlineData("2001:db9::", false)]
     [InlineData("::1", true)]
     [InlineData("::2", false)]
-    public void Address_is_in_one_of_the_networks(string address, bool isIn) =>
+    public void Contains_is_true_only_for_an_address_in_one_of_the_networks(string address, bool isIn) =>
         Assert.Equal(isIn, Ranges.Contains(IPAddress.Parse(address).GetAddressBytes()));
 
     [Theory]

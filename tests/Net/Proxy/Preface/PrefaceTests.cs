@@ -109,7 +109,7 @@ public sealed class PrefaceTests
     [InlineData("EHLO me\r\n")]
     [InlineData("\u0016\u0003\u0001\u0000\u0000")]
     [InlineData("\u0016\u0003\u0001\u0000\u0005\u0002....")]
-    public void Client_that_speaks_no_tls_goes_to_the_default_backend(string bytes)
+    public void Non_TLS_client_goes_to_the_default_backend(string bytes)
     {
         using var plane = new ProxyFixture(loops: 1);
         var listeners = NamedBackends(plane);
@@ -159,7 +159,7 @@ public sealed class PrefaceTests
     }
 
     [Fact]
-    public void Truncated_ALPN_entry_ends_the_protocol_list()
+    public void ALPN_parsing_stops_at_a_truncated_protocol_name()
     {
         var protocols = "\u0002h2\u0008http"u8;
 

@@ -48,7 +48,7 @@ public sealed class ProxyProtocolTests
     [InlineData("PROXY TCP4  192.168.0.1 192.168.0.11 1 443\r\n")]
     [InlineData("PROXY UDP4 192.168.0.1 192.168.0.11 1 443\r\n")]
     [InlineData("PROXY UNKNOWNS\r\n")]
-    public void Malformed_line_is_invalid(string line) =>
+    public void Malformed_version_1_header_is_rejected(string line) =>
         Assert.Equal(PrefaceState.Invalid, ProxyProtocol.Read(Encoding.ASCII.GetBytes(line), out _, out _, out _));
 
     [Theory]
@@ -56,11 +56,11 @@ public sealed class ProxyProtocolTests
     [InlineData("2211000CC0000201C6336402D90301BB")]       // no such command
     [InlineData("21110008C0000201C6336402")]               // no room for the ports
     [InlineData("2111FFFF")]                               // longer than the maximum
-    public void Malformed_binary_header_is_invalid(string hex) =>
+    public void Malformed_version_2_header_is_rejected(string hex) =>
         Assert.Equal(PrefaceState.Invalid, ProxyProtocol.Read(Convert.FromHexString(Signature + hex), out _, out _, out _));
 
     [Fact]
-    public void Every_truncated_header_is_incomplete()
+    public void Header_truncated_at_any_length_is_reported_as_incomplete()
     {
         byte[][] headers =
         [
@@ -96,7 +96,7 @@ public sealed class ProxyProtocolTests
     }
 
     [Fact]
-    public void Random_bytes_never_throw()
+    public void Parsing_random_bytes_never_throws()
     {
         var random = new Random(3);
         var begin = Convert.FromHexString(Signature + "21");

@@ -153,7 +153,7 @@ public sealed class BackendRuleTests
     }
 
     [Fact]
-    public void Request_that_no_rule_sends_anywhere_gets_503()
+    public void Request_gets_503_without_a_matching_use_backend_rule_or_a_default_backend()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { Rules = [new(Blog, new HttpAction.UseBackend("app"))] });
         plane.Plane.OpenFrontend(plane.Frontend with { Backend = "" });

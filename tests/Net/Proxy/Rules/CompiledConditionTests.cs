@@ -93,7 +93,7 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 4)]
-    public void Header_count_includes_both_bounds(bool splitsAtCommas, int count) => Assert.Equal(
+    public void Header_count_condition_includes_its_lower_and_upper_bound(bool splitsAtCommas, int count) => Assert.Equal(
         [count],
         Enumerable.Range(0, 6)
             .Where(n => rules.Matches(new HttpCondition.HeaderCount("X-T", splitsAtCommas, n, n), headers: "Host: h|X-T: a,b,|X-T: c")));

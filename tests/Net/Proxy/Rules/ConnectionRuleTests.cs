@@ -26,7 +26,7 @@ public sealed class ConnectionRuleTests
     }
 
     [Fact]
-    public void Accept_skips_later_rules_except_use_backend()
+    public void Accept_rule_skips_all_later_rules_except_use_backend_rules()
     {
         using var plane = With(
             false,
@@ -74,7 +74,7 @@ public sealed class ConnectionRuleTests
     }
 
     [Fact]
-    public void Open_connections_of_a_client_are_counted_apart_from_others()
+    public void Open_connections_are_counted_separately_for_each_client_address()
     {
         var open = new OpenConnections();
         byte[] one = [10, 0, 0, 1], two = [10, 0, 0, 2];

@@ -63,7 +63,7 @@ public sealed class HeaderRuleTests
 
     // Without a Host only HTTP/1.0 is valid.
     [Fact]
-    public void Host_that_a_rule_sets_and_the_next_deletes_is_gone()
+    public void Host_header_set_by_one_rule_and_deleted_by_the_next_is_not_forwarded()
     {
         using var plane = new HttpProxyFixture(With(new HttpAction.SetHeader("Host", "b"), new HttpAction.DeleteHeader("Host")));
         using var client = plane.Connect();
@@ -73,7 +73,7 @@ public sealed class HeaderRuleTests
     }
 
     [Fact]
-    public void Response_headers_are_changed()
+    public void Response_rules_modify_the_response_headers()
     {
         using var plane = new HttpProxyFixture(new HttpSettings
         {
@@ -90,7 +90,7 @@ public sealed class HeaderRuleTests
 
     // The value fills the header buffer to the last byte. Without its line ending, the next header or the body would become part of it.
     [Fact]
-    public void Response_is_replaced_by_502_when_rules_write_too_much()
+    public void Response_is_replaced_by_502_when_headers_added_by_rules_exceed_the_size_limit()
     {
         using var plane =
             new HttpProxyFixture(new HttpSettings { ResponseRules = [new HttpRule(null, new HttpAction.SetHeader("X", "%[hdr(Y)]"))] });

@@ -151,7 +151,7 @@ public sealed class HttpRuleTests
     [InlineData("GET / HTTP/1.1\r\nHost: h\r\nUser-Agent: A (B, like C)\r\n\r\n", "/%[hdr(User-Agent)]", "/A (B, like C)")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[host]", "//b")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[hdr(host)]", "//b")]
-    public void Redirect_formats_the_location(string request, string format, string location)
+    public void Redirect_rule_builds_the_expected_Location_header(string request, string format, string location)
     {
         using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.Redirect(301, format))));
         using var client = plane.Connect();
@@ -191,7 +191,7 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Path_is_set_and_the_query_stays()
+    public void Set_path_rule_replaces_the_path_and_keeps_the_query_string()
     {
         using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/new%[path]"))));
         using var client = plane.Connect();
@@ -219,7 +219,7 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Path_from_a_header_cannot_split_the_request()
+    public void Set_path_rule_gives_500_if_a_header_value_would_inject_spaces_into_the_request_line()
     {
         using var plane = new HttpProxyFixture(With(new HttpRule(null, new HttpAction.SetPath("/%[hdr(X)]"))));
         using var client = plane.Connect();
@@ -256,7 +256,7 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Cookie_brings_the_client_back_to_its_server()
+    public void Persistence_cookie_routes_the_client_to_the_same_server()
     {
         var pool = new HttpPoolSettings
         {
@@ -282,7 +282,7 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Cookie_of_a_server_that_is_gone_is_replaced()
+    public void Persistence_cookie_that_names_an_unknown_server_is_replaced()
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { Cookie = new CookieSettings("SRV") });
         using var client = plane.Connect();
@@ -324,7 +324,7 @@ public sealed class HttpRuleTests
     }
 
     [Fact]
-    public void Host_stick_key_comes_from_an_absolute_target()
+    public void Stick_table_keyed_on_Host_uses_the_host_of_an_absolute_request_URL()
     {
         using var plane = new HttpProxyFixture(stick: new StickSettings(StickKey.Header, "Host", 1000, TimeSpan.FromHours(1)));
         using var client = plane.Connect();

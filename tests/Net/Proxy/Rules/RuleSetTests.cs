@@ -40,13 +40,14 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     }
 
     [Fact]
-    public void Allow_skips_a_later_deny() => Assert.Null(rules.Apply("/", "Host: h", Always(new Allow(), new Deny(403))).Response);
+    public void Allow_rule_skips_a_later_deny_rule() =>
+        Assert.Null(rules.Apply("/", "Host: h", Always(new Allow(), new Deny(403))).Response);
 
     [Theory]
     [InlineData("/old/a%2Fb?q", "/new/a%2Fb?q")]
     [InlineData("/%6Fld/a?q", "/new/a?q")]
     [InlineData("/%6Fther", "")]
-    public void Replace_path_tries_the_received_path_before_the_normalized_one(string target, string replaced) => Assert.Equal(
+    public void Replace_path_rule_matches_the_raw_path_first_and_then_the_normalized_path(string target, string replaced) => Assert.Equal(
         replaced, Text(rules.Apply(target, "Host: h", Always(new ReplacePath("^/old(.*)", @"/new\1"))).Changes.Target));
 
     [Theory]
@@ -55,11 +56,11 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("a", true)]
     [InlineData("/a b", true)]
     [InlineData("/a?b", true)]
-    public void Set_path_fails_unless_the_result_is_a_path(string value, bool fails) =>
+    public void Set_path_rule_fails_if_the_new_value_is_not_a_valid_path(string value, bool fails) =>
         Assert.Equal(fails, rules.Apply("/", $"Host: h|A: {value}", Always(new SetPath("%[fhdr(A)]"))).Changes.Failed);
 
     [Fact]
-    public void Failed_rewrite_is_not_cleared_by_later_rules()
+    public void Request_stays_marked_as_failed_after_an_oversized_header_rewrite_even_if_later_rules_succeed()
     {
         var actions = Always(
             new AddHeader("B", "%[fhdr(A)]"),
@@ -108,7 +109,7 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     [InlineData("Host", true, false, false)]
     [InlineData("X-Forwarded-Proto", false, true, false)]
     [InlineData("Date", false, false, true)]
-    public void Setting_Host_Date_or_X_Forwarded_Proto_is_flagged_until_the_header_is_deleted(
+    public void Rule_result_records_that_Host_Date_or_X_Forwarded_Proto_was_set_unless_a_later_rule_deletes_the_header(
         string name, bool host, bool protocol, bool date)
     {
         var set = rules.Apply("/", "Host: h", Always(new SetHeader(name, "a"))).Changes;

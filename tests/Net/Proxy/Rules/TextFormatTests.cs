@@ -10,7 +10,7 @@ public sealed class TextFormatTests(RuleDriver rules) : IClassFixture<RuleDriver
     [InlineData("%[hdr(X-T)] / %[fhdr(X-T)] / %[hdr(User-Agent)]", "c / b, c / d, e")]
     [InlineData("%[cookie(K)] %[url_param(Q)] %[url_param(K)]%[cookie(Q)]", "v %62 ")]
     [InlineData(@"100%% \1", @"100% \1")]
-    public void Placeholder_expands_to_the_text_as_received(string template, string expected) => Assert.Equal(
+    public void Placeholder_expands_to_the_raw_request_value_without_normalization(string template, string expected) => Assert.Equal(
         expected, rules.Expand(template, "/%61?Q=%62", "Host: A.test:80|X-T: a|X-T: b, c|User-Agent: d, e|Cookie: K=v"));
 
     [Theory]

@@ -39,7 +39,7 @@ public sealed class UriMatchingTests : IDisposable
     [InlineData(HttpMatch.Begin, "//", "/a", false)]
     [InlineData(HttpMatch.Begin, "/admin", "/%2561dmin", false)]
     [InlineData(HttpMatch.Begin, "/admin", "/a?/../admin", false)]
-    public void Rule_for_dot_segments_double_slashes_or_escapes_matches_the_raw_path(
+    public void Rule_whose_pattern_contains_dot_segments_double_slashes_or_escapes_matches_the_raw_path(
         HttpMatch match, string value, string target, bool isDenied) =>
         Assert.Equal(isDenied, IsDenied(Deny(Path(match, value)), target));
 
@@ -87,7 +87,7 @@ public sealed class UriMatchingTests : IDisposable
         AssertForwards(Deny(Path(HttpMatch.Begin, "/admin")), target, received);
 
     [Fact]
-    public void Path_that_no_rule_reads_is_never_changed() => AssertForwards(new HttpSettings(), "/a/../b", "/a/../b");
+    public void Path_is_forwarded_unchanged_when_no_rule_inspects_it() => AssertForwards(new HttpSettings(), "/a/../b", "/a/../b");
 
     [Theory]
     [InlineData("/api/group%2Fproject", "/v2/group%2Fproject")]

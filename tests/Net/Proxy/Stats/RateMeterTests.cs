@@ -17,7 +17,7 @@ public sealed class RateMeterTests
     }
 
     [Fact]
-    public void Sessions_show_in_the_rates_of_frontend_server_and_backend()
+    public void New_session_is_counted_in_the_frontend_backend_and_server_session_rates()
     {
         using var plane = new ProxyFixture(loops: 1);
         using var listener = plane.Listen();

@@ -24,7 +24,7 @@ public sealed class StickTableTests
     }
 
     [Fact]
-    public void Changes_are_reported_once_and_renewals_only_after_an_eighth_of_the_lifetime()
+    public void New_entry_is_replicated_once_and_a_refresh_only_after_an_eighth_of_the_entry_lifetime()
     {
         var table = Table(size: 100, seconds: 80);
         var s1 = table.GetOrAddServerId("s1");
@@ -73,7 +73,7 @@ public sealed class StickTableTests
     [Theory]
     [InlineData(4_000_000)]
     [InlineData(long.MaxValue - Now)]
-    public void Entry_more_than_a_lifetime_in_the_future_still_expires(long ahead)
+    public void Entry_from_a_peer_with_a_timestamp_far_in_the_future_still_expires(long ahead)
     {
         var table = Table(size: 100, seconds: 10);
         table.Merge(new StickEntry("app", "192.0.2.1", "s1", Now + ahead), Now);
@@ -83,7 +83,7 @@ public sealed class StickTableTests
     }
 
     [Fact]
-    public void Clock_that_was_set_back_does_not_keep_entries_for_ever()
+    public void Entries_still_expire_after_the_clock_is_set_back()
     {
         var table = Table(size: 1, seconds: 10);
         var s1 = table.GetOrAddServerId("s1");

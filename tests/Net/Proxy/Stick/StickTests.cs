@@ -11,7 +11,7 @@ public sealed class StickTests
     private static readonly StickSettings Hour = new(StickKey.Source, "", 1000, TimeSpan.FromHours(1));
 
     [Fact]
-    public void Client_returns_to_its_server_and_moves_when_that_is_gone()
+    public void Client_sticks_to_its_server_and_is_reassigned_when_the_server_is_removed()
     {
         using var plane = new ProxyFixture(loops: 2);
         Socket[] listeners = [plane.Listen(), plane.Listen(), plane.Listen()];

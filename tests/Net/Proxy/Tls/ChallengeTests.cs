@@ -18,7 +18,8 @@ public sealed class ChallengeTests : IDisposable
     [InlineData("www.test", "unknown", false)]
     [InlineData("Standing.test:80", "unknown", true)]
     [InlineData("standing.test", "no/token", false)]
-    public void Http_challenge_precedes_the_rules_and_other_requests_reach_them(string host, string token, bool isChallenge)
+    public void Proxy_serves_pending_ACME_http_01_tokens_itself_and_applies_the_rules_to_other_requests(
+        string host, string token, bool isChallenge)
     {
         using var site = Start(TlsTestSite.Settings(_ca.ForBind("www.test")));
         var output = site.Get("", host, $"/.well-known/acme-challenge/{token}");
@@ -31,14 +32,14 @@ public sealed class ChallengeTests : IDisposable
     [InlineData("-servername www.test -alpn acme-tls/1", true)]
     [InlineData("-servername www.test -alpn http/1.1", false)]
     [InlineData("-servername other.test -alpn acme-tls/1", false)]
-    public void Only_the_validating_ca_gets_the_challenge_certificate(string options, bool isChallenge)
+    public void ACME_challenge_certificate_is_served_only_to_tls_alpn_01_validation_handshakes(string options, bool isChallenge)
     {
         using var site = Start(TlsTestSite.Settings(TlsTestSite.Rsa(_ca, "www.test")));
         Assert.Equal(isChallenge, site.Get(options).Contains(Temporary));
     }
 
     [Fact]
-    public void Challenge_does_not_bypass_client_authentication()
+    public void ACME_tls_alpn_01_handshake_does_not_bypass_client_certificate_authentication()
     {
         using var site = Start(
             TlsTestSite.Settings(_ca.ForBind("www.test")) with { ClientCaFile = _ca.CaFile, RequiresClientCertificate = true });
@@ -49,7 +50,7 @@ public sealed class ChallengeTests : IDisposable
     }
 
     [Fact]
-    public void Renewed_certificate_serves_new_connections_and_open_ones_continue()
+    public void Renewed_certificate_is_used_for_new_connections_without_interrupting_open_connections()
     {
         var (first, second) = (_ca.ForBind("first", "localhost"), _ca.ForBind("second", "localhost"));
         using var site = Start(TlsTestSite.Settings(first));

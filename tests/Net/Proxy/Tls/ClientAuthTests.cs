@@ -35,7 +35,7 @@ public sealed class ClientAuthTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public void Only_the_listed_names_need_a_certificate(string version)
+    public void Client_certificate_is_required_only_for_the_configured_SNI_names(string version)
     {
         using var site = new TlsTestSite(_settings);
         using var otherCa = new TestCa();
@@ -114,7 +114,7 @@ public sealed class ClientAuthTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public void Revoked_certificate_is_refused_even_with_a_ticket(string version)
+    public void Revoked_client_certificate_is_refused_even_with_a_session_ticket(string version)
     {
         var auth = new ClientAuthSettings(_authority.CaFile, IsRequired: true, _authority.Revoke());
         var settings = _settings with { ClientAuthByName = [new(["admin.test"], auth)] };
@@ -130,7 +130,7 @@ public sealed class ClientAuthTests : IDisposable
     }
 
     [Fact]
-    public void Ticket_does_not_outlive_the_client_certificate()
+    public void Session_ticket_cannot_be_used_after_the_client_certificate_expires()
     {
         using var site = new TlsTestSite(_settings);
         // On a busy machine the certificate may expire before the first handshake; then try a longer one.
@@ -157,7 +157,7 @@ public sealed class ClientAuthTests : IDisposable
 
     /// <summary>A ClientHello that arrives after inspect-timeout leads to the default backend, whatever name it has.</summary>
     [Fact]
-    public void Late_ClientHello_for_a_public_host_does_not_reach_the_protected_default_backend()
+    public void ClientHello_for_a_public_host_sent_after_the_inspect_delay_cannot_reach_a_default_backend_that_requires_mTLS()
     {
         var tls = _settings with
         {

@@ -34,7 +34,7 @@ public sealed class ServerTlsTests : IDisposable
     [SkippableTheory]
     [InlineData("localhost")]
     [InlineData("127.0.0.1")]
-    public void Requests_reach_the_server_and_its_session_is_resumed(string host)
+    public void Second_connection_to_a_TLS_server_resumes_the_TLS_session(string host)
     {
         StartNginx();
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
@@ -85,7 +85,7 @@ public sealed class ServerTlsTests : IDisposable
     }
 
     [SkippableFact]
-    public void Renewed_client_certificate_is_sent_without_a_new_pool()
+    public void Renewed_client_certificate_is_sent_to_the_server_without_a_backend_reload()
     {
         StartNginx();
         using var untrusted = new TestCa();
@@ -131,7 +131,7 @@ public sealed class ServerTlsTests : IDisposable
     }
 
     [SkippableFact]
-    public void Client_of_a_bad_server_is_served_by_the_next()
+    public void Request_goes_to_the_next_server_when_the_first_has_an_expired_certificate()
     {
         StartNginx();
         using var plane = new ProxyFixture(loops: 1, http: new HttpSettings());
@@ -143,7 +143,7 @@ public sealed class ServerTlsTests : IDisposable
     }
 
     [Fact]
-    public void Silent_handshake_hits_the_connect_timeout()
+    public void Server_that_never_responds_to_the_TLS_handshake_hits_the_connect_timeout()
     {
         using var plane = new ProxyFixture(
             loops: 1, timeouts: new TrafficTimeouts(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(20), TimeSpan.FromSeconds(20)));

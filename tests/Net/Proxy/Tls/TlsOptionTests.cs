@@ -14,7 +14,7 @@ public sealed class TlsOptionTests : IDisposable
     private string Session => Path.Combine(_authority.Folder, "session");
 
     [Fact]
-    public void Default_ciphers_are_modern_and_the_server_order_decides()
+    public void By_default_legacy_ciphers_are_rejected_and_the_server_cipher_order_is_preferred()
     {
         const string offer = "-tls1_2 -cipher ECDHE-RSA-AES256-GCM-SHA384:ECDHE-RSA-AES128-GCM-SHA256";
         var settings = Settings(Rsa(_authority, "localhost"));
@@ -28,7 +28,7 @@ public sealed class TlsOptionTests : IDisposable
     }
 
     [Fact]
-    public void Configured_algorithms_apply_to_every_name()
+    public void Configured_ciphers_and_curves_apply_to_every_SNI_name()
     {
         var algorithms = new TlsAlgorithms("ECDHE-RSA-AES256-SHA", "TLS_CHACHA20_POLY1305_SHA256", "P-384");
         using var site = new TlsTestSite(
@@ -54,7 +54,7 @@ public sealed class TlsOptionTests : IDisposable
     }
 
     [Fact]
-    public void Wildcard_certificate_supplies_a_missing_key_type_and_a_duplicate_certificate_is_unused()
+    public void Name_with_only_an_EC_certificate_also_gets_the_wildcard_RSA_certificate_and_duplicates_are_reported_as_unused()
     {
         TlsCertificate Of(string file, string name, string algorithm) => new(file, file, [name], file) { KeyAlgorithm = algorithm };
         var selection = new CertificateSelection(
@@ -64,7 +64,7 @@ public sealed class TlsOptionTests : IDisposable
     }
 
     [Fact]
-    public void Strict_sni_refuses_unknown_and_missing_names_even_with_a_ticket()
+    public void Strict_sni_refuses_unknown_and_missing_names_even_with_a_session_ticket()
     {
         using var site = new TlsTestSite(Settings(_authority.ForBind("a.test", "*.b.test")) with { StrictSni = true });
         Assert.Contains(Ok, site.Get($"-servername A.test. -sess_out {Session}"));
@@ -96,7 +96,7 @@ public sealed class TlsOptionTests : IDisposable
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public void Without_tickets_none_is_issued_or_accepted(string version)
+    public void Session_tickets_are_neither_issued_nor_accepted_when_disabled(string version)
     {
         var settings = Settings(_authority.ForBind("a.test"), _authority.ForBind("b.test"));
         using var site = new TlsTestSite(settings);

@@ -65,7 +65,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public void Server_may_speak_first()
+    public void Server_can_send_data_before_the_client_does()
     {
         using var plane = Plane();
         var listener = plane.Listen();
@@ -77,7 +77,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public async Task Megabytes_arrive_whole_in_both_directions()
+    public async Task Multi_megabyte_transfers_arrive_intact_in_both_directions()
     {
         const int size = 8 * 1024 * 1024;
         using var plane = Plane();
@@ -109,7 +109,7 @@ public sealed class TlsTerminationTests : IDisposable
     [InlineData("any.wild.test", "*.wild.test")]
     [InlineData("unknown.test", "one.test")]
     [InlineData("deep.any.wild.test", "one.test")]
-    public void Certificate_follows_the_name_that_the_client_asks_for(string serverName, string certificate)
+    public void Certificate_is_selected_by_the_SNI_name(string serverName, string certificate)
     {
         using var plane =
             Plane(certificates: [_authority.ForBind("one.test"), _authority.ForBind("two.test"), _authority.ForBind("*.wild.test")]);
@@ -181,7 +181,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public void Silent_client_is_ended_at_its_timeout()
+    public void Client_that_never_starts_the_TLS_handshake_hits_the_client_timeout()
     {
         using var plane = new ProxyFixture(
             tls: Settings([_authority.ForBind("localhost")]),
@@ -225,7 +225,7 @@ public sealed class TlsTerminationTests : IDisposable
     }
 
     [Fact]
-    public void Unusable_certificate_leaves_the_frontend_as_it_was()
+    public void Reload_with_a_mismatched_certificate_key_fails_and_keeps_the_previous_certificate()
     {
         using var plane = Plane();
         plane.UseServers(plane.Listen());

@@ -21,7 +21,7 @@ public sealed class ClaimLoopTests : IDisposable
     [Theory]
     [InlineData(false, "10.77.0.101 is also claimed by 02:00:00:00:00:ee, this node has 02:00:00:00:00:01")]
     [InlineData(true, "2001:db8:77::101 is also claimed by 02:00:00:00:00:ee, this node has 02:00:00:00:00:01")]
-    public void Address_conflict_is_defended_and_reported_with_both_macs_once_a_second(bool v6, string text)
+    public void Master_defends_its_vip_in_an_address_conflict_and_reports_both_macs_once_a_second(bool v6, string text)
     {
         var held = v6 ? V6 : Held;
         BecomeMaster();
@@ -75,7 +75,7 @@ public sealed class ClaimLoopTests : IDisposable
     }
 
     [Fact]
-    public void Own_frames_other_addresses_probes_and_late_announcements_are_not_conflicts()
+    public void Own_ARP_frames_ARP_for_other_addresses_ARP_probes_and_ARP_just_after_a_takeover_raise_no_conflict_warning()
     {
         BecomeMaster();
         Claim(Foreign, Held);
@@ -88,7 +88,7 @@ public sealed class ClaimLoopTests : IDisposable
     }
 
     [Fact]
-    public void Backup_ignores_address_claims()
+    public void Backup_ignores_other_hosts_that_announce_the_vip()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.ReceiveAdvert(200);

@@ -18,7 +18,7 @@ public sealed class Ipv6LoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Vip_requests_and_waits_for_the_link_local_address()
+    public void Ipv6_vip_requests_a_link_local_address_and_stays_in_Initialize_until_it_is_assigned()
     {
         _test.Vips.Open(Vip(addresses: "2001:db8:77::101"), 100, _test.Link);
         Assert.Equal([_test.Link], _test.LinkLocalRequests);
@@ -72,7 +72,7 @@ public sealed class Ipv6LoopTests : IDisposable
     }
 
     [Fact]
-    public void Carp_master_sends_adverts_and_a_bow_out_over_ipv6()
+    public void Carp_master_sends_regular_and_shutdown_adverts_over_ipv6()
     {
         _test.SetLinkLocal(Own);
         var vip = CarpVip() with { Addresses = Vip(addresses: "2001:db8:77::101").Addresses };
@@ -87,7 +87,7 @@ public sealed class Ipv6LoopTests : IDisposable
     }
 
     [Fact]
-    public void Own_frames_that_come_back_are_counted_and_ignored()
+    public void Own_frames_that_are_looped_back_are_counted_and_ignored()
     {
         _test.SetLinkLocal(Own);
         _test.Vips.Open(Vip(addresses: "2001:db8:77::101"), 100, _test.Link);

@@ -12,7 +12,7 @@ public sealed class LatenessTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Backup_stall_is_counted_and_reported_once_and_extends_the_timer()
+    public void Stall_of_the_backup_process_is_reported_once_and_extends_the_master_down_timer()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
         Thread.Sleep(800);      // the stall: longer than the master-down interval (361 ms) and the periodic wake-up (250 ms)
@@ -25,7 +25,7 @@ public sealed class LatenessTests : IDisposable
     }
 
     [Fact]
-    public void Timer_that_expires_right_after_a_stall_is_also_extended()
+    public void Master_down_timer_that_expires_right_after_a_process_stall_is_extended()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
         Thread.Sleep(340);      // the timer will fire on time, but adverts may have queued up meanwhile
@@ -57,7 +57,7 @@ public sealed class LatenessTests : IDisposable
     }
 
     [Fact]
-    public void Yielding_to_a_better_master_reports_timing_without_a_detection_time()
+    public void Transition_report_after_yielding_to_a_higher_priority_master_has_timings_but_no_failure_detection_time()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);

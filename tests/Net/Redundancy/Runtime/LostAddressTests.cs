@@ -33,7 +33,7 @@ public sealed class LostAddressTests : IDisposable
     }
 
     [Fact]
-    public void Only_external_address_removal_is_reported()
+    public void Vip_address_removal_is_reported_only_when_another_program_removed_the_address()
     {
         BecomeMaster();
         var notice = new LinkNotice(7, true, false) { Removed = Address };

@@ -25,7 +25,7 @@ public sealed class NeighbourLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Only_silent_neighbours_are_probed_again_up_to_the_configured_count()
+    public void Only_neighbours_that_have_not_replied_are_probed_again_up_to_the_configured_count()
     {
         StartProbing(3, Gateway, Client);
         _test.KeepFrames = true;
@@ -70,7 +70,7 @@ public sealed class NeighbourLoopTests : IDisposable
     }
 
     [Fact]
-    public void Probe_list_is_capped_puts_gateways_first_and_matches_the_address_family()
+    public void Neighbour_probe_list_is_limited_in_size_starts_with_gateways_and_pairs_addresses_of_the_same_family()
     {
         NeighbourEntry[] many = [Gateway, GatewayV6, .. Enumerable.Range(2, 99).Select(i => Client with { Address = (uint)i })];
         var probes = NeighbourProbe.Create([Held, V6], many, vipCount: 1);

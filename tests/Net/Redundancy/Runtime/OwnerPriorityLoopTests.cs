@@ -16,7 +16,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Owner_yields_to_its_successor_after_a_long_stall()
+    public void Master_that_resumes_after_a_long_stall_yields_to_the_node_that_took_over()
     {
         StallAsOwner();
 
@@ -26,7 +26,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     }
 
     [Fact]
-    public void Previous_owner_does_not_preempt_a_successor_that_lowers_its_priority()
+    public void Previous_master_does_not_preempt_a_new_master_that_lowers_its_priority()
     {
         _test.Vips.Open(Vip(), OwnerPriority.Holding, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -39,7 +39,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     }
 
     [Fact]
-    public void Stalled_owner_that_was_not_replaced_regains_its_priority()
+    public void Master_that_was_not_replaced_during_its_stall_regains_its_priority()
     {
         StallAsOwner();
 
@@ -53,7 +53,7 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     [InlineData(214, OwnerPriority.MaxBackup)]
     [InlineData(OwnerPriority.Claiming, OwnerPriority.Claiming)]
     [InlineData(OwnerPriority.Holding, OwnerPriority.Holding)]
-    public void Positive_track_weight_does_not_reorder_the_owner_priorities(byte planned, byte effective)
+    public void Positive_track_weight_does_not_raise_a_priority_into_the_range_reserved_for_the_vip_owner(byte planned, byte effective)
     {
         _test.Vips.SetTrack("uplink", new TrackEffect(false, 50), "");
 

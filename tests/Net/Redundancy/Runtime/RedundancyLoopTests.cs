@@ -67,7 +67,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Address_owner_makes_its_addresses_usable_without_adding_them()
+    public void Address_owner_becomes_master_and_uses_its_existing_addresses_without_adding_them()
     {
         _test.Vips.Open(Vip() with { AddressOwner = true, IsAddressOwner = true }, 100, _test.Link);
         Assert.Equal(VipState.Master, _test.StateOf(51));
@@ -85,7 +85,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Opening_again_with_the_same_settings_only_sets_the_priority()
+    public void Reopening_a_vip_with_unchanged_settings_only_updates_its_priority()
     {
         BecomeMaster();
         _test.Vips.Open(Vip(), 77, _test.Link);
@@ -147,7 +147,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Interface_without_capture_holds_no_addresses()
+    public void Vip_addresses_are_removed_while_packet_capture_on_the_interface_is_stopped()
     {
         BecomeMaster();
         _test.Loop.Links.OnCaptureStopped(_test.Link);
@@ -273,7 +273,7 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Adverts_frames_and_timers_allocate_nothing()
+    public void Sending_adverts_receiving_frames_and_firing_timers_allocate_no_memory()
     {
         BecomeMaster();
         const int Adverts = 30;

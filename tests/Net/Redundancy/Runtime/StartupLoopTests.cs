@@ -14,7 +14,7 @@ public sealed class StartupLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Delayed_vip_ignores_all_events_until_the_delay_expires()
+    public void Vip_with_a_startup_delay_ignores_all_events_until_the_delay_expires()
     {
         var delay = TimeSpan.FromMilliseconds(500);
         _test.Vips.Open(Vip() with { StartupDelay = delay }, 100, _test.Link);
@@ -30,7 +30,7 @@ public sealed class StartupLoopTests : IDisposable
     }
 
     [Fact]
-    public void Delayed_vip_that_is_closed_meanwhile_never_starts()
+    public void Vip_closed_during_its_startup_delay_never_starts()
     {
         _test.Vips.Open(Vip() with { StartupDelay = TimeSpan.FromMilliseconds(300) }, 100, _test.Link);
         _test.Vips.Close("web", "test");

@@ -31,7 +31,7 @@ public sealed class SyncGroupLoopTests : IDisposable
     }
 
     [Fact]
-    public void Vip_recovers_when_its_failed_partner_is_removed()
+    public void Vip_recovers_when_the_failed_member_of_its_sync_group_is_removed()
     {
         Open();
         _test.Vips.SetTrack("uplink", new TrackEffect(true, 0), "no carrier");

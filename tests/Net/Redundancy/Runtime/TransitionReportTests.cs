@@ -45,7 +45,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Subscriber_is_notified_after_the_initial_states()
+    public void New_subscriber_receives_all_current_vip_states_before_the_completion_callback()
     {
         var received = new List<string>();
         _test.Vips.Open(Vip(), 100, _test.Link);
@@ -57,7 +57,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Changed_priority_is_reported_with_the_time_and_cause_of_the_state()
+    public void Report_of_a_priority_change_keeps_the_timestamp_and_cause_of_the_last_state_transition()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -71,7 +71,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Reason_for_a_priority_set_after_reopening_appears_in_the_transition_report()
+    public void Transition_report_includes_the_reason_given_for_a_priority_change_after_the_vip_was_reopened()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.ReceiveAdvert(150);
@@ -82,7 +82,7 @@ public sealed class TransitionReportTests : IDisposable
     }
 
     [Fact]
-    public void Plan_cause_is_reported_for_a_planned_move_but_not_for_a_crash()
+    public void Transition_report_includes_the_reason_for_a_planned_priority_change_but_not_when_the_master_crashed()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         _test.ReceiveAdvert(150);

@@ -53,7 +53,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Release_is_sent_from_the_virtual_mac()
+    public void Priority_0_advert_is_sent_from_the_virtual_mac()
     {
         BecomeMaster();
         _test.Vips.Close("web", "test");
@@ -107,7 +107,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Deleted_link_is_released_and_requested_again()
+    public void Vip_returns_to_Initialize_and_requests_a_new_macvlan_interface_when_its_macvlan_is_deleted()
     {
         var machine = BecomeMaster();
         _test.LinksRequested.Clear();
@@ -120,7 +120,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Master_brings_its_link_back_up()
+    public void Master_brings_its_macvlan_interface_back_up_when_it_goes_down()
     {
         BecomeMaster();
         _test.Raised.Clear();
@@ -144,7 +144,7 @@ public sealed class VirtualMacLoopTests : IDisposable
     }
 
     [Fact]
-    public void Link_created_after_close_is_ignored()
+    public void Macvlan_interface_created_after_its_vip_was_closed_is_ignored()
     {
         _test.Vips.Open(VirtualVip(), 100, _test.Link);
         var machine = Assert.Single(_test.LinksRequested);

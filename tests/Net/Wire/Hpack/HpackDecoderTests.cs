@@ -43,7 +43,7 @@ public sealed class HpackDecoderTests
     public void Table_size_out_of_range_throws(int size) => Assert.Throws<ArgumentOutOfRangeException>(() => new HpackDecoder(size));
 
     [Fact]
-    public void Block_that_is_cut_within_a_field_is_refused()
+    public void Header_block_truncated_inside_a_field_is_rejected()
     {
         byte[] block = [0x40, 3, .. "abc"u8, 0x83, 0x1c, 0x64, 0x5f];
         Assert.Equal(HpackResult.Done, TryDecode(_decoder, block));
@@ -60,7 +60,7 @@ public sealed class HpackDecoderTests
     }
 
     [Fact]
-    public void Indexed_name_survives_the_eviction_of_its_field()
+    public void Field_can_reference_the_name_of_a_table_entry_that_its_own_insertion_evicts()
     {
         // The third field uses the name of the first, which is evicted, and the second field's text moves into that space.
         var (first, second, third) = (new string('1', 1500), new string('2', 1400), new string('3', 1600));

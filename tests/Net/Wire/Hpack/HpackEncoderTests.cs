@@ -23,7 +23,7 @@ public sealed class HpackEncoderTests
         Assert.Equal(expected.Replace(" ", ""), Convert.ToHexStringLower(Write(name, value)));
 
     [Fact]
-    public void Any_field_round_trips_and_a_short_buffer_is_rejected() => Prop.ForAll<byte[], byte[], ushort>((name, value, more) =>
+    public void Any_field_round_trips_and_a_too_small_buffer_is_rejected() => Prop.ForAll<byte[], byte[], ushort>((name, value, more) =>
     {
         // Include strings whose length does not fit in one or two bytes.
         value = [.. value, .. new byte[more % 3 == 0 ? more : 0]];

@@ -76,7 +76,7 @@ public sealed class ChunkFilterTests
     }
 
     [Fact]
-    public void Random_bodies_come_out_as_they_went_in()
+    public void Random_chunked_bodies_keep_their_data_when_the_framing_is_normalized()
     {
         var random = new Random(3);
         for (var round = 0; round < 3000; round++)

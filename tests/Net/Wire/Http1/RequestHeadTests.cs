@@ -185,7 +185,7 @@ public sealed class RequestHeadTests
     }
 
     [Fact]
-    public void Every_truncation_of_a_good_request_is_incomplete()
+    public void Valid_request_truncated_at_any_length_is_reported_as_incomplete()
     {
         var head = new RequestHead();
         for (var length = 0; length < Good.Length; length++)
@@ -199,12 +199,12 @@ public sealed class RequestHeadTests
     [InlineData("GET /\u0001", "BadTarget")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\nHost ", "SpaceBeforeColon")]
     [InlineData("GET / HTTP/1.1\r\nHost: a\r\n\u0001", "BadFieldName")]
-    public void Invalid_prefix_is_rejected_early(string begin, string error) =>
+    public void Request_with_an_invalid_start_is_rejected_before_the_header_is_complete(string begin, string error) =>
         Assert.Equal(error, new RequestHead().Parse(Latin1(begin)).ToString());
 
     // A changed byte never makes the parser throw, or accept what it would read differently when the rest of the stream is cut off.
     [Fact]
-    public void Random_bytes_never_throw_and_accepted_heads_are_clean()
+    public void Parsing_random_bytes_never_throws_and_accepted_headers_contain_no_ambiguous_line_breaks()
     {
         var random = new Random(20261121);
         var head = new RequestHead();

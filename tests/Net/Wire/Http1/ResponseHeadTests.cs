@@ -67,7 +67,7 @@ public sealed class ResponseHeadTests
     }
 
     [Fact]
-    public void Random_bytes_never_throw()
+    public void Parsing_random_bytes_never_throws()
     {
         var random = new Random(7);
         var head = new ResponseHead();

@@ -19,7 +19,8 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.StaticRoundRobin, new[] { 10, 2, 2 }, "0010200" + "0010200")]
     [InlineData(BalanceAlgorithm.LeastConnections, new[] { 1, 1, 1 }, "012012")]
     [InlineData(BalanceAlgorithm.First, new[] { 1, 100 }, "000")]
-    public void Short_sessions_follow_the_expected_server_sequence(BalanceAlgorithm algorithm, int[] weights, string picks)
+    public void Each_algorithm_picks_servers_in_the_expected_order_when_no_sessions_stay_open(
+        BalanceAlgorithm algorithm, int[] weights, string picks)
     {
         var set = new Servers(algorithm, weights);
 
@@ -45,7 +46,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.LeastConnections, 0.02)]
     [InlineData(BalanceAlgorithm.Random, 0.1)]
     [InlineData(BalanceAlgorithm.Source, 0.1)]
-    public void Open_sessions_are_shared_by_weight(BalanceAlgorithm algorithm, double tolerance)
+    public void Open_sessions_are_distributed_in_proportion_to_server_weights(BalanceAlgorithm algorithm, double tolerance)
     {
         int[] weights = [100, 200, 50, 150];
         var set = new Servers(algorithm, weights);
@@ -114,7 +115,7 @@ public sealed class BalancerTests
     }
 
     [Fact]
-    public void Bounded_load_keeps_a_hot_hash_from_filling_its_server()
+    public void Hash_balance_factor_spreads_sessions_with_the_same_hash_over_several_servers()
     {
         var set = new Servers(BalanceAlgorithm.Uri, [100, 100, 100, 100], balanceFactor: 125);
 

@@ -25,7 +25,7 @@ public sealed class SuspendedRequestTests : IDisposable
     public void Dispose() => _proxy.Dispose();
 
     [Fact]
-    public void Suspended_request_completes_after_a_reload_and_a_drain()
+    public void Request_waiting_for_an_external_service_completes_despite_a_reload_and_a_drain()
     {
         _proxy.Plane.OpenFrontend(_proxy.Frontend with { Http = new HttpSettings { Rules = [new(null, new HttpAction.Deny(403))] } });
         _proxy.SetStopping(true);
@@ -45,7 +45,7 @@ public sealed class SuspendedRequestTests : IDisposable
     }
 
     [Fact]
-    public void Client_that_resets_leaves_no_buffer_behind()
+    public void Client_reset_while_waiting_for_an_external_service_leaks_no_buffer()
     {
         _client.LingerState = new LingerOption(true, 0);
         _client.Close();

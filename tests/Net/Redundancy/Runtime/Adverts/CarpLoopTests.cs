@@ -15,7 +15,7 @@ public sealed class CarpLoopTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Takeover_after_a_bow_out_sends_a_valid_advert()
+    public void Backup_takes_over_and_sends_a_valid_advert_after_the_master_announces_its_shutdown()
     {
         BecomeMaster();
         Assert.Equal(DropReason.None, CarpFrames.Read(_test.LastAdvert, out var advert));
@@ -40,7 +40,7 @@ public sealed class CarpLoopTests : IDisposable
     }
 
     [Fact]
-    public void Immediate_close_sends_a_bow_out()
+    public void Changing_the_vhid_of_a_master_sends_a_carp_shutdown_advert_and_removes_the_address()
     {
         BecomeMaster();
         _test.Vips.Open(CarpVip() with { Id = 52 }, 254, _test.Link);
@@ -50,7 +50,7 @@ public sealed class CarpLoopTests : IDisposable
     }
 
     [Fact]
-    public void Faster_master_with_another_password_is_counted_and_ignored()
+    public void Higher_priority_advert_with_a_wrong_password_is_dropped_and_counted()
     {
         BecomeMaster();
         _test.Vips.SetPriority("web", 100, "plan");

@@ -15,7 +15,7 @@ public sealed class ProtocolMismatchTests : IDisposable
     public void Dispose() => _test.Dispose();
 
     [Fact]
-    public void Owner_yields_to_a_router_of_another_version_and_warns()
+    public void Master_yields_and_warns_when_a_router_advertises_the_same_vip_with_another_vrrp_version()
     {
         _test.Vips.Open(Vip(), 254, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -57,7 +57,7 @@ public sealed class ProtocolMismatchTests : IDisposable
     }
 
     [Fact]
-    public void Release_by_another_version_triggers_a_takeover()
+    public void Priority_0_advert_of_another_vrrp_version_triggers_a_takeover()
     {
         _test.Vips.Open(Vip(), 254, _test.Link);
         ReceiveVrrp2Advert(priority: 100, address: 101);

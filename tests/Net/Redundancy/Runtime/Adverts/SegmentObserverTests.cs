@@ -73,7 +73,7 @@ public sealed class SegmentObserverTests : IDisposable
     }
 
     [Fact]
-    public void Reception_status_changes_from_good_to_lossy_to_silent_as_heartbeats_are_lost()
+    public void Heartbeat_reception_status_changes_from_good_to_lossy_to_silent_as_heartbeats_are_lost()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => View.Peers is [{ Reception: HeartbeatReception.Good }], () => SendHeartbeat(1));
@@ -94,7 +94,7 @@ public sealed class SegmentObserverTests : IDisposable
     }
 
     [Fact]
-    public void Reception_is_one_way_while_the_peer_lists_this_node_as_silent()
+    public void Heartbeat_reception_is_reported_as_one_way_while_the_peer_receives_no_heartbeats_from_this_node()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => _test.HeartbeatDestinations.Count > 0);
@@ -106,7 +106,7 @@ public sealed class SegmentObserverTests : IDisposable
     }
 
     [Fact]
-    public void Owner_repeats_its_announcement_while_heartbeats_are_lost()
+    public void Master_repeats_its_gratuitous_ARP_while_heartbeats_are_being_lost()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => _test.Link.ByVrid[51]!.State is { State: VipState.Master, RoundsLeft: 0 });
@@ -116,7 +116,7 @@ public sealed class SegmentObserverTests : IDisposable
     }
 
     [Fact]
-    public void Owner_repeats_its_announcement_after_an_outage_of_heartbeats()
+    public void Master_repeats_its_gratuitous_ARP_when_heartbeats_resume_after_an_outage()
     {
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => _test.Link.ByVrid[51]!.State is { State: VipState.Master, RoundsLeft: 0 });

@@ -36,7 +36,8 @@ public sealed class UnicastLoopTests : IDisposable
     [Theory]
     [InlineData(VrrpChecksum.PseudoHeader, true)]
     [InlineData(VrrpChecksum.MessageOnly, false)]
-    public void Checksum_setting_controls_the_pseudo_header(VrrpChecksum checksum, bool withPseudoHeader)
+    public void Checksum_setting_determines_whether_the_advert_checksum_includes_the_pseudo_header(
+        VrrpChecksum checksum, bool withPseudoHeader)
     {
         BecomeMaster(Peers() with { Checksum = checksum });
         AdvertPacket.TryRead(_test.Packets[0].Frame, out var packet);
@@ -53,7 +54,7 @@ public sealed class UnicastLoopTests : IDisposable
     [InlineData(First, Second, 255, DropReason.WrongDestination)]
     [InlineData(First, 0xe0000012u, 255, DropReason.WrongDestination)]
     [InlineData(Own, Own, 255, DropReason.OwnFrame)]
-    public void Advert_is_accepted_only_with_a_peer_source_own_destination_and_valid_TTL(
+    public void Unicast_advert_is_accepted_only_from_a_configured_peer_to_a_local_address_with_a_valid_TTL(
         uint source, uint destination, byte timeToLive, DropReason? reason)
     {
         BecomeMaster(Peers() with { UnicastMinTtl = 255 });
@@ -94,7 +95,7 @@ public sealed class UnicastLoopTests : IDisposable
     }
 
     [Fact]
-    public void Adverts_to_peers_on_a_second_subnet_use_that_source_address()
+    public void Adverts_to_peers_on_a_second_subnet_are_sent_from_the_local_address_in_that_subnet()
     {
         const uint own = 0xac10000b, peer = 0xac10000c;
         _test.Link.UpdateAddresses(new InterfaceInfo("eth0", 7, true, _test.Link.Mac, [Own, own]) { OwnV4 = [Own, own] });

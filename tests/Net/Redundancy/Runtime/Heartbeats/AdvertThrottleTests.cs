@@ -18,7 +18,7 @@ public sealed class AdvertThrottleTests
     }
 
     [Fact]
-    public void Master_that_already_advertises_fast_sends_no_extra_advert_on_request()
+    public void Master_that_advertises_at_the_fast_rate_sends_no_extra_advert_when_a_peer_requests_one()
     {
         var master = MachineDriver.In(VipState.Master, Throttled);
         Assert.Equal("", master.Apply(RedundancyEventKind.AdvertRequested));
@@ -26,7 +26,7 @@ public sealed class AdvertThrottleTests
     }
 
     [Fact]
-    public void Backup_uses_the_normal_master_down_time_when_heartbeats_stop()
+    public void Backup_uses_the_unthrottled_master_down_interval_while_the_heartbeats_of_the_master_are_missing()
     {
         var backup = Backup();
         Assert.Equal("MasterDown=140468", backup.Apply(RedundancyEvent.MasterStalled(40_000)));
@@ -34,7 +34,7 @@ public sealed class AdvertThrottleTests
     }
 
     [Fact]
-    public void Master_whose_heartbeats_resume_is_probed_before_a_takeover()
+    public void Backup_probes_a_master_declared_dead_before_taking_over_if_its_heartbeats_resume()
     {
         var backup = Backup();
         backup.Apply(RedundancyEventKind.MasterDead);

@@ -38,7 +38,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Advert_that_probes_a_suspected_master_is_sent_only_to_its_mac()
+    public void Advert_used_to_probe_a_possibly_dead_master_is_sent_only_to_the_mac_of_that_master()
     {
         BecomeBackup(RedundancyProtocol.Carp);
         _test.Vips.SuspectOwner("web");
@@ -49,7 +49,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Stalled_owner_is_replaced_only_after_the_normal_master_down_interval()
+    public void Stalled_master_is_replaced_only_after_the_normal_master_down_interval()
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         _test.RunUntil(() => _test.Link.Peers[0].State.Phase == PeerPhase.Stalled);
@@ -60,7 +60,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Closed_connections_shorten_the_heartbeat_timeout()
+    public void Heartbeat_timeout_of_a_peer_is_shortened_when_its_cluster_connections_close()
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         _test.Loop.SuspectNode((WireAddress)0x0a4d0063);
@@ -216,7 +216,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [Theory]
     [InlineData(Peer, false)]
     [InlineData(0x0a4d0063, true)]
-    public void Owner_without_heartbeats_is_reported_as_an_external_master(uint owner, bool isForeign)
+    public void Master_that_sends_no_heartbeats_is_reported_as_external_to_the_cluster(uint owner, bool isForeign)
     {
         _test.RepliesToProbe = _ => true;
         _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
@@ -230,7 +230,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Peer_is_not_declared_dead_if_any_copy_of_a_probe_arrives()
+    public void Peer_is_not_declared_dead_if_it_replies_to_only_one_of_the_repeated_probes()
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         var probes = 0;
@@ -246,7 +246,8 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [InlineData(0, 0, 0, false)]
     [InlineData(3, 500, 0, false)]
     [InlineData(3, 0, 500, false)]
-    public void Takeover_is_deferred_briefly_while_heartbeats_arrive_with_gaps(int gaps, int silentMs, int overdueMs, bool isDeferred)
+    public void Takeover_is_deferred_briefly_while_some_heartbeats_of_the_master_are_being_lost(
+        int gaps, int silentMs, int overdueMs, bool isDeferred)
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         var (machine, peer) = (_test.Link.ByVrid[51]!, _test.Link.Peers[0]);
@@ -262,7 +263,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Opening_a_vip_sends_a_roll_call()
+    public void Opening_a_vip_changes_the_roll_call_byte_in_outgoing_heartbeats()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         var calls = _test.LastRollCall;

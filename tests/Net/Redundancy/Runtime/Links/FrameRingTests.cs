@@ -5,7 +5,7 @@ namespace HaActors.Net.Tests.Redundancy.Runtime.Links;
 public sealed class FrameRingTests
 {
     [Fact]
-    public void Frames_come_out_in_order_and_whole()
+    public void Frames_are_read_back_complete_and_in_order()
     {
         var ring = new FrameRing(2, 4);
         for (byte i = 0; i < 10; i++)
@@ -19,7 +19,7 @@ public sealed class FrameRingTests
     }
 
     [Fact]
-    public void Full_ring_refuses_the_newest()
+    public void Full_ring_buffer_rejects_new_frames()
     {
         var ring = new FrameRing(2, 4);
         Assert.True(ring.TryWrite([1]));
@@ -32,7 +32,7 @@ public sealed class FrameRingTests
     }
 
     [Fact]
-    public void Long_frame_is_cut_to_the_slot()
+    public void Frame_longer_than_a_slot_is_truncated()
     {
         var ring = new FrameRing(1, 2);
         ring.TryWrite([1, 2, 3]);
@@ -40,7 +40,7 @@ public sealed class FrameRingTests
     }
 
     [Fact]
-    public void Nothing_is_lost_or_mixed_between_two_threads()
+    public void Frames_passed_between_two_threads_are_neither_lost_nor_reordered()
     {
         const int Frames = 100_000;
         var ring = new FrameRing(8, 8);
