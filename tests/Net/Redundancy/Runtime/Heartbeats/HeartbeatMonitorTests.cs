@@ -263,7 +263,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Opening_a_vip_changes_the_roll_call_byte_in_outgoing_heartbeats()
+    public void Opening_a_vip_sends_a_heartbeat_that_requests_an_advert_from_every_master()
     {
         _test.Vips.Open(Vip(), 100, _test.Link);
         var calls = _test.LastRollCall;
