@@ -11,7 +11,7 @@ public sealed partial class ArchitectureTests
     [Theory]
     [InlineData("Net/Wire")]
     [InlineData("Net/Redundancy")]
-    public void Wire_and_redundancy_logic_uses_no_IO_and_no_clock(string folder) => AssertNone(
+    public void Packet_format_and_redundancy_logic_use_no_IO_and_no_clock(string folder) => AssertNone(
         // Only the thread that runs the state machines and its interface are exempt.
         Files(folder).Where(file => !file.Contains("/Runtime/") && !file.EndsWith("IRedundancyEngine.cs")),
         """\b(Socket|FileStream|File|Console|Thread|Task|PeriodicTimer|Threading\.Timer|Stopwatch|DateTime|DateTimeOffset|TimeProvider|Environment\.TickCount\w*)\b""");
@@ -21,7 +21,7 @@ public sealed partial class ArchitectureTests
         Files("").Where(file => !file.Contains("/Net/Native/")), """\b(DllImport|LibraryImport)\b""");
 
     [Fact]
-    public void Only_one_file_names_SharpPcap() =>
+    public void Only_one_source_file_references_SharpPcap() =>
         Assert.Single(Files(""), file => Code(file).Contains("SharpPcap", StringComparison.Ordinal));
 
     [Theory]
@@ -40,14 +40,14 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void Net_does_not_reference_actors_or_hocon() => AssertNone(
+    public void Net_project_does_not_reference_actors_or_hocon() => AssertNone(
         Files("Net"), """\b(Akka|Hocon|Petabridge)\b""");
 
     [Fact]
     public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");
 
     [Fact]
-    public void Host_does_not_make_placement_decisions() =>
+    public void Host_project_does_not_make_vip_placement_decisions() =>
         AssertNone(Files("Host"), """\bPlacementPlanner\b|\bIRedundancyEngine\s*\.\s*(Open|SetPriority)\b""");
 
     [Fact]

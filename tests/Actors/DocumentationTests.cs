@@ -29,7 +29,7 @@ public sealed partial class DocumentationTests
     }
 
     [Fact]
-    public void Links_of_every_page_lead_to_a_file_and_a_heading()
+    public void Every_documentation_link_points_to_an_existing_file_and_heading()
     {
         var broken = from page in Pages.Concat(Directory.GetFiles(Root, "*.md"))
                      from Match link in Link().Matches(CodeSpanOrBlock().Replace(File.ReadAllText(page), ""))

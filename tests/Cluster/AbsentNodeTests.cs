@@ -6,7 +6,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class AbsentNodeTests
 {
     [Fact]
-    public async Task Crashed_node_is_shown_as_down_on_all_nodes_until_it_is_forgotten()
+    public async Task Crashed_node_is_shown_as_down_on_all_nodes_until_an_operator_removes_it()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -46,7 +46,7 @@ public sealed class BanTests
     }
 
     [Fact]
-    public async Task Ban_by_a_limit_does_not_shorten_an_operator_ban()
+    public async Task Ban_triggered_by_a_rate_limit_does_not_shorten_an_operator_ban()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);

@@ -37,7 +37,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     public Task DisposeAsync() => Task.WhenAll(_nodes.Select(node => node.System.Terminate()));
 
     [Fact]
-    public async Task Node_that_joins_sees_all_members_from_the_first_moment()
+    public async Task First_membership_view_of_a_joining_node_contains_all_members()
     {
         await FormAsync(_nodes[1..]);
         Watch(_nodes[0]);

@@ -37,7 +37,7 @@ public sealed class DrainTests
     }
 
     [Fact]
-    public async Task Last_node_keeps_its_addresses_although_it_is_drained()
+    public async Task Last_node_keeps_its_vips_although_it_is_drained()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);

@@ -51,7 +51,7 @@ public sealed class GuardianTests
     }
 
     [Fact]
-    public async Task Reload_is_refused_while_an_earlier_one_hangs()
+    public async Task Reload_is_refused_while_an_earlier_reload_hangs()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);

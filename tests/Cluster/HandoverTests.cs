@@ -41,7 +41,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Stop_hands_over_its_vips_and_waits_for_their_connections()
+    public async Task Stopping_node_hands_over_its_vips_and_waits_for_their_connections_to_close()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
@@ -113,7 +113,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Stop_during_a_reload_still_hands_over()
+    public async Task Node_stopped_during_a_reload_still_hands_over_its_vips()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);
@@ -130,7 +130,7 @@ public sealed class HandoverTests
     }
 
     [Fact]
-    public async Task Stop_aborts_connections_that_outlast_the_timeout()
+    public async Task Stopping_node_aborts_connections_still_open_at_the_timeout()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         await cluster.StartAsync(2);

@@ -45,7 +45,7 @@ public sealed class IntentTests
     }
 
     [Fact]
-    public async Task Acknowledged_command_is_on_every_reachable_node()
+    public async Task Acknowledged_command_has_been_replicated_to_every_reachable_node()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -12,7 +12,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class OperatorTests
 {
     [Fact]
-    public async Task Move_from_any_node_pins_the_address_until_it_is_released()
+    public async Task Move_command_sent_to_any_node_pins_the_vip_until_the_pin_is_released()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -68,7 +68,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Command_for_thousands_of_servers_reaches_all_nodes_and_a_restarted_one()
+    public async Task Command_for_thousands_of_servers_reaches_all_nodes_including_a_restarted_node()
     {
         // Names of maximum length: a single message with all of them would be ten times the frame size limit.
         var servers = Enumerable.Range(0, 5000)
@@ -112,7 +112,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Stick_entries_reach_all_nodes_and_a_restarted_one()
+    public async Task Stick_table_entries_reach_all_nodes_including_a_restarted_node()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -138,7 +138,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Ban_applies_on_all_nodes_and_a_restarted_one_until_it_is_lifted()
+    public async Task Ban_applies_on_all_nodes_including_a_restarted_node_until_it_is_lifted()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -274,7 +274,7 @@ public sealed class OperatorTests
     }
 
     [Fact]
-    public async Task Graceful_stop_hands_over_every_address_and_closes_the_frontends()
+    public async Task Graceful_stop_hands_over_every_vip_and_closes_the_frontends()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -7,7 +7,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class PlacementStabilityTests
 {
     [Fact]
-    public async Task Leader_crash_moves_only_its_own_vips_and_keeps_pins()
+    public async Task Leader_crash_moves_only_the_vips_of_the_leader_and_preserves_pins()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -29,7 +29,7 @@ public sealed class PlacementStabilityTests
     }
 
     [Fact]
-    public async Task Rebalancing_moves_at_most_max_moves_per_plan()
+    public async Task Rebalancing_does_not_exceed_the_max_number_of_moves_per_plan()
     {
         await using var cluster = new TestCluster
         {
@@ -59,7 +59,7 @@ public sealed class PlacementStabilityTests
     }
 
     [Fact]
-    public async Task Failover_is_reflected_in_the_events_explain_and_what_if_commands()
+    public async Task Failover_shows_in_the_output_of_the_events_command_the_explain_command_and_the_what_if_command()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

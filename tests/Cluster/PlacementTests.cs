@@ -7,7 +7,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class PlacementTests
 {
     [Fact]
-    public async Task Addresses_of_three_nodes_are_spread_evenly()
+    public async Task Vips_are_distributed_evenly_over_three_nodes()
     {
         await using var cluster = new TestCluster();
 
@@ -46,7 +46,7 @@ public sealed class PlacementTests
     }
 
     [Fact]
-    public async Task Closed_peer_connection_makes_only_the_next_ranked_node_suspect_the_vip_owner()
+    public async Task Closed_cluster_connection_to_a_vip_owner_triggers_a_liveness_probe_only_on_the_next_ranked_node()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);

@@ -14,7 +14,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class ReplicationTests
 {
     [Fact]
-    public async Task Limit_counts_and_events_of_a_crashed_node_return_after_its_restart()
+    public async Task Crashed_node_recovers_its_rate_limit_counters_and_events_from_a_peer_after_a_restart()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);

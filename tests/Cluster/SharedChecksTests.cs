@@ -39,7 +39,7 @@ public sealed class SharedChecksTests
     }
 
     [Fact]
-    public async Task Load_on_a_server_does_not_grow_with_the_nodes()
+    public async Task Health_check_load_on_a_server_does_not_grow_with_the_number_of_nodes()
     {
         await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = Samples.Check with { ProbedBy = 1 } } };
         await cluster.StartAsync(3);

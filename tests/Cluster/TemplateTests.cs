@@ -6,7 +6,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class TemplateTests
 {
     [Fact]
-    public async Task Node_that_resolves_a_template_later_adopts_the_assignment_of_the_others()
+    public async Task Node_that_resolves_a_server_template_late_adopts_the_address_assignment_of_its_peers()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);

@@ -7,7 +7,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class TicketKeyTests
 {
     [Fact]
-    public async Task Ticket_keys_reach_the_peers_and_return_to_a_restarted_node()
+    public async Task Ticket_keys_are_replicated_to_peers_and_restored_on_a_restarted_node()
     {
         await using var cluster = new TestCluster { IsAuthenticated = _ => true };
         await cluster.StartAsync(2);

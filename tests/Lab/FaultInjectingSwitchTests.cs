@@ -11,7 +11,7 @@ public sealed class FaultInjectingSwitchTests
     private const string Address = "10.77.0.101";
 
     [SkippableFact]
-    public void Frames_pass_by_default_and_a_cut_direction_drops_all()
+    public void Switch_forwards_frames_by_default_and_drops_all_frames_in_a_blocked_direction()
     {
         using var hosts = Hosts();
         using var network = FaultInjectingSwitch.Start(["a", "b", "client"], [], seed: 1);
@@ -36,7 +36,7 @@ public sealed class FaultInjectingSwitchTests
     }
 
     [SkippableFact]
-    public void Duplicate_address_is_detected_and_a_clean_move_is_not()
+    public void Duplicate_address_is_detected_but_a_move_without_overlap_is_not_reported()
     {
         using var hosts = Hosts();
         using var network = FaultInjectingSwitch.Start(["a", "b", "client"], [(Address, 51)], seed: 3);

@@ -42,7 +42,7 @@ public sealed class MeasureTests
     }
 
     [SkippableFact]
-    public void Arp_watch_sees_two_machines_with_one_address()
+    public void Arp_monitor_detects_two_hosts_with_the_same_address()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{Address}/24", "dev", "eth0");
@@ -121,7 +121,7 @@ public sealed class MeasureTests
     }
 
     [Fact]
-    public void Carp_adverts_with_equal_interval_rank_the_lower_address_higher()
+    public void Carp_advert_from_the_lower_address_wins_if_the_intervals_are_equal()
     {
         Assert.True(Rank(0x0a4d000b, 0) > Rank(0x0a4d000c, 0));
         Assert.True(Rank(0x0a4d000c, 0) > Rank(0x0a4d000b, 20));

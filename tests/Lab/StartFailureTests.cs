@@ -8,7 +8,7 @@ public sealed class StartFailureTests
     private const string Host = "a";
 
     [SkippableFact]
-    public void Start_without_the_interface_names_it()
+    public void Startup_error_names_the_missing_interface()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         var error = FailToStart(NodeConfig("ha.node { name = a, interface = eth7, address = 10.77.0.11 }"));
@@ -16,7 +16,7 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Start_with_the_service_port_in_use_names_the_bind()
+    public void Startup_error_names_the_bind_address_if_the_frontend_port_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("10.77.0.11:8080");
@@ -26,7 +26,7 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Start_with_the_management_port_in_use_names_it()
+    public void Startup_error_names_the_management_port_if_it_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("127.0.0.1:9110");
@@ -34,7 +34,7 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Start_with_the_cluster_port_in_use_names_it()
+    public void Startup_error_names_the_cluster_port_if_it_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("10.77.0.11:4053");
@@ -52,7 +52,7 @@ public sealed class StartFailureTests
     [InlineData("net_raw", "CAP_NET_RAW")]
     [InlineData("net_admin", "CAP_NET_ADMIN")]
     [InlineData("net_bind_service", "CAP_NET_BIND_SERVICE")]
-    public void Start_without_a_capability_names_it(string dropped, string named)
+    public void Startup_error_names_the_missing_Linux_capability(string dropped, string named)
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         var error = FailToStart(NodeConfig(), "setpriv", $"--bounding-set=-{dropped}", $"--inh-caps=-{dropped}", "--");
@@ -60,7 +60,7 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Node_without_capabilities_runs_and_reports_the_restriction_once()
+    public void Node_without_CAP_NET_ADMIN_runs_and_logs_the_missing_capability_once()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         using var node = new LabNode(Host, "10.77.0.11", Programs.Folder);

@@ -25,7 +25,7 @@ public sealed class StatsSocketComparisonTests
     private static string Theirs => Path.Combine(LabNetwork.StateFolder, "theirs.sock");
 
     [SkippableFact]
-    public void Responses_weights_and_admin_states_are_those_of_HAProxy()
+    public void Stats_socket_responses_weights_and_admin_states_match_HAProxy()
     {
         Skip.IfNot(File.Exists("/usr/sbin/haproxy"), "needs /usr/sbin/haproxy: Debian package haproxy");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));

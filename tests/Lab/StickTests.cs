@@ -13,7 +13,7 @@ public sealed class StickTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     [SkippableFact]
-    public void Client_stays_with_its_server_whichever_node_serves_it()
+    public void Sticky_client_reaches_the_same_server_through_any_node()
     {
         (string Name, string Address)[] hosts =
         [

@@ -11,7 +11,7 @@ public sealed class TlsFrontendTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public void Renewed_certificate_serves_with_or_without_a_reload()
+    public void Renewed_certificate_is_served_with_or_without_a_reload()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("c", "10.77.0.3/24"));
         using var authority = new TestCa();

@@ -17,7 +17,7 @@ public sealed class AcmeActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Acme_keys_are_accepted_and_certificates_ordered_only_if_peers_are_authenticated(bool isAuthenticated)
+    public void Acme_keys_are_accepted_and_certificates_are_ordered_only_if_peers_are_authenticated(bool isAuthenticated)
     {
         Deliver(Join(Snapshots.Of(2), isAuthenticated), Account);
 
@@ -63,7 +63,7 @@ public sealed class AcmeActorTests : ActorTest
     }
 
     [Fact]
-    public void Certificate_is_ordered_by_a_node_that_has_it_configured_and_by_another_after_a_failure()
+    public void Certificate_is_ordered_by_a_node_that_has_it_configured_and_by_a_different_node_after_a_failed_order()
     {
         var peers = new AcmePeers([new("h1", new("", "", [])), new("h2", new("", "", ["id"]))], default, 0);
         var renewal = new AcmeRenewal("id", 0, []);
@@ -74,7 +74,7 @@ public sealed class AcmeActorTests : ActorTest
     }
 
     [Fact]
-    public void Table_is_bounded_and_independent_of_the_order_of_merges()
+    public void Acme_table_has_a_size_limit_and_the_same_content_for_any_merge_order()
     {
         var entries = Enumerable.Range(0, 3 * AcmeTable.MaxEntries)
             .Select(i => Account with { Id = $"{i / 2}", Stamp = i / 7, Author = $"h{i % 3}" });

@@ -99,7 +99,7 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Akka_errors_are_counted_and_product_warnings_are_not()
+    public async Task Akka_errors_are_counted_but_application_warnings_are_not()
     {
         var counters = System.ActorOf(CountersProps);
         await RowsAsync(counters, _ => true);

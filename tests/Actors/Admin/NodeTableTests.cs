@@ -35,7 +35,7 @@ public sealed class NodeTableTests
     }
 
     [Fact]
-    public void Seed_that_never_joined_is_listed_as_down_by_address()
+    public void Seed_node_that_never_joined_is_listed_by_its_address_with_status_down()
     {
         var row = Row(Snapshots.Of(2), "127.77.0.13:1");
         Assert.Equal(("127.77.0.13:1", "down", ""), (row.Address, row.Status, row.DownSince));

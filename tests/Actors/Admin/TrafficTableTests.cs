@@ -74,7 +74,7 @@ public sealed class TrafficTableTests
     }
 
     [Fact]
-    public void Servers_are_left_out_on_request()
+    public void Server_rows_can_be_omitted_from_the_traffic_table()
     {
         Report("h1", began: 1, Counters);
 

@@ -27,7 +27,7 @@ public sealed class VipTableTests
     }
 
     [Fact]
-    public void Node_without_a_cluster_is_shown_as_owner_of_the_vips_it_is_master_for()
+    public void Node_without_a_cluster_is_shown_as_owner_of_the_vips_for_which_it_is_master()
     {
         var master = new VipMessages.VipStateChanged("v1", VipState.Master, 100, DateTimeOffset.UnixEpoch, "nobody else was heard");
         var table = ClusterTables.BuildVipTable(
@@ -39,7 +39,7 @@ public sealed class VipTableTests
     }
 
     [Fact]
-    public void Connections_of_a_node_are_listed_even_if_it_has_no_hash_slots()
+    public void Connection_count_of_a_node_is_shown_even_if_the_node_has_no_hash_slots()
     {
         var snapshot = Snapshots.Of(3)
             .Reporting(
@@ -60,7 +60,7 @@ public sealed class VipTableTests
     [Theory]
     [InlineData("10.77.0.9", "10.77.0.9", "not a node of this cluster; its adverts: vrrp3, priority 100")]
     [InlineData("127.77.0.12", "", "")]     // h2, which has not yet reported that it is the owner
-    public void External_owner_is_shown_by_its_address(string advertiser, string owner, string cause)
+    public void Vip_owner_outside_the_cluster_is_shown_by_its_IP_address(string advertiser, string owner, string cause)
     {
         var row = ClusterTables.BuildVipTable(
             Samples.Settings("h1", Samples.Vips(1)),

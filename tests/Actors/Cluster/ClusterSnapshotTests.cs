@@ -16,7 +16,7 @@ public sealed class ClusterSnapshotTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Vip_does_not_count_as_routed_away_while_the_nodes_own_route_request_may_still_take_effect(bool hasLateClaim)
+    public void Vip_is_not_considered_routed_to_a_peer_while_a_local_route_request_may_still_take_effect(bool hasLateClaim)
     {
         var route = new RouteStatus("v1", "hoster", IsRouted: false, "", "", 0);
         var snapshot = Snapshots.Of(2)

@@ -16,7 +16,7 @@ public sealed class QuorumTests
     [InlineData(2, 1, true)]
     [InlineData(2, 2, false)]
     [InlineData(2, 3, false)]
-    public void Leader_plans_only_if_a_majority_follows_it(int leaderOfH2, int leaderOfH3, bool mayPlan)
+    public void Leader_creates_a_placement_plan_only_if_a_majority_recognizes_it_as_leader(int leaderOfH2, int leaderOfH3, bool mayPlan)
     {
         var snapshot = Following(Following(Snapshots.Of(3), "h2", leaderOfH2), "h3", leaderOfH3);
 
@@ -37,7 +37,7 @@ public sealed class QuorumTests
         Assert.True(Quorum.IsEndorsedByLeader(Snapshots.Of(3, First, leader: 2), First));
 
     [Fact]
-    public void Leader_does_not_plan_until_it_has_the_operator_commands_that_its_peers_have()
+    public void Leader_creates_no_plan_until_it_has_received_all_operator_commands_known_to_its_peers()
     {
         var drained = OperatorIntent.Empty.With(IntentKey.Drain, "h3", OperatorIntent.Drained);
         var snapshot = Snapshots.Of(3).Reporting("h2", report => report with { IntentDigest = drained.Digest });

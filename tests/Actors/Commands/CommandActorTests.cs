@@ -18,7 +18,7 @@ public sealed class CommandActorTests : ActorTest
     private static readonly Plan Draining = First with { Epoch = 2, Drains = ["h2"] };
 
     [Fact]
-    public void Drain_command_is_acknowledged_once_it_is_stored_and_part_of_a_plan()
+    public void Drain_command_is_acknowledged_once_it_is_stored_and_included_in_a_placement_plan()
     {
         var commands = StartWith(CreateSnapshot(2, First));
 

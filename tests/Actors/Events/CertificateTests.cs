@@ -93,7 +93,7 @@ public sealed class CertificateTests : ActorTest
     }
 
     [Fact]
-    public async Task Certificate_is_a_problem_from_its_expiry_until_it_is_replaced()
+    public async Task Expired_certificate_is_reported_as_a_problem_until_it_is_replaced()
     {
         var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", DateTime.UtcNow.AddMilliseconds(300), "");
         var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time, Timings));

@@ -40,7 +40,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void Mark_down_is_logged_with_the_failed_check()
+    public void Server_going_down_is_logged_with_the_failed_health_check()
     {
         var log = Start(EventLogActor.Props(Replication));
 
@@ -65,7 +65,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void External_removal_of_kernel_state_is_logged()
+    public void Removal_of_kernel_state_by_another_program_is_logged()
     {
         var log = Start(EventLogActor.Props(Replication));
 
@@ -190,7 +190,7 @@ public sealed class EventLogTests : ActorTest
     }
 
     [Fact]
-    public void Full_copy_of_older_events_does_not_evict_newer_ones()
+    public void Older_events_that_arrive_late_do_not_evict_newer_events()
     {
         var buffer = new EventBuffer(3);
         foreach (var number in new[] { 4, 5, 6, 1, 2, 3 })

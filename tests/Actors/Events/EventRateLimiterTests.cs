@@ -10,7 +10,7 @@ public sealed class EventRateLimiterTests
     [InlineData(0.5)]
     [InlineData(11)]
     [InlineData(300)]
-    public void Event_that_repeats_for_a_day_takes_less_than_100_entries(double seconds)
+    public void Event_that_repeats_for_a_day_produces_fewer_than_100_log_entries(double seconds)
     {
         var passed = Enumerable.Range(0, (int)(86_400 / seconds)).Sum(i => Filter(i * seconds, "eth0", $"changed {i} times").Count);
 
@@ -29,7 +29,7 @@ public sealed class EventRateLimiterTests
     }
 
     [Fact]
-    public void Flood_of_one_message_does_not_suppress_other_messages_or_other_subjects()
+    public void Flood_of_one_message_does_not_suppress_other_messages_or_the_same_message_for_another_vip()
     {
         for (var i = 0; i < EventRateLimiter.Burst + 2; i++)
             Filter(0, "web", "address conflict");
@@ -43,16 +43,16 @@ public sealed class EventRateLimiterTests
         Assert.Equal(EventRateLimiter.Burst, Enumerable.Range(1, 200).Sum(i => Filter(0, "web", new string('x', i)).Count));
 
     [Fact]
-    public void Subjects_that_differ_only_in_a_number_share_one_rate_limit() =>
+    public void Event_subjects_whose_names_differ_only_in_a_number_share_one_rate_limit() =>
         Assert.Equal(EventRateLimiter.Burst, Enumerable.Range(1, 200).Sum(i => Filter(0, $"session {i}", "killed").Count));
 
     [Fact]
-    public void Subjects_beyond_the_maximum_share_one_limit() => Assert.Equal(
+    public void Event_subjects_beyond_the_max_tracked_count_share_one_rate_limit() => Assert.Equal(
         EventRateLimiter.MaxSubjects + EventRateLimiter.Burst,
         Enumerable.Range(0, EventRateLimiter.MaxSubjects + 200).Sum(i => Filter(0, $"app/s{i}", "down").Count));
 
     [Fact]
-    public void Whole_burst_is_available_again_after_a_quiet_day()
+    public void Full_burst_allowance_is_restored_after_a_day_without_events()
     {
         for (var i = 0; i < EventRateLimiter.Burst; i++)
             Filter(0, "web", "moved");

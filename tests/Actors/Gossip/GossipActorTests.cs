@@ -35,7 +35,7 @@ public sealed class GossipActorTests : ActorTest
     }
 
     [Fact]
-    public void Unchanged_report_waits_for_the_next_round()
+    public void Peer_report_without_a_significant_change_does_not_trigger_an_immediate_snapshot()
     {
         var gossip =
             Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
@@ -140,7 +140,7 @@ public sealed class GossipActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Remembered_plan_survives_a_reload_but_not_a_new_cluster(bool isSameSystem)
+    public void Stored_plan_is_reused_after_a_reload_but_not_after_an_actor_system_restart(bool isSameSystem)
     {
         var plan = Services.Memory.Last = PlacementPlanner.CreatePlan(PlannerInputs.Of(1, 1));
         Services.Memory.Incarnation = Akka.Cluster.Cluster.Get(System).SelfUniqueAddress.Uid + (isSameSystem ? 0L : 1L);
@@ -151,7 +151,7 @@ public sealed class GossipActorTests : ActorTest
     }
 
     [Fact]
-    public void Plan_is_adopted_only_when_a_majority_follows_its_leader()
+    public void Plan_is_adopted_only_when_a_majority_recognizes_its_author_as_leader()
     {
         var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
         var picture = Snapshots.Of(3, leader: 2);

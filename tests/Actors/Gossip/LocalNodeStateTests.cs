@@ -55,7 +55,8 @@ public sealed class LocalNodeStateTests
     [InlineData("10.77.0.12", false)]
     [InlineData("10.77.0.13", true)]
     [InlineData("10.77.0.99", true)]
-    public void Owner_at_a_seed_address_is_external_only_if_no_node_runs_there(string address, bool isExternal)
+    public void Vip_owner_at_a_seed_address_counts_as_an_external_router_only_if_no_node_runs_at_that_address(
+        string address, bool isExternal)
     {
         var facts = LocalNodeState.Initial(Samples.Settings("h1", Samples.Vips(1)) with { Seeds = ["10.77.0.12:4053", "10.77.0.13:4053"] });
         var owner = new ForeignMaster(System.Net.IPAddress.Parse(address), RedundancyProtocol.Vrrp2, 150);

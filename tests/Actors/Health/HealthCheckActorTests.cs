@@ -129,7 +129,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Errors_of_traffic_count_as_a_failed_check()
+    public void Consecutive_traffic_errors_count_as_a_failed_health_check()
     {
         var rare = Samples.Backend with { Check = Samples.Check with { Inter = TimeSpan.FromHours(1), FastInter = TimeSpan.FromHours(1) } };
         var check = StartFirstCheck(rare);
@@ -148,7 +148,8 @@ public sealed class HealthCheckActorTests : ActorTest
     [InlineData(ObserveLayer.Layer7, 0, 3, true)]
     [InlineData(ObserveLayer.Layer7, 3, 2, false)]
     [InlineData(ObserveLayer.None, 3, 3, false)]
-    public void Observed_traffic_errors_are_reported_at_the_error_limit(ObserveLayer layer, int errors, int badResponses, bool isReported)
+    public void Observed_traffic_errors_are_reported_when_they_reach_the_error_limit(
+        ObserveLayer layer, int errors, int badResponses, bool isReported)
     {
         var observed = Samples.Backend with { Check = Samples.Check with { Observe = layer, ErrorLimit = 3 } };
         var handler = Start(ConnectionHandlerActor.Props(observed, DataPlane, Services.Time));
@@ -166,7 +167,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Tracking_server_follows_the_tracked_one_and_is_not_probed()
+    public void Server_that_tracks_another_server_copies_its_health_state_and_is_not_probed()
     {
         var tracker = new ServerSettings("t1", "127.0.0.1", 9000, 100, false)
         {
@@ -203,7 +204,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Reload_of_one_backend_leaves_the_checks_of_others_alone()
+    public async Task Reload_of_one_backend_does_not_affect_the_health_checks_of_other_backends()
     {
         var starts = new RecordingScheduler();
         var other = Samples.Backend with { Name = "other" };
@@ -267,7 +268,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public async Task First_probes_are_spread_over_all_backends()
+    public async Task First_probes_are_staggered_across_all_backends()
     {
         var starts = new RecordingScheduler();
 

@@ -6,7 +6,7 @@ namespace HaActors.Actors.Tests.Health;
 public sealed class ProbeAssignmentTrackerTests
 {
     [Fact]
-    public void Initial_assignment_produces_no_changes() => Assert.Empty(RosterOf(probedBy: 0).Changes(Snapshots.Of(3)));
+    public void Initial_probe_assignment_is_not_reported_as_a_change() => Assert.Empty(RosterOf(probedBy: 0).Changes(Snapshots.Of(3)));
 
     [Fact]
     public void Last_remaining_node_probes_all_servers_again()

@@ -27,7 +27,7 @@ public sealed class SharedProbingTests : ActorTest
     }
 
     [Fact]
-    public void Node_loss_reassigns_only_its_own_probes()
+    public void Node_failure_reassigns_only_the_probes_of_the_failed_node()
     {
         foreach (var server in Enumerable.Range(0, 100).Select(i => new ServerName("app", $"s{i}")))
         {
@@ -45,7 +45,7 @@ public sealed class SharedProbingTests : ActorTest
     [InlineData("h2:starting", null, "")]
     [InlineData("h1:up", null, "")]
     [InlineData("", null, "")]
-    public void Result_of_a_peer_that_reaches_the_server_is_preferred(string states, HealthState? state, string node)
+    public void Check_result_from_a_peer_that_can_reach_the_server_is_preferred(string states, HealthState? state, string node)
     {
         var relied =
             SharedProbing.PeerHealthOf(SnapshotWith(states, "L4OK"), "h1", new ServerName("app", "s1"), ServerAddress, ["h1", "h2", "h3"]);
@@ -62,7 +62,7 @@ public sealed class SharedProbingTests : ActorTest
     [InlineData(ServerAddress, true)]
     [InlineData("10.0.0.2:80", false)]
     [InlineData(null, true)]
-    public void Result_for_the_same_name_at_another_address_is_ignored(string? address, bool counts)
+    public void Peer_result_for_a_server_with_the_same_name_but_another_address_is_ignored(string? address, bool counts)
     {
         var snapshot = CreateSnapshot(3, Plan.None).With(new ClusterMessages.HealthReport(
             "h2", 1, 2, "app", [new ClusterMessages.ServerHealth("s1", "up", "L4OK", "", 1, 0) { Address = address }]));
@@ -71,7 +71,7 @@ public sealed class SharedProbingTests : ActorTest
     }
 
     [Fact]
-    public void Result_of_a_stale_node_is_ignored()
+    public void Check_result_from_a_node_whose_reports_are_stale_is_ignored()
     {
         var snapshot = SnapshotWith("h2:up", "L4OK").WithStaleNodes(["h2"]);
 

@@ -70,7 +70,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     [InlineData(Many - 1, 2, false)]
     [InlineData(Many, 0, false)]
     [InlineData(Many, 2, true)]
-    public void Probes_are_not_deferred_with_few_servers_without_vips_or_after_startup(int servers, int vips, bool knowsOne)
+    public void Probes_are_not_deferred_if_there_are_few_servers_or_no_vips_or_startup_is_over(int servers, int vips, bool knowsOne)
     {
         var backend = BackendOf(servers);
         if (knowsOne)

@@ -20,7 +20,7 @@ public sealed class LegacyIntentTests
     }
 
     [Fact]
-    public void Plan_of_a_node_that_started_alone_removes_no_drains_or_pins()
+    public void Plan_from_a_node_that_started_alone_does_not_remove_imported_drains_or_pins()
     {
         var intent = Import(Import(OperatorIntent.Empty, Legacy), Plan.None with { Origin = 100, Epoch = 1, Leader = "alone" });
 

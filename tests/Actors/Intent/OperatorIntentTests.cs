@@ -32,7 +32,7 @@ public sealed class OperatorIntentTests
         Empty.With(IntentKey.ServerWeight, "app/s1", "7").With(IntentKey.ServerWeight, "app/s1", "").Overrides.WeightOf("app", "s1", 100));
 
     [Fact]
-    public void Tombstone_keeps_an_old_drain_from_returning_even_if_the_clock_went_back()
+    public void Tombstone_prevents_an_old_drain_command_from_reappearing_even_if_the_clock_was_set_back()
     {
         var drained = Empty.With(IntentKey.Drain, "h3", OperatorIntent.Drained, now: 5000);
         var undrained = drained.With(IntentKey.Drain, "h3", "", now: 10, node: "h2");
@@ -56,7 +56,7 @@ public sealed class OperatorIntentTests
     }
 
     [Fact]
-    public void Replicas_reach_the_same_bytes_in_any_order_of_merges()
+    public void Replicas_converge_to_identical_bytes_for_any_merge_order()
     {
         for (var seed = 0; seed < 200; seed++)
         {

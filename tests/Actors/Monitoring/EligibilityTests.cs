@@ -31,7 +31,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Node_without_the_frontend_is_not_ranked()
+    public void Node_that_lacks_a_frontend_is_left_out_of_the_VIP_rankings()
     {
         var site = new MixedSite(Full, Full, NoFrontend);
 
@@ -40,7 +40,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Node_without_a_backend_is_not_ranked() =>
+    public void Node_that_lacks_a_backend_is_left_out_of_the_VIP_ranking() =>
         Assert.Equal(["h2", "h3"], new MixedSite(Full, MoreBackends, MoreBackends).Ranked("v1"));
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Node_that_lacks_a_frontend_remains_the_backup_in_a_two_node_cluster() =>
+    public void Node_that_lacks_a_frontend_remains_the_VRRP_backup_in_a_two_node_cluster() =>
         Assert.All(new MixedSite(NoFrontend, Full).Plan.Rankings.Values, ranking => Assert.Equal("h2 h1", string.Join(' ', ranking.Nodes)));
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Node_that_misses_a_new_frontend_port_loses_its_VIPs_after_the_rollout_grace_period()
+    public void Node_that_lacks_a_new_frontend_port_loses_its_VIPs_after_the_rollout_grace_period()
     {
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
@@ -90,7 +90,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Port_added_on_one_node_only_moves_no_VIP_and_blocks_moves_to_nodes_without_it()
+    public void Adding_a_frontend_port_on_one_node_moves_no_VIP_and_blocks_moves_to_nodes_without_that_port()
     {
         var site = new MixedSite(Full, Full, Full);
         site.Reload(1, MorePorts);
@@ -102,7 +102,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void All_nodes_stay_eligible_if_each_lacks_a_frontend_port_of_another()
+    public void All_nodes_stay_eligible_for_VIPs_if_no_node_has_every_frontend_port()
     {
         var other = Full with { Frontends = [Samples.Frontend with { Binds = [new IPEndPoint(IPAddress.Any, 8080)] }] };
         Assert.All(new MixedSite(Full, other).Input.Nodes, node => Assert.Empty(node.Gaps));
@@ -127,7 +127,7 @@ public sealed class EligibilityTests
     }
 
     [Fact]
-    public void Planning_waits_until_a_node_with_a_different_configuration_has_reported_its_contents()
+    public void Vip_placement_waits_until_a_node_with_a_different_configuration_has_reported_what_it_has_configured()
     {
         var snapshot = new MixedSite(FourVips, Full).Snapshot;
 

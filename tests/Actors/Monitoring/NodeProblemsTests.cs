@@ -51,7 +51,7 @@ public sealed class NodeProblemsTests
     }
 
     [Fact]
-    public void Flood_of_one_kind_is_bounded_and_hides_no_other_kind()
+    public void Flood_of_problems_of_one_kind_is_capped_and_does_not_hide_other_kinds()
     {
         for (var i = 0; i < 100; i++)
             _problems.Raise("notify", $"s{i}", new string('x', 1000));

@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Monitoring;
 public sealed class NotifyProblemTests : ActorTest
 {
     [Fact]
-    public async Task Failed_program_is_a_problem_until_the_program_of_a_later_state_succeeds()
+    public async Task Failed_notify_program_is_reported_as_a_problem_until_a_later_notify_program_succeeds()
     {
         using var queues = new NotifyQueues(new ProgramRunner());
         Start(NotifyActor.Props(queues, Services.Problems));

@@ -48,7 +48,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Fact]
-    public void Last_claim_of_a_dead_node_is_not_a_second_owner()
+    public void Dead_node_that_last_reported_owning_a_VIP_is_not_counted_as_a_second_owner()
     {
         _wire = _wire with { Peers = [new(["10.0.0.3"], HeartbeatReception.Silent) { Since = 5 }] };
         var snapshot = Observing(Healthy.Owning("h1", "v1", "v3"), "h1", wire => wire with { Silent = ["10.0.0.3"] });
@@ -78,7 +78,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Fact]
-    public void Node_behind_a_blocked_cluster_port_still_owns_its_VIPs()
+    public void Node_whose_cluster_port_is_blocked_is_still_shown_as_owner_of_its_VIPs()
     {
         var removed = Healthy.With(AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", false, DateTimeOffset.UnixEpoch))
             .With(Healthy.View with { Nodes = Healthy.View.Nodes.Remove("h3") });
@@ -135,7 +135,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Fact]
-    public void Node_that_cannot_take_over_is_a_warning() =>
+    public void Warning_is_reported_for_a_node_that_cannot_take_over_VIPs() =>
         Assert.Equal("cannot-own", Assert.Single(After(0, Healthy.Idle("h2", "v1"))).Kind);
 
     [Fact]

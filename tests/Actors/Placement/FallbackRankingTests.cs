@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Placement;
 public sealed class FallbackRankingTests
 {
     [Fact]
-    public void Every_named_node_computes_the_same_ranking()
+    public void All_nodes_compute_the_same_fallback_ranking_with_the_home_node_first()
     {
         var vips = Samples.Vips(6).Select((vip, i) => vip with { Home = $"h{(i % 3) + 1}" }).ToImmutableArray();
 

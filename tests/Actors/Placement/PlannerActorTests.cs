@@ -35,7 +35,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Plan_skips_the_hold_down_once_all_nodes_have_joined()
+    public void Planning_skips_the_hold_down_delay_once_all_nodes_have_joined()
     {
         var planner = Start(PlannerActor.Props(Settings, Timings, Clock, Services.Outside));
 
@@ -98,7 +98,7 @@ public sealed class PlannerActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Node_unreachable_during_planning_gets_its_share_when_it_returns()
+    public void Node_that_was_unreachable_during_planning_gets_its_share_of_the_vips_when_it_returns()
     {
         var planner = Start(PlannerActor.Props(WithThirdSeed with { Vips = Samples.Vips(3) }, Timings, Clock, Services.Outside));
         var whole = Snapshots.Of(3, Plan.None);

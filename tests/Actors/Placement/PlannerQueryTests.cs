@@ -24,7 +24,7 @@ public sealed class PlannerQueryTests
     private string Owner => _world.Owners["v1"];
 
     [Fact]
-    public void Vip_explain_shows_the_plan_the_placement_reason_and_the_nodes_by_rank()
+    public void Vip_explain_command_shows_the_plan_the_placement_reason_and_the_node_ranking()
     {
         var rows = Explain(_world);
 
@@ -36,7 +36,7 @@ public sealed class PlannerQueryTests
     }
 
     [Fact]
-    public void Explanation_gives_the_reason_why_each_node_is_not_the_owner()
+    public void Vip_explain_command_shows_why_each_other_node_is_not_the_owner()
     {
         var others = _world.Nodes.Select(node => node.Name).Where(name => name != Owner).ToList();
 
@@ -56,11 +56,11 @@ public sealed class PlannerQueryTests
     }
 
     [Fact]
-    public void Explanation_reports_a_pending_move() => Assert.Contains(
+    public void Vip_explain_command_reports_a_pending_move() => Assert.Contains(
         "owns it until", Explain(_world with { Owners = _world.Owners.SetItem("v1", _world.Last.Rankings["v1"].Nodes[1]) })[0].Text);
 
     [Fact]
-    public void Explanation_names_an_external_owner()
+    public void Vip_explain_command_shows_an_owner_outside_the_cluster()
     {
         var rows = Explain(
             _world with
@@ -73,7 +73,7 @@ public sealed class PlannerQueryTests
     }
 
     [Fact]
-    public void Unknown_address_cannot_be_explained() =>
+    public void Vip_explain_command_rejects_an_unknown_vip() =>
         Assert.Equal("there is no VIP v9", PlacementExplanation.Build("v9", _world).Failure);
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class PlanningPolicyTests
     }
 
     [Fact]
-    public void Cluster_is_complete_when_all_seeds_and_former_members_have_joined()
+    public void Cluster_counts_as_complete_when_all_seed_nodes_and_former_members_have_joined()
     {
         var settings = Samples.Settings("h1", Samples.Vips(2)) with { Seeds = ["127.77.0.11:1", "127.77.0.12:1"] };
         var absent = AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch);
@@ -41,7 +41,7 @@ public sealed class PlanningPolicyTests
     }
 
     [Fact]
-    public void Cluster_is_not_complete_before_each_required_backend_has_a_usable_server_or_has_failed()
+    public void Cluster_counts_as_complete_only_when_each_required_backend_has_a_usable_server_or_has_failed()
     {
         var vips = Samples.Vips(1).Select(vip => vip with { Requires = ["app"] });
         var settings = Samples.Settings("h1", [.. vips]) with { Seeds = ["127.77.0.11:1"] };
@@ -84,7 +84,7 @@ public sealed class PlanningPolicyTests
     }
 
     [Fact]
-    public void Loss_of_a_vip_link_triggers_planning()
+    public void Link_failure_on_a_vip_interface_triggers_replanning()
     {
         var snapshot = Snapshots.Of(3, Plan);
         Assert.NotEqual(

@@ -20,7 +20,7 @@ public sealed class RankPriorityTests
     [InlineData(0, 3, 100)]
     [InlineData(1, 3, 60)]
     [InlineData(63, 64, 37)]
-    public void Rank_without_a_plan_maps_to_the_expected_vrrp_priority(int rank, int nodes, byte priority) =>
+    public void Fallback_rank_maps_to_the_expected_vrrp_priority(int rank, int nodes, byte priority) =>
         Assert.Equal(priority, RankPriority.ForFallbackRank(rank, nodes));
 
     [Fact]

@@ -17,17 +17,18 @@ public sealed class SingleMemberPlanningTests
     private static readonly string[] All = [.. Plan.Rankings.Keys];
 
     [Fact]
-    public void Vips_of_a_lost_node_rank_the_new_owner_first() =>
+    public void Replanning_after_a_node_failure_ranks_the_new_owner_of_its_vips_first() =>
         Assert.All(PlanOf(Alone(Plan, All)).Rankings.Values, ranking => Assert.Equal("h1 h2", string.Join(' ', ranking.Nodes)));
 
     [Fact]
-    public void Vips_that_the_lost_node_still_serves_are_not_replanned() => Assert.Same(Plan, PlanOf(Alone(Plan, First)));
+    public void Vips_still_served_by_a_node_that_dropped_out_of_the_cluster_are_not_replanned() =>
+        Assert.Same(Plan, PlanOf(Alone(Plan, First)));
 
     [Fact]
     public void First_plan_covers_only_the_vips_that_the_node_owns() => Assert.Equal(First, PlanOf(Alone(Plan.None, First)).Rankings.Keys);
 
     [Fact]
-    public void Vip_owned_by_an_external_router_is_planned()
+    public void Vip_owned_by_an_external_router_is_included_in_the_plan()
     {
         var beside = Alone(Plan.None, []).WithExternalMaster("h1", "v1", "10.77.0.9");
         Assert.Equal(["v1"], PlanOf(beside).Rankings.Keys);
@@ -54,14 +55,14 @@ public sealed class SingleMemberPlanningTests
             PlanningPolicy.BuildReplanKey(Input(Alone(Plan, First)), 1, []), PlanningPolicy.BuildReplanKey(Input(Alone(Plan, All)), 1, []));
 
     [Fact]
-    public void Lost_node_can_be_simulated_as_joining_but_not_as_failing()
+    public void Simulation_accepts_a_join_but_not_a_failure_of_a_node_that_is_already_down()
     {
         Assert.Equal("h2", Assert.Single(WhatIfSimulator.Simulate("join", "h2", Input(Alone(Plan, All))).Rows).To);
         Assert.Equal("h2 is not currently a cluster member", WhatIfSimulator.Simulate("lose", "h2", Input(Alone(Plan, All))).Failure);
     }
 
     [Fact]
-    public void Plan_of_an_earlier_cluster_does_not_supersede_a_newer_one()
+    public void Plan_from_before_a_cluster_restart_does_not_supersede_a_plan_made_after_the_restart()
     {
         var now = DateTimeOffset.UnixEpoch.AddYears(50);
         var old = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2) with { Now = now }) with { Epoch = 40 };

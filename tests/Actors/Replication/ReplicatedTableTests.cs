@@ -19,7 +19,7 @@ namespace HaActors.Actors.Tests.Replication;
 public sealed class ReplicatedTableTests : ActorTest
 {
     [Fact]
-    public void Largest_page_fits_a_frame()
+    public void Largest_replication_page_fits_in_one_message_frame()
     {
         var outbox = new Outbox(() => [new byte[Outbox.PageBytes - 2], Enumerable.Repeat((byte)0xfb, Outbox.MaxEntryBytes).ToArray()], 1);
         var page = outbox.NextPage(long.MaxValue, long.MaxValue)!;
@@ -28,7 +28,7 @@ public sealed class ReplicatedTableTests : ActorTest
     }
 
     [Fact]
-    public void Largest_traffic_report_fits_an_entry()
+    public void Largest_traffic_report_fits_in_one_replicated_entry()
     {
         var name = new string('n', 63);
         var counts = Enumerable.Repeat(long.MaxValue, (int)TrafficCount.Latency + ExchangeCounters.None.Latencies.Length);
@@ -76,7 +76,7 @@ public sealed class ReplicatedTableTests : ActorTest
     }
 
     [Fact]
-    public void Ban_table_asks_for_discarded_bans_once_it_has_room()
+    public void Ban_table_requests_discarded_bans_from_the_peer_again_once_it_has_free_capacity()
     {
         var bans = StartBans(maxBans: 1);
         bans.Tell(Page(BanLine("192.0.2.1"), BanLine("192.0.2.2")));
@@ -90,7 +90,7 @@ public sealed class ReplicatedTableTests : ActorTest
     }
 
     [Fact]
-    public void Backlog_overflow_names_the_peer_and_the_key()
+    public void Backlog_overflow_is_reported_with_the_peer_name_and_the_setting_to_raise()
     {
         var context = Replication with { Settings = new ReplicationSettings { MaxBacklogBytes = 1 } };
         var bans = Start(BanActor.Props(context, Services.Bans, DataPlane.Guard.Bans, null));

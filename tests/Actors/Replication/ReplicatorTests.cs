@@ -6,7 +6,7 @@ namespace HaActors.Actors.Tests.Replication;
 public sealed class ReplicatorTests
 {
     [Fact]
-    public void Change_is_sent_once_to_each_peer_and_then_the_cluster_is_silent()
+    public void Change_is_sent_once_to_each_peer_and_no_further_messages_follow()
     {
         var cluster = Settled(3, "old");
         cluster.Sent.Clear();
@@ -55,7 +55,7 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
-    public void Changes_that_were_unsent_when_the_actor_restarted_arrive()
+    public void Changes_that_were_not_yet_sent_are_delivered_after_an_actor_restart()
     {
         var cluster = Settled(2);
 
@@ -67,7 +67,7 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
-    public void Both_sides_of_a_partition_merge_on_reunion()
+    public void Tables_from_both_sides_of_a_partition_are_merged_when_the_partition_heals()
     {
         var cluster = Settled(3);
         cluster.Partition("h3");
@@ -83,7 +83,7 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
-    public void Last_change_of_a_dead_node_spreads_from_the_one_peer_that_received_it()
+    public void Change_that_reached_only_one_peer_before_its_node_died_is_replicated_to_all_nodes()
     {
         var cluster = Settled(3);
         cluster.Stalled = "h3";

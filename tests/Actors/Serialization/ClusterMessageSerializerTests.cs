@@ -86,7 +86,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     public Task DisposeAsync() => _system.Terminate();
 
     [Fact]
-    public void Batches_of_overrides_hold_each_entry_once_and_fit_in_a_frame()
+    public void Override_batches_contain_each_entry_once_and_fit_in_a_frame()
     {
         var name = new string('n', 63);
         TrafficOverride[] entries =
@@ -163,7 +163,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     }
 
     [Fact]
-    public void Plan_and_report_of_the_largest_site_fit_in_a_frame()
+    public void Plan_and_node_report_of_the_largest_supported_cluster_fit_in_a_frame()
     {
         var (nodes, vips) = (new string('n', 60), new string('v', 59));
         var world = PlannerInputs.Of(0, 0) with

@@ -22,7 +22,7 @@ public sealed class TicketKeyTableTests
     }
 
     [Fact]
-    public void Key_encrypts_for_one_period_and_decrypts_for_two_more_on_every_node()
+    public void Ticket_key_encrypts_for_one_rotation_period_and_decrypts_for_two_more_on_every_node()
     {
         var first = _ring.Current;
         Pass(Period / 2);
@@ -37,7 +37,7 @@ public sealed class TicketKeyTableTests
     }
 
     [Fact]
-    public void Peer_has_a_key_before_it_is_used()
+    public void Peer_receives_a_ticket_key_before_the_key_is_used_for_encryption()
     {
         _clock.Advance(Period);
         _table.RotateIfDue(Period);

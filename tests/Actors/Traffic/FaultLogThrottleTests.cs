@@ -5,7 +5,7 @@ namespace HaActors.Actors.Tests.Traffic;
 public sealed class FaultLogThrottleTests
 {
     [Fact]
-    public void Fault_is_reported_when_new_when_its_cause_changes_and_after_a_minute()
+    public void Fault_is_logged_on_first_occurrence_and_again_when_its_cause_changes_or_a_minute_has_passed()
     {
         var faults = new FaultLogThrottle(TimeProvider.System);
         bool Reports(int seconds, long errors, string fault) =>

@@ -12,7 +12,7 @@ public sealed class Http2WarningsTests
         new FrameHeader(8, FrameType.Ping, FrameFlags.None, 0), Count: 1);
 
     [Fact]
-    public void Each_violation_is_logged_with_its_peer_and_then_once_a_minute()
+    public void Http2_violation_is_logged_with_the_peer_address_and_repeats_are_logged_once_a_minute()
     {
         var warnings = new Http2Warnings(TimeProvider.System);
         var second = TimeProvider.System.TimestampFrequency;

@@ -19,7 +19,7 @@ public sealed class NamedServerTests : ActorTest
         new("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
 
     [Fact]
-    public async Task Server_address_follows_name_resolution()
+    public async Task Server_address_is_updated_when_its_host_name_resolves_to_a_new_address()
     {
         Start(Backend(check: null));
 

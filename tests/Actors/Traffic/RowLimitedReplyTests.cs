@@ -12,7 +12,7 @@ public sealed class RowLimitedReplyTests : ActorTest
     [Theory]
     [InlineData(RowLimitedReply.MaxRows, false)]
     [InlineData(RowLimitedReply.MaxRows + 1, true)]
-    public void Ban_listing_reports_omitted_rows(int count, bool isTruncated)
+    public void Truncated_ban_listing_reports_that_rows_were_omitted(int count, bool isTruncated)
     {
         var now = Services.Time.GetUtcNow();
         for (var i = 1; i <= count; i++)
@@ -30,7 +30,7 @@ public sealed class RowLimitedReplyTests : ActorTest
     [Theory]
     [InlineData(RowLimitedReply.MaxRows, false)]
     [InlineData(RowLimitedReply.MaxRows + 1, true)]
-    public void Stick_listing_reports_omitted_rows(int count, bool isTruncated)
+    public void Truncated_stick_table_listing_reports_that_rows_were_omitted(int count, bool isTruncated)
     {
         DataPlane.MergeStickEntries([.. Enumerable.Range(0, count).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
 

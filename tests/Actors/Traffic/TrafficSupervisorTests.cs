@@ -35,7 +35,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Frontend_that_is_drained_since_the_start_is_reported_as_closed()
+    public void Frontend_that_is_already_drained_at_startup_is_reported_as_closed()
     {
         Services.Overrides.Last = Drained(true);
 
@@ -107,7 +107,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Disabled_server_serves_once_an_operator_enables_it()
+    public async Task Disabled_server_gets_traffic_once_an_operator_enables_it()
     {
         var servers = Samples.Backend.Servers;
         var prepared = Samples.Backend with { Check = null, Servers = [servers[0], servers[1] with { Disabled = true }] };
@@ -161,7 +161,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Descriptor_shortage_is_reported_once()
+    public void File_descriptor_shortage_is_reported_once()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -192,7 +192,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Evicted_clients_are_reported()
+    public void Warning_is_raised_when_clients_that_sent_no_request_are_evicted()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -225,7 +225,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Accept_pauses_for_lack_of_system_resources_are_reported()
+    public void Pause_in_accepting_connections_due_to_low_system_resources_is_reported()
     {
         Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
@@ -270,7 +270,7 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Sessions_that_outlast_the_drain_are_ended()
+    public void Sessions_still_open_at_the_drain_timeout_are_closed()
     {
         DataPlane.Servers = [Counters("s1", sessions: 2, total: 2)];
         var traffic = Start(Traffic());

@@ -60,7 +60,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Former_master_that_returns_as_backup_is_marked_as_cut_off_and_requests_a_handover()
+    public void Former_master_that_returns_as_backup_is_marked_as_cut_off_from_the_network_and_requests_a_handover()
     {
         var desired = Owner.OnStateEntered(VipState.Initialize, false);
         Assert.Equal((Second, PreparationState.NotRequested), Of(desired));
@@ -72,7 +72,7 @@ public sealed class DesiredStateTests
     }
 
     [Fact]
-    public void Preempted_master_is_not_marked_as_cut_off_when_it_requests_the_vip_again()
+    public void Preempted_master_is_not_marked_as_cut_off_from_the_network_when_it_requests_the_vip_again()
     {
         var relieved = Owner.WithPreference(NotRanked).OnStateEntered(VipState.Backup, false).OnStateEntered(VipState.Initialize, false);
         var desired = relieved.WithPreference(FirstOfThree).OnStateEntered(VipState.Backup, false);
@@ -179,7 +179,7 @@ public sealed class DesiredStateTests
         Assert.Equal("plan", Owner.WithPreference(FirstOfThree with { Cause = "plan 2" }).Command?.Cause);
 
     [Fact]
-    public void Released_vip_stays_released()
+    public void Released_vip_is_not_reactivated_by_a_later_state_or_rank_change()
     {
         var desired = Owner.OnReleased("shutdown");
         Assert.Equal(new VipCommand(null, "shutdown"), desired.Command);

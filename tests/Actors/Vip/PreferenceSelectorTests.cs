@@ -17,7 +17,7 @@ public sealed class PreferenceSelectorTests
     private readonly RetainedClusterState _memory = new();
 
     [Fact]
-    public void Master_outside_the_cluster_uses_the_isolated_priority_and_does_not_yield_on_timeout()
+    public void Master_outside_the_cluster_uses_the_priority_for_isolated_nodes_and_does_not_yield_on_timeout()
     {
         var outside = Selector(seeds: 3, ClusterSnapshot.Empty(Snapshots.Of(1).View.Self)).Select(Vip, isMaster: true, followsPlan: false);
 
@@ -39,13 +39,13 @@ public sealed class PreferenceSelectorTests
     [InlineData(1, 2, OwnerPriority.Isolated)]
     [InlineData(1, 3, OwnerPriority.Isolated)]
     [InlineData(2, 5, OwnerPriority.Isolated)]
-    public void Node_that_starts_without_a_majority_has_the_lowest_owner_priority(int members, int seeds, byte priority) =>
+    public void Node_that_starts_without_a_majority_uses_the_lowest_master_priority(int members, int seeds, byte priority) =>
         Assert.Equal(priority, Selector(seeds, Snapshots.Of(members, PlanFor("h1"))).Select(Vip, true, true).WhileMaster);
 
     [Theory]
     [InlineData(2, OwnerPriority.Planned, OwnerPriority.Uncertain)]
     [InlineData(3, OwnerPriority.Provisional, OwnerPriority.Isolated)]
-    public void Lone_owner_has_a_higher_priority_while_it_has_clients(int nodes, byte withClients, byte without)
+    public void Master_that_has_lost_all_peers_uses_a_higher_priority_while_it_has_client_traffic(int nodes, byte withClients, byte without)
     {
         var selector = Selector(seeds: nodes, Snapshots.Of(nodes, PlanFor("h1", "h2")));
         selector.Update(Snapshots.Of(1, PlanFor("h1")));
@@ -59,7 +59,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Returning_master_does_not_yield_its_vip_to_a_plan_made_in_its_absence()
+    public void Master_that_rejoins_does_not_give_up_its_vip_because_of_a_plan_made_while_it_was_absent()
     {
         var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
 
@@ -90,7 +90,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Healthy_owner_waits_for_the_handover_without_a_timeout()
+    public void Healthy_owner_waits_indefinitely_for_the_handover()
     {
         var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3", "h1"))).Select(Vip, true, true);
 
@@ -100,7 +100,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Restarted_node_outranks_the_idle_last_cluster_member_only_if_it_has_clients(bool hasSeenBothLeave)
+    public void Restarted_node_has_a_higher_priority_than_the_idle_last_cluster_member_only_if_it_has_client_traffic(bool hasSeenBothLeave)
     {
         var alone = Snapshots.Of(1, PlanFor("h1"));
         var restarted = Selector(seeds: 3, alone, new RetainedClusterState());
@@ -147,7 +147,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Partitioned_master_with_clients_outranks_an_idle_master_but_not_its_replacement()
+    public void Partitioned_master_with_client_traffic_has_a_priority_above_an_idle_master_and_below_a_newly_elected_master()
     {
         var selector = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h1")));
         _memory.IsCutOff = true;
@@ -163,7 +163,7 @@ public sealed class PreferenceSelectorTests
     [InlineData("h2", true, 214)]
     [InlineData("h1", false, RankPriority.Spared)]
     [InlineData("h2", false, RankPriority.Spared)]
-    public void Master_that_receives_no_heartbeats_defends_only_its_planned_vips_and_only_while_it_has_clients(
+    public void Master_without_peer_heartbeats_keeps_a_high_priority_only_for_its_planned_vips_and_only_with_client_traffic(
         string plannedOwner, bool hasClients, byte priority)
     {
         var selector = Selector(seeds: 3, Snapshots.Of(3, plannedOwner == "h1" ? PlanFor("h1", "h2", "h3") : PlanFor("h2", "h1", "h3")));
@@ -177,7 +177,8 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData(3, RankPriority.Spared)]
     [InlineData(2, OwnerPriority.Isolated)]
-    public void Idle_master_outside_the_cluster_yields_if_its_peers_are_silent_except_in_a_pair(int seeds, byte priority)
+    public void Idle_master_outside_the_cluster_lowers_its_priority_without_peer_heartbeats_except_in_a_two_node_cluster(
+        int seeds, byte priority)
     {
         var selector = Selector(seeds, ClusterSnapshot.Empty(Snapshots.Of(1).View.Self));
         selector.Peers = DeadPeers("127.77.0.12");
@@ -186,7 +187,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Sole_survivor_outranks_a_stalled_owner_once_clients_keep_reaching_it()
+    public void Master_whose_peers_are_all_dead_raises_its_priority_for_a_vip_planned_for_a_peer_if_client_traffic_continues()
     {
         var selector = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h1", "h3")));
         selector.Peers = DeadPeers("127.77.0.12", "127.77.0.13");

@@ -8,7 +8,7 @@ public sealed class RankPreferenceTests
     private static readonly VipRanking Ranking = new(["h1", "h2", "h3"], "test");
 
     [Fact]
-    public void First_ranked_node_has_the_priority_of_the_second_until_the_move_is_prepared()
+    public void Top_ranked_node_uses_the_priority_of_the_second_ranked_node_until_the_vip_move_is_prepared()
     {
         var first = RankPreference.FromPlan(Plan.None, Ranking, "h1");
 

@@ -12,18 +12,18 @@ public sealed class SuccessorSelectorTests : ActorTest
     [InlineData("h2", "v1")]
     [InlineData("h3", "")]
     [InlineData("h1", "")]
-    public void Only_the_next_ranked_node_succeeds_a_lost_owner(string self, string vips) =>
+    public void Only_the_next_ranked_node_takes_over_from_a_failed_owner(string self, string vips) =>
         Assert.Equal(vips, string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), self)));
 
     [Fact]
-    public void Lost_successor_is_skipped()
+    public void Failed_node_is_skipped_as_successor()
     {
         _succession.OnDisconnected("h2", ThreeNodes(), "h3");
         Assert.Equal("v1 v2", string.Join(' ', _succession.OnDisconnected("h1", ThreeNodes(), "h3")));
     }
 
     [Fact]
-    public void Successor_that_reports_again_is_not_skipped()
+    public void Disconnected_node_is_a_successor_again_once_it_sends_a_new_report()
     {
         _succession.OnDisconnected("h2", ThreeNodes(), "h3");
         _succession.Update(ThreeNodes().With(ThreeNodes().Reports["h2"] with { Version = 2 }));

@@ -16,7 +16,7 @@ public sealed class TrackActorTests : ActorTest
     private static readonly TrackState Failed = new(Track, false, new TrackEffect(true, 0), "1", 2);
 
     [Fact]
-    public void Track_state_is_reported_to_the_parent()
+    public void Track_check_state_is_reported_to_the_parent_actor()
     {
         using var board = TrackMonitor.Start([Track], TimeProvider.System, _ => { });
         Start(TrackActor.Props(board));
@@ -24,7 +24,7 @@ public sealed class TrackActorTests : ActorTest
     }
 
     [Fact]
-    public void Event_is_logged_only_when_a_track_fails_or_recovers()
+    public void Event_is_logged_only_when_a_track_check_fails_or_recovers()
     {
         Assert.Null(ChangeEvents.Detect(null, Pending));
         Assert.Null(ChangeEvents.Detect(Pending, Good));

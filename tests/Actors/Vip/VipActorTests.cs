@@ -23,7 +23,7 @@ public sealed class VipActorTests : VirtualTimeTest
     private readonly Queue<object> _calls = [];
 
     [Fact]
-    public void Engine_receives_each_priority_change_and_the_release()
+    public void Redundancy_engine_is_notified_of_each_priority_change_and_of_the_vip_release()
     {
         var vip = StartVip();
 
@@ -38,7 +38,7 @@ public sealed class VipActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Owner_that_does_not_reply_is_asked_again_and_never_preempted()
+    public void Handover_request_is_repeated_and_the_owner_is_not_preempted_if_it_does_not_reply()
     {
         var vip = StartVip();
 

@@ -25,7 +25,7 @@ public sealed class VipNotifierTests : IDisposable
     public void Dispose() => _queues.Dispose();
 
     [Fact]
-    public void Each_state_runs_its_own_program_and_then_the_generic_one()
+    public void Each_vip_state_runs_its_own_notify_program_and_then_the_generic_notify_program()
     {
         Notify(VipState.Backup, "startup");
         Notify(VipState.Master, "masterNoResponse");

@@ -10,7 +10,7 @@ public sealed class VipStatesTests
     private readonly VipStates _states = new(TimeProvider.System);
 
     [Fact]
-    public void Changed_priority_keeps_the_time_and_cause_of_the_state()
+    public void Priority_change_does_not_alter_the_time_and_cause_of_the_last_state_change()
     {
         var entered = _states.Update(Stepped(VipState.Master, 254))!;
         Assert.Equal(entered with { Priority = 7 }, _states.Update(new(Stepped(VipState.Master, 7).Transition with { Cause = "another" })));

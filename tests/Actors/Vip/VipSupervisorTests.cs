@@ -25,7 +25,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public void Without_a_cluster_plan_the_remembered_ranking_is_used()
+    public void Stored_ranking_is_used_while_the_cluster_has_no_plan()
     {
         Services.Memory.Last = PlanFor("v1", "h2", "h1", "h3");
 
@@ -53,7 +53,8 @@ public sealed class VipSupervisorTests : ActorTest
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, int.MaxValue)]
-    public async Task Heartbeats_are_expected_from_every_member_and_from_outside_nodes(bool areOutside, int others)
+    public async Task Heartbeats_are_expected_from_every_cluster_member_and_from_known_nodes_outside_the_cluster(
+        bool areOutside, int others)
     {
         Services.Outside.ArePresent = areOutside;
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
@@ -161,7 +162,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Sole_member_does_not_preempt_a_peer_and_uses_the_planned_priority_once_it_is_master()
+    public async Task Sole_cluster_member_does_not_preempt_a_peer_and_uses_the_planned_priority_once_it_is_master()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
@@ -192,7 +193,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Sole_member_preempts_an_external_router_under_the_plan()
+    public async Task Sole_cluster_member_preempts_an_external_router_if_the_plan_assigns_it_the_vip()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
@@ -222,7 +223,7 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Unhealthy_owner_falls_back_to_its_rank_if_no_handover_happens()
+    public async Task Unhealthy_owner_drops_to_the_priority_of_its_rank_when_the_handover_times_out()
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]),

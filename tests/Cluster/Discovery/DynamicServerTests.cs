@@ -96,7 +96,7 @@ public sealed class DynamicServerTests
     }
 
     [Fact]
-    public async Task Demoted_primary_leaves_the_pool_and_loses_its_sessions()
+    public async Task Demoted_database_primary_is_removed_from_the_pool_and_its_sessions_are_closed()
     {
         var probe = new RedisProbeSettings(null, null, null) { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
         await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = Samples.Check with { Probe = probe } } };

@@ -41,7 +41,7 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
-    public async Task Tables_of_all_nodes_have_the_new_revision_and_its_servers()
+    public async Task Status_tables_show_the_new_configuration_revision_and_the_added_server_after_a_reload()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);

@@ -10,7 +10,7 @@ namespace HaActors.Cluster.Tests.Reloads;
 public sealed class ReloadTests
 {
     [Fact]
-    public async Task Reload_with_equal_settings_moves_no_address()
+    public async Task Reload_with_unchanged_settings_moves_no_vip()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
@@ -89,7 +89,7 @@ public sealed class ReloadTests
     }
 
     [Fact]
-    public async Task Reload_aborts_the_kept_connections_of_a_removed_vip()
+    public async Task Reload_aborts_the_draining_connections_of_a_removed_vip()
     {
         await using var cluster = new TestCluster { Vips = Samples.Vips(2) };
         var (from, to) = await MovedAsync(cluster);

@@ -33,16 +33,16 @@ public sealed partial class ReleaseContractTests
         .ToLookup(words => words[0], words => words[1]);
 
     [Fact]
-    public void Every_released_configuration_key_exists() => AssertOffered("key", Keys(ReferenceConf.Tree));
+    public void Every_previously_released_configuration_key_still_exists() => AssertOffered("key", Keys(ReferenceConf.Tree));
 
     [Fact]
-    public void Every_released_command_and_switch_exists() => AssertOffered(
+    public void Every_previously_released_command_and_switch_still_exists() => AssertOffered(
         "command",
         Palettes.All.SelectMany(command =>
             command.Arguments.SelectMany(argument => argument.Switches).Select(name => $"{command} {name}").Append($"{command}")));
 
     [SkippableFact]
-    public void Running_node_has_every_released_route_JSON_key_metric_and_label()
+    public void Running_node_exposes_every_previously_released_API_route_JSON_key_metric_and_label()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = new LabNode(Host, Address, Programs.Folder);

@@ -16,7 +16,7 @@ public sealed class DiscoveryTests
     private static string SocketFile => Path.Combine(LabNetwork.StateFolder, "stats.sock");
 
     [SkippableFact]
-    public void Srv_records_set_the_servers_and_the_last_list_survives_an_outage_and_a_restart()
+    public void Servers_are_discovered_from_SRV_records_and_the_last_list_survives_a_DNS_outage_and_a_restart()
     {
         Skip.IfNot(File.Exists("/usr/sbin/dnsmasq"), "needs dnsmasq: Debian package dnsmasq-base");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
@@ -40,7 +40,7 @@ public sealed class DiscoveryTests
     }
 
     [SkippableFact]
-    public void Thousand_servers_with_ten_changes_a_second_lose_no_request()
+    public void No_request_fails_while_a_list_of_1000_servers_changes_ten_times_a_second()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         var file = Path.Combine(LabNetwork.StateFolder, "app.servers");

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Engine;
 public sealed class PartitionTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Minority_removes_itself_and_rejoins()
+    public void Nodes_in_the_minority_partition_leave_the_cluster_and_rejoin_later()
     {
         using var cluster = ClusterUnderTest.Start();
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);

@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Explore;
 public sealed class ClientProbeTests
 {
     [SkippableFact]
-    public void Loss_time_of_a_timed_out_connection_is_derived_from_its_unanswered_request()
+    public void Timed_out_connection_counts_as_lost_shortly_after_its_unanswered_request_was_sent()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Vip}/24"));
         var lost = DateTime.MinValue;

@@ -27,7 +27,7 @@ public sealed class InvariantTests
     [Theory]
     [InlineData(3.3, false)]
     [InlineData(3.5, true)]
-    public void Planned_move_may_show_two_owners_only_for_a_moment(double until, bool isViolated) =>
+    public void Vip_may_have_two_owners_only_briefly_during_a_planned_move(double until, bool isViolated) =>
         Expect(
             isViolated,
             new OneOwner(),
@@ -37,7 +37,7 @@ public sealed class InvariantTests
     [InlineData(0, 2, false)]
     [InlineData(0, 3, true)]
     [InlineData(5, 5, false)]
-    public void Vip_may_move_at_most_twice_per_step_while_no_node_has_a_fault(int start, int moves, bool isViolated)
+    public void Vip_may_move_at_most_twice_per_test_step_while_no_node_has_a_fault(int start, int moves, bool isViolated)
     {
         var owners = Enumerable.Range(start, moves + 1).SelectMany(second => Owners(second, second + 1, second % 2 == 0 ? "h1" : "h2"));
         Expect(isViolated, new StableOwners(), H1Disturbed with { Owners = [.. owners] });
@@ -74,7 +74,7 @@ public sealed class InvariantTests
     }
 
     [Fact]
-    public void Unacknowledged_command_must_not_take_effect_in_a_later_round()
+    public void Unacknowledged_command_must_not_take_effect_in_a_later_test_round()
     {
         var ledger = new CommandLedger();
         ledger.Record(new Drain("h1"), "yes", acknowledged: false, "the command");
@@ -102,7 +102,7 @@ public sealed class InvariantTests
     [Theory]
     [InlineData(8.5, false)]
     [InlineData(9.5, true)]
-    public void Successor_may_lose_a_connection_only_after_a_short_absence_of_the_owner(double lost, bool isViolated) =>
+    public void Connection_to_the_new_vip_owner_may_be_lost_only_if_the_previous_owner_was_absent_briefly(double lost, bool isViolated) =>
         Expect(isViolated, new ConnectionsSurvive(), H1Disturbed with
         {
             Owners = [.. Owners(0, 5, "h1"), .. Owners(5, 20, "h2")],
@@ -125,7 +125,7 @@ public sealed class InvariantTests
     [InlineData("h2", 6.6, 9.0, true)]
     [InlineData("h2", 9.0, 6.2, false)]     // the client fails for only a second
     [InlineData("h1", 9.0, 9.0, false)]     // the disturbed node is not checked
-    public void Status_must_not_report_good_once_requests_have_failed_for_a_second(
+    public void Status_must_not_be_healthy_once_requests_have_failed_for_a_second(
         string node, double goodUntil, double failingUntil, bool isViolated) =>
         Expect(isViolated, new StatusShowsOutage(), H1Disturbed with
         {
@@ -137,7 +137,8 @@ public sealed class InvariantTests
     [InlineData(15, false)]
     [InlineData(18, true)]
     [InlineData(20, true)]
-    public void Status_must_become_good_and_stay_good(double goodFrom, bool isViolated) => Expect(isViolated, new Recovery(), Empty with
+    public void Status_must_become_healthy_and_stay_healthy_after_the_faults_end(double goodFrom, bool isViolated) =>
+        Expect(isViolated, new Recovery(), Empty with
     {
         Status =
         [
@@ -147,7 +148,7 @@ public sealed class InvariantTests
     });
 
     [Fact]
-    public void Good_status_from_before_the_fault_ended_does_not_count_as_recovery() =>
+    public void Healthy_status_from_before_the_fault_ended_does_not_count_as_recovery() =>
         Expect(isViolated: true, new Recovery(), Empty with { Status = [.. Status("h1", 0, 20, true), .. Status("h2", 0, 10, true)] });
 
     private static void Expect(bool isViolated, Invariant invariant, RoundRecord round) =>

@@ -13,15 +13,15 @@ public sealed class RoundResultTests
     private static readonly LostConnection Loss = new(At(0), At(5), Vip, "h1", "ConnectionReset");
 
     [Fact]
-    public void Round_without_violations_passes_despite_short_stalls() =>
+    public void Test_round_without_invariant_violations_passes_despite_short_machine_stalls() =>
         Assert.Equal(Outcome.Passed, Evaluate(Empty, Stall(1, 1.2, ofProbes: true), Stall(3, 5)).Outcome);
 
     [Fact]
-    public void Round_in_which_the_probes_stalled_is_inconclusive() =>
+    public void Test_round_is_inconclusive_if_its_probes_stalled() =>
         Assert.Equal(Outcome.Inconclusive, Evaluate(Empty, Stall(1, 1.6, ofProbes: true)).Outcome);
 
     [Fact]
-    public void Violation_fails_the_round_and_names_invariant_and_evidence()
+    public void Invariant_violation_fails_the_test_round_and_is_reported_with_its_name_and_evidence()
     {
         var result = Evaluate(TwoOwners);
         Assert.Equal(Outcome.Failed, result.Outcome);
@@ -31,7 +31,7 @@ public sealed class RoundResultTests
     }
 
     [Fact]
-    public void Violation_that_stalls_can_explain_is_inconclusive_and_still_shown()
+    public void Invariant_violation_that_machine_stalls_can_explain_is_reported_as_inconclusive()
     {
         var result = Evaluate(TwoOwners, Stall(9.5, 10.5), Stall(11, 12.1));
         Assert.Equal(Outcome.Inconclusive, result.Outcome);
@@ -43,11 +43,11 @@ public sealed class RoundResultTests
         Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11)).Outcome);
 
     [Fact]
-    public void Overlapping_stalls_count_once() =>
+    public void Overlapping_machine_stalls_are_counted_once() =>
         Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(10, 11.5), Stall(10.2, 11.6)).Outcome);
 
     [Fact]
-    public void Stall_at_another_time_does_not_explain_a_violation() =>
+    public void Machine_stall_at_another_time_does_not_excuse_an_invariant_violation() =>
         Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class RoundResultTests
     [Theory]
     [InlineData(20, true)]
     [InlineData(40, false)]
-    public void Aborted_step_fails_unless_the_machine_stalled_for_half_of_its_time(double stalled, bool isFailed) =>
+    public void Aborted_test_step_counts_as_failed_unless_the_machine_stalled_for_half_of_its_duration(double stalled, bool isFailed) =>
         Assert.Equal(
             isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.FromAbort("timeout", [Stall(0, stalled)], At(60)).Outcome);
 

@@ -33,7 +33,7 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void Different_seeds_give_different_rounds() =>
+    public void Different_random_seeds_give_different_fault_schedules() =>
         Assert.Equal(Schedules.Count, Schedules.Select(schedule => string.Concat(schedule.Rounds)).Distinct().Count());
 
     [Fact]
@@ -45,14 +45,14 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void Three_consecutive_seeds_cover_every_cluster_size() =>
+    public void Schedules_of_three_consecutive_random_seeds_cover_every_cluster_size() =>
         Assert.Equal([2, 3, 5], Schedules.Skip(40).Take(3).Select(schedule => schedule.Nodes).Order());
 
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
-    public void Every_kind_of_fault_and_setting_occurs_at_every_size(int nodes)
+    public void Every_fault_kind_and_operator_setting_occurs_in_the_schedules_for_every_cluster_size(int nodes)
     {
         var kinds = typeof(Fault).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Fault)) && !type.IsAbstract);
         var faults = Schedules.Where(schedule => schedule.Nodes == nodes).Select(ProviderSchedule.WithProvider)
@@ -65,7 +65,8 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void Every_fourth_seed_applies_a_configuration_in_each_round() => Assert.All(Schedules.Index(), seed => Assert.All(
+    public void One_in_four_generated_schedules_has_a_configuration_change_in_every_round() =>
+        Assert.All(Schedules.Index(), seed => Assert.All(
         seed.Item.Rounds,
         round => Assert.Equal(seed.Index % 4 == 1, round.Steps.Any(step => step.Fault is OperatorCommand { Setting: AppliedConfig }))));
 
@@ -82,7 +83,7 @@ public sealed class ScheduleTests
         Assert.Equal(step.Fault is not (OperatorCommand or Reload), step.Duration > 0));
 
     [Fact]
-    public void Partition_leaves_at_least_half_of_the_nodes_with_the_client() => Assert.All(Schedules, schedule => Assert.All(
+    public void Generated_partition_cuts_off_at_most_half_of_the_nodes() => Assert.All(Schedules, schedule => Assert.All(
         schedule.Rounds.SelectMany(round => round.Steps).Where(step => step.Fault is Partition or OneWayPartition),
         step => Assert.InRange(step.Fault.Disturbs.Count, 1, schedule.Nodes / 2)));
 

@@ -64,7 +64,7 @@ public sealed class HandoverNetworkTests
     }
 
     [SkippableFact]
-    public void Active_connection_stays_tracked_beyond_the_entry_lifetime()
+    public void Active_connection_stays_tracked_longer_than_the_lifetime_of_a_tracking_entry()
     {
         using var site = new HandoverSite("10.77.0.101/24");
         // Longer than a busy machine can stall the client.
@@ -98,7 +98,7 @@ public sealed class HandoverNetworkTests
 
     /// <summary>The silent node may only have been slow, in which case it keeps its connections.</summary>
     [SkippableFact]
-    public void Successor_of_a_silent_node_serves_new_connections()
+    public void Node_that_takes_over_the_slots_of_an_unresponsive_node_serves_new_connections()
     {
         using var site = new HandoverSite("10.77.0.101/24");
         var (h1, h2) = (site.ForwardingEndpoint("h1"), site.ForwardingEndpoint("h2"));

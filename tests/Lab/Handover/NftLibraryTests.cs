@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Handover;
 public sealed class NftLibraryTests
 {
     [SkippableFact]
-    public void Opening_the_library_throws_when_descriptor_numbers_are_too_high()
+    public void Opening_the_nftables_library_throws_when_file_descriptor_numbers_are_too_high()
     {
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package nftables");
         var taken = new List<FileStream>();

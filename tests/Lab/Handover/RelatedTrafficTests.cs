@@ -54,7 +54,7 @@ public sealed class RelatedTrafficTests
     [SkippableTheory]
     [InlineData(V4)]
     [InlineData(V6)]
-    public void Path_mtu_discovery_works_for_an_idle_connection_that_the_new_owner_already_had(string vip)
+    public void Path_mtu_discovery_works_for_an_idle_local_connection_after_a_handover_redirect_is_installed(string vip)
     {
         using var site = new HandoverSite(vip);
         RouteThroughClient();
@@ -108,7 +108,7 @@ public sealed class RelatedTrafficTests
     }
 
     [SkippableFact]
-    public void New_owner_can_connect_from_the_vip()
+    public void New_owner_can_open_outgoing_connections_with_the_vip_as_source_address()
     {
         using var site = new HandoverSite(V4);
         NamespaceThread.Start("client", () => site.Serve("client")).Join();

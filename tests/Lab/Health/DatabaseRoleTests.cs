@@ -11,7 +11,7 @@ public sealed class DatabaseRoleTests
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     [SkippableFact]
-    public async Task Postgresql_pair_is_promoted_under_writes_and_no_write_reaches_a_replica()
+    public async Task No_write_reaches_a_replica_while_a_Postgresql_standby_is_promoted_under_load()
     {
         Skip.IfNot(Directory.Exists(Versions), "needs PostgreSQL: Debian package postgresql");
         using var files = RealService.Prepare(Tool("postgres"), "postgresql");

@@ -14,7 +14,7 @@ public sealed class DovecotTests
     private readonly Dovecot _ports = new();
 
     [SkippableFact]
-    public async Task Each_check_variant_returns_the_expected_code()
+    public async Task Each_imap_and_pop3_check_variant_returns_the_expected_result_code()
     {
         using var dovecot = _ports.Start();
         foreach (var (protocol, plain, tls) in new[]

@@ -17,7 +17,7 @@ public sealed class PostfixTests
     private readonly Dovecot _dovecot = new();
 
     [SkippableFact]
-    public async Task Each_check_variant_returns_the_expected_code()
+    public async Task Each_smtp_check_variant_returns_the_expected_result_code()
     {
         using var dovecot = _dovecot.Start();
         using var postfix = StartPostfix();

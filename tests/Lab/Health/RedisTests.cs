@@ -47,7 +47,7 @@ public sealed class RedisTests
     }
 
     [SkippableFact]
-    public async Task Hung_server_with_a_full_accept_queue_is_L4TOUT()
+    public async Task Check_of_a_hung_server_with_a_full_accept_queue_fails_with_L4TOUT()
     {
         using var redis = Prepare("/usr/bin/redis-server", "redis-server");
         redis.Start(

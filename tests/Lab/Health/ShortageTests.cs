@@ -10,7 +10,7 @@ public sealed class ShortageTests
     private const string Server = "10.77.0.3";
 
     [SkippableFact]
-    public void Server_stays_up_while_the_node_has_no_port_for_its_checks()
+    public void Server_stays_up_when_the_node_has_no_free_source_port_for_health_checks()
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("s", $"{Server}/24"));
         using var node = Start("inter = 100ms");

@@ -47,7 +47,7 @@ public sealed class AcmeTests
     }
 
     [SkippableFact]
-    public void Proxy_command_serves_a_domain_and_redirects_to_it()
+    public void Proxy_command_obtains_a_certificate_for_a_domain_and_redirects_http_to_https()
     {
         using var hosts = CreateHosts();
         var ca = new Pebble("ca", CaAddress, Address, TimeSpan.FromDays(6));
@@ -64,7 +64,7 @@ public sealed class AcmeTests
     }
 
     [SkippableFact]
-    public void Https_example_redirects_http_routes_two_host_names_and_password_protects_a_path()
+    public void Https_example_redirects_to_https_and_routes_by_host_name_and_requires_a_password_for_one_path()
     {
         using var hosts = CreateHosts();
         Programs.Serve("a", "api", $"{Address}:8082");

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Manual;
 public sealed class HowToTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Commands_print_what_the_pages_show()
+    public void Commands_in_the_how_to_pages_print_the_documented_output()
     {
         var pages = HowToPage.All.Where(page => page.Steps.Any()).OrderBy(page => page.HasVips).ToList();
         using var site = new HowToSite();
@@ -24,7 +24,7 @@ public sealed class HowToTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Every_page_has_steps_or_names_the_tests_that_cover_it()
+    public void Every_how_to_page_has_executable_steps_or_lists_the_tests_that_cover_it()
     {
         var source = string.Concat(
             Directory.GetFiles(Path.Combine(HowToPage.Repository, "tests"), "*Tests.cs", SearchOption.AllDirectories)

@@ -15,7 +15,7 @@ public sealed class AcceptTests
     private const int Port = 7777;
 
     [SkippableFact]
-    public void Vip_resolves_but_drops_packets_while_accept_is_off_and_rules_are_cleaned_up()
+    public void Vip_with_accept_off_responds_to_ARP_but_drops_packets_and_its_drop_rules_are_removed_afterwards()
     {
         using var hosts = Hosts();
         using (var a = On("a").Open(200, WithoutAccept(DualStackSettings())))
@@ -40,7 +40,7 @@ public sealed class AcceptTests
     }
 
     [SkippableFact]
-    public void Drop_rules_survive_a_ruleset_flush()
+    public void Drop_rules_for_accept_off_survive_an_nftables_ruleset_flush()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200, WithoutAccept(DualStackSettings()));
@@ -53,7 +53,7 @@ public sealed class AcceptTests
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Rules_of_a_killed_process_are_removed_by_its_guard_or_at_the_next_start(bool guard)
+    public void Nftables_rules_of_a_killed_process_are_removed_by_the_crash_guard_or_at_the_next_start(bool guard)
     {
         using var hosts = Hosts();
         using var a = EngineProgram.Start("a", 200, guard, accept: false);

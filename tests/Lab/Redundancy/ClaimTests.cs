@@ -17,7 +17,7 @@ public sealed class ClaimTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(Vip)]
     [InlineData(VipV6)]
-    public void Conflicting_announcement_is_reported_with_both_macs_and_the_vip_is_kept(string address)
+    public void Conflicting_ARP_announcement_is_reported_with_both_macs_and_the_vip_is_kept(string address)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
         using var a = On("a").Open(200, DualStackSettings());

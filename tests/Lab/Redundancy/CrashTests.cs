@@ -17,7 +17,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(true, 500, 500)]        // removed by the guard
     [InlineData(false, 2000, 3000)]     // removed only by address expiry; the kernel tracks IPv6 lifetimes in whole seconds
-    public void Killed_process_loses_its_addresses(bool guard, int limit, int limitV6)
+    public void Vips_of_a_killed_process_are_removed_from_the_interface(bool guard, int limit, int limitV6)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
         using var a = EngineProgram.Start("a", 200, guard);
@@ -49,7 +49,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     /// succeed.
     /// </summary>
     [SkippableFact]
-    public void Killed_process_is_detectable_before_its_packet_sockets_are_closed()
+    public void Death_of_a_killed_process_is_detectable_before_its_packet_sockets_are_closed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         Assert.Contains(Enumerable.Range(0, 10), _ => PacketSocketsAfterDeath() > 1);
@@ -93,7 +93,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Clean_exit_leaves_neither_address_nor_guard()
+    public void Clean_exit_removes_the_vip_and_stops_the_crash_guard_process()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var a = EngineProgram.Start("a", 200, guard: true);

@@ -14,7 +14,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class EngineTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Link_failure_causes_failover_and_failback_loses_no_ping()
+    public void Link_failure_causes_a_failover_and_no_ping_is_lost_during_the_failback()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);
@@ -43,7 +43,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Changed_priorities_move_the_address_without_loss()
+    public void Priority_change_moves_the_vip_without_packet_loss()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);
@@ -162,7 +162,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Address_rejected_by_the_kernel_is_reported_and_the_current_master_stays()
+    public void Node_whose_vip_is_rejected_by_the_kernel_reports_the_error_and_does_not_replace_the_current_master()
     {
         using var hosts = Hosts();
         using var b = On("b").Open(100);
@@ -178,7 +178,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Removed_address_is_put_back_while_master()
+    public void Master_restores_a_vip_that_was_removed_from_its_interface()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200);

@@ -29,7 +29,7 @@ public sealed class EngineV6Tests
     }
 
     [SkippableFact]
-    public void Vip_of_ipv6_waits_for_duplicate_detection_and_survives_a_lost_link()
+    public void Ipv6_vip_returns_to_the_master_after_a_link_failure_and_is_not_left_tentative()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var a = On("a").Open(200, VrrpVariant.Vrrp3V6.Settings());
@@ -49,7 +49,7 @@ public sealed class EngineV6Tests
     }
 
     [SkippableFact]
-    public void Returning_address_owner_recovers_from_failed_duplicate_detection()
+    public void Returning_vrrp_address_owner_recovers_from_failed_duplicate_address_detection()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
@@ -74,7 +74,7 @@ public sealed class EngineV6Tests
     }
 
     [SkippableFact]
-    public void Carp_backup_over_ipv6_takes_over_when_the_master_closes()
+    public void Carp_backup_over_ipv6_takes_over_when_the_master_shuts_down()
     {
         var vip = CarpSettings() with { Addresses = VrrpVariant.Vrrp3V6.Addresses };
         using var hosts = VrrpVariant.Vrrp3V6.Hosts();

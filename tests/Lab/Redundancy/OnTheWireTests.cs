@@ -44,7 +44,7 @@ public sealed class OnTheWireTests
     }
 
     [SkippableFact]
-    public void Bad_frames_are_counted_by_reason_and_change_nothing()
+    public void Invalid_frames_are_counted_by_drop_reason_and_cause_no_state_change()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100);

@@ -14,7 +14,7 @@ public sealed class OwnAddressTests
 
     /// <summary>Simulates a restart of the network service.</summary>
     [SkippableFact]
-    public void Restored_node_address_is_used_as_source_address_and_survives_vip_removal()
+    public void Restored_primary_address_of_a_node_is_used_as_source_address_and_survives_vip_removal()
     {
         using var hosts = LabFixture.Hosts(("a", $"{Own}/24"));
         using var a = On("a").Open(100);

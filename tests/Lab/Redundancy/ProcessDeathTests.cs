@@ -12,7 +12,7 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
     private static readonly string[] Hosts = ["h1", "h2", "h3"];
 
     [SkippableFact]
-    public void Vip_of_a_killed_node_is_taken_over_before_the_dead_interval()
+    public void Vip_of_a_killed_node_is_taken_over_before_the_master_down_interval_expires()
     {
         using var network =
             LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"), ("client", "10.77.0.1/24"));

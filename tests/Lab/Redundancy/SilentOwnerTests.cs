@@ -12,7 +12,7 @@ public sealed class SilentOwnerTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Starting_backup_probes_for_an_owner_and_waits_longer_if_one_replies(bool v6)
+    public void Starting_backup_probes_for_an_existing_vip_owner_and_delays_its_takeover_if_it_gets_a_reply(bool v6)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", v6 ? $"{VipV6}/64" : $"{Vip}/24", "dev", "eth0", "nodad");

@@ -21,7 +21,7 @@ public sealed class StaleMasterTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(false)]     // resumes while its address is still assigned
     [InlineData(true)]      // resumes after its address has expired
-    public void Stale_master_does_not_answer_for_an_address_that_moved(bool addressExpired)
+    public void Suspended_master_does_not_reply_to_ARP_for_a_vip_that_another_node_has_taken_over(bool addressExpired)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
         using var network = FaultInjectingSwitch.Start(["a", "b"], [(Vip, 51)], seed: 1);

@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class SuspicionTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void False_failure_report_causes_no_takeover_and_no_loss()
+    public void False_report_of_a_master_failure_causes_no_takeover_and_no_packet_loss()
     {
         using var network = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
         using var a = On("a").Open(200);

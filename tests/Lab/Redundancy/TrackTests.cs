@@ -12,7 +12,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class TrackTests(ITestOutputHelper output)
 {
     [SkippableFact]
-    public void Lost_carrier_of_a_tracked_interface_releases_the_address_until_it_returns()
+    public void Vip_is_released_while_a_tracked_interface_has_no_carrier()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));
         Ip("a", "link", "add", "name", "up0", "type", "veth", "peer", "name", "up1");

@@ -11,7 +11,7 @@ public sealed class TwoInterfacesTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]      // the kernel replies through the other interface, which first sends ARP requests for the clients
-    public void Vip_resolves_only_to_its_own_interface_and_shutdown_leaves_no_state(bool otherFirst)
+    public void Vip_resolves_only_to_the_mac_of_its_own_interface_and_shutdown_leaves_no_kernel_state(bool otherFirst)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("client", "10.77.0.1/24"));
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");

@@ -22,7 +22,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     public static VipSettings WithVirtualMac(VipSettings vip) => vip with { VirtualMac = new VirtualMacSettings(Link, FromOwnMac: false) };
 
     [SkippableFact]
-    public void Clients_that_miss_announcements_follow_planned_moves_and_a_takeover()
+    public void Clients_that_miss_gratuitous_ARP_still_reach_the_vip_after_planned_moves_and_a_failover()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(200, WithVirtualMac(DualStackSettings()));
@@ -63,7 +63,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Each_address_resolves_only_to_its_own_mac_and_shutdown_leaves_no_state()
+    public void Each_vip_resolves_only_to_its_own_virtual_mac_and_shutdown_leaves_no_kernel_state()
     {
         using var hosts = Hosts();
         var before = LabNetwork.DumpNetworkState("a");
@@ -154,7 +154,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
-    public void Removed_address_sends_no_multicast_leave_from_the_virtual_mac()
+    public void Removing_a_vip_sends_no_multicast_leave_from_the_virtual_mac()
     {
         Skip.IfNot(File.Exists("/usr/bin/tcpdump") || File.Exists("/usr/sbin/tcpdump"), "needs tcpdump: Debian package tcpdump");
         using var hosts = Hosts();

@@ -7,10 +7,10 @@ namespace HaActors.Lab.Tests.Routed;
 public sealed class RoutedScenarioTests
 {
     [SkippableFact]
-    public void Provider_route_follows_the_owner() => AssertPasses(RoutedCommand.Hoster);
+    public void Cloud_provider_route_is_updated_when_the_vip_owner_changes() => AssertPasses(RoutedCommand.Hoster);
 
     [SkippableFact]
-    public void Bgp_route_follows_the_owner()
+    public void Bgp_route_is_updated_when_the_vip_owner_changes()
     {
         Skip.IfNot(File.Exists("/usr/sbin/bird"), "needs bird: Debian package bird2");
         AssertPasses(RoutedCommand.Bgp);

@@ -9,7 +9,7 @@ public sealed class BesideKeepalivedTests
     [SkippableTheory]
     [InlineData(2)]
     [InlineData(3)]
-    public void Single_node_takes_the_vip_and_returns_it_to_keepalived_when_drained_or_without_servers(int version)
+    public void Single_node_takes_the_vip_and_returns_it_to_keepalived_when_it_is_drained_or_has_no_servers(int version)
     {
         Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
         using var site = new SiteUnderTest(nodes: 2, addresses: 1);

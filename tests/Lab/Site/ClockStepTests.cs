@@ -18,7 +18,7 @@ public sealed class ClockStepTests(ITestOutputHelper output)
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     [SkippableFact]
-    public void Stepped_clock_moves_no_address_and_loses_no_ping()
+    public void System_clock_jump_moves_no_vip_and_loses_no_ping()
     {
         Skip.If(SteppedClock.Library is null, "needs libfaketime: Debian package libfaketime");
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

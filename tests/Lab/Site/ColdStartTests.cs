@@ -11,7 +11,7 @@ public sealed class ColdStartTests(ITestOutputHelper output)
     [InlineData("h2 h3")]
     [InlineData("h3")]
     [InlineData("h3 h2 h1")]
-    public void Any_subset_of_nodes_owns_all_addresses_and_forms_one_cluster(string order)
+    public void Any_started_subset_of_the_nodes_serves_all_vips_and_forms_one_cluster(string order)
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         var nodes = site.Nodes(order.Split(' '));

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class ConfigApplyTests
 {
     [SkippableFact]
-    public void Changes_reach_all_nodes_or_none()
+    public void Configuration_change_is_applied_on_all_nodes_or_on_none()
     {
         using var site = new SiteUnderTest(ConfigApply.Nodes, ConfigApply.Addresses);
         // Other tests share the machine. A stalled node must keep its addresses and its membership.

@@ -9,7 +9,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class KeySwitchTests
 {
     [SkippableFact]
-    public void Running_cluster_gets_a_key_without_losing_an_address()
+    public void Cluster_key_can_be_added_by_a_rolling_restart_without_a_vip_outage()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         var key = File.ReadAllText(LabSite.ClusterKey);

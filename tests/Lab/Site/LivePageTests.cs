@@ -10,7 +10,7 @@ public sealed class LivePageTests
     private const string Login = "alice:secret";
 
     [SkippableFact]
-    public async Task Page_performs_drain_and_move_and_shows_a_node_failure()
+    public async Task Web_dashboard_can_drain_a_node_and_move_a_vip_and_shows_a_node_failure()
     {
         BrowserSession.Require();
         using var site = new SiteUnderTest(nodes: 3, addresses: 6);

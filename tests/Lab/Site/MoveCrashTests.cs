@@ -11,7 +11,7 @@ public sealed class MoveCrashTests
     [InlineData("old")]
     [InlineData("new")]
     [InlineData("old new")]
-    public void Crash_during_a_move_leaves_no_kernel_state(string victims)
+    public void Crash_during_a_vip_move_leaves_no_kernel_state(string victims)
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, ipv6: true);
         var (from, to) = site.StartAndPickPair();

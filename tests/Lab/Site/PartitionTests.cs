@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class PartitionTests
 {
     [SkippableFact]
-    public void Both_sides_of_a_split_serve_their_clients_and_heal()
+    public void Both_sides_of_a_partition_serve_their_clients_and_merge_when_it_heals()
     {
         using var site = new SiteUnderTest(nodes: 5, addresses: 5);
         Start(site);
@@ -25,7 +25,7 @@ public sealed class PartitionTests
     }
 
     [SkippableFact]
-    public void Blocked_cluster_port_keeps_one_owner_per_address_and_heals_cleanly()
+    public void Each_vip_keeps_one_owner_while_the_cluster_port_is_blocked_and_the_cluster_recovers_afterwards()
     {
         using var site = new SiteUnderTest(nodes: 5, addresses: 5);
         Start(site);
@@ -42,7 +42,7 @@ public sealed class PartitionTests
     }
 
     [SkippableFact]
-    public void Partition_of_only_the_vip_network_keeps_the_cluster_intact_and_heals()
+    public void Cluster_stays_intact_when_only_the_vip_network_is_partitioned_and_the_vips_recover_afterwards()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 3, ownClusterNetwork: true);
         Start(site);

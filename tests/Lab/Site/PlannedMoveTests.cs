@@ -8,7 +8,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class PlannedMoveTests
 {
     [SkippableFact]
-    public void Moved_address_keeps_its_connections_and_leaves_no_kernel_state()
+    public void Vip_move_keeps_existing_connections_and_leaves_no_kernel_state()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         var (from, to) = site.StartAndPickPair();
@@ -29,7 +29,7 @@ public sealed class PlannedMoveTests
 
     /// <summary>Starting one process per address, sequentially, would be too slow for the connections of a large site.</summary>
     [SkippableFact]
-    public void Moves_start_no_child_process()
+    public void Vip_move_starts_no_child_process()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 10, slowAdverts: true);
         var (from, to) = site.StartAndPickPair();
@@ -49,7 +49,7 @@ public sealed class PlannedMoveTests
     }
 
     [SkippableFact]
-    public void Moved_address_keeps_kernel_mode_connections()
+    public void Vip_move_keeps_existing_kernel_mode_connections()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure("ha.frontends.www { mode = kernel, bind = [\"*:80\"] }");
@@ -69,7 +69,7 @@ public sealed class PlannedMoveTests
     }
 
     [SkippableFact]
-    public void Moved_connections_outlive_a_stall_of_the_new_owner()
+    public void Connections_survive_a_stall_of_the_new_owner_after_a_vip_move()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         var (from, to) = site.StartAndPickPair();

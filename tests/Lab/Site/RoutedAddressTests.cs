@@ -12,7 +12,7 @@ public sealed class RoutedAddressTests
     private const string Address = "203.0.113.7";
 
     [SkippableFact]
-    public void Routed_address_moves_with_its_connections()
+    public void Routed_vip_keeps_its_connections_when_it_moves()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.Lab.Configure($"ha.vips.v1.addresses = [\"{Address}/32\"]");

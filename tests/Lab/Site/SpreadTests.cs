@@ -44,7 +44,7 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
-    public void Drain_reload_and_restart_of_every_node_lose_nothing()
+    public void No_connection_is_lost_during_a_node_drain_a_reload_or_a_rolling_restart()
     {
         using var site = Start(out var owner);
         var crowd = OpenConnections(site);
@@ -88,7 +88,7 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
-    public void Enabling_spread_on_a_running_site_loses_no_connection()
+    public void Enabling_traffic_spreading_on_a_running_cluster_loses_no_connection()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: 1, slowAdverts: true);
         _ = site.StartAndPickPair();
@@ -112,7 +112,7 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
-    public void Datagrams_of_a_client_reach_one_node_whole_or_in_fragments()
+    public void All_datagrams_of_a_client_reach_the_same_node_even_if_fragmented()
     {
         using var site = Start(out _);
         var address = new IPEndPoint(IPAddress.Parse(site.Lab.Addresses[0]), 5353);
@@ -166,7 +166,7 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
-    public void Icmp_error_about_a_connection_reaches_its_node()
+    public void Icmp_error_reaches_the_node_that_has_the_affected_connection()
     {
         using var site = Start(out var owner);
         var address = site.Lab.Addresses[0];

@@ -24,7 +24,7 @@ public sealed class TogetherTests
     }
 
     [SkippableFact]
-    public void Split_group_reunites_without_preemption()
+    public void Split_sync_group_is_reunited_on_one_node_even_with_preempt_off()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
         site.StartAndPickPair();

@@ -11,7 +11,7 @@ namespace HaActors.Lab.Tests.Traffic;
 public sealed class CrowdTests
 {
     [SkippableFact]
-    public void Node_keeps_its_address_with_more_clients_than_descriptors()
+    public void Node_keeps_its_vip_when_there_are_more_clients_than_file_descriptors()
     {
         using var lab = LabFixture.CreateLab();
         LabNetwork.Create(DescriptorExhaustionTrial.Hosts);

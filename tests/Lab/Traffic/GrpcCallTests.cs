@@ -19,7 +19,7 @@ public sealed class GrpcCallTests : IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Calls_of_each_kind_pass_with_and_without_tls(bool isClientSecure, bool isServerSecure)
+    public async Task Every_kind_of_grpc_call_is_proxied_with_and_without_tls(bool isClientSecure, bool isServerSecure)
     {
         using var server = new TextServer(isServerSecure ? _authority.Issue("server") : null);
         using var plane = Plane(server, isClientSecure, isServerSecure);
@@ -30,7 +30,7 @@ public sealed class GrpcCallTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Status_of_a_failed_call_comes_with_its_trailers(bool isSecure)
+    public async Task Failed_grpc_call_returns_its_status_and_trailers(bool isSecure)
     {
         using var server = new TextServer();
         using var plane = Plane(server, isSecure);
@@ -44,7 +44,7 @@ public sealed class GrpcCallTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Call_past_its_deadline_ends_on_both_sides(bool isSecure)
+    public async Task Grpc_call_that_exceeds_its_deadline_is_terminated_on_both_client_and_server(bool isSecure)
     {
         using var server = new TextServer();
         using var plane = Plane(server, isSecure);

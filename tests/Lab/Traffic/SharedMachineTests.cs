@@ -41,7 +41,7 @@ public sealed class SharedMachineTests
     [InlineData($"{Nft} '{{ type filter hook forward priority 0; }}'; nft add rule inet t c ip daddr {Server} drop", "forward chain")]
     [InlineData($"{Nft} '{{ type filter hook prerouting priority -300; }}'; nft add rule inet t c udp dport 514 notrack", "notrack")]
     [InlineData($"ip route add blackhole {Server}", "not routed")]
-    public void Firewall_or_route_that_blocks_a_frontend_is_reported_until_it_is_removed(string obstacle, string cause)
+    public void Firewall_rule_or_route_that_blocks_a_frontend_is_reported_until_it_is_removed(string obstacle, string cause)
     {
         using var site = new Site(Own);
         Run("a", obstacle);
@@ -71,7 +71,7 @@ public sealed class SharedMachineTests
     }
 
     [SkippableFact]
-    public void Bridge_is_reported_only_if_br_netfilter_is_on_and_server_and_client_share_a_bridge_port()
+    public void Bridge_warning_is_raised_only_if_br_netfilter_is_on_and_server_and_client_share_a_bridge_port()
     {
         Skip.IfNot(File.Exists("/proc/sys/net/bridge/bridge-nf-call-iptables"), "needs the kernel module br_netfilter");
         using var site = new Site(Own);

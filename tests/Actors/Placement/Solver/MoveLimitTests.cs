@@ -26,7 +26,7 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void Drained_node_is_emptied_in_steps()
+    public void Vips_leave_a_drained_node_in_several_steps()
     {
         var world = PlannerInputs.Of(3, 9);
         world = world.After(PlacementPlanner.CreatePlan(world)).With("h2", node => node with { Drained = true });
@@ -54,7 +54,7 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void Move_from_a_drained_node_precedes_moves_for_balance()
+    public void Vip_moves_off_a_drained_node_come_before_rebalancing_moves()
     {
         var world = PlannerInputs.Of(3, 6).With("h3", node => node with { Drained = true });
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, vip => vip.Name == "v6" ? "h3" : "h1") };
@@ -83,7 +83,7 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void Flapping_node_keeps_its_vips_and_gains_none()
+    public void Flapping_node_keeps_its_vips_but_is_assigned_no_new_vips()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world.After(PlacementPlanner.CreatePlan(world));
@@ -96,7 +96,7 @@ public sealed class MoveLimitTests
     }
 
     [Fact]
-    public void Flapping_vip_stays_with_its_owner_unless_drained()
+    public void Flapping_vip_stays_with_its_owner_unless_the_owner_is_drained()
     {
         var world = PlannerInputs.Of(2, 2);
         world = world with { Owners = world.Vips.ToImmutableDictionary(vip => vip.Name, _ => "h1"), FlappingVips = ["v1", "v2"] };

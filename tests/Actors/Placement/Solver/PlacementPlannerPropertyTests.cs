@@ -58,7 +58,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Order_of_the_input_does_not_matter() => ForSmall((input, plan) =>
+    public void Placement_does_not_depend_on_the_order_of_nodes_and_vips() => ForSmall((input, plan) =>
     {
         var random = new Random(input.Vips.Length);
         var shuffled = input with
@@ -81,7 +81,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Weighted_nodes_get_their_Sainte_Lague_share() => ForLarge((input, _) =>
+    public void Vips_are_apportioned_to_weighted_nodes_by_the_Sainte_Lague_method() => ForLarge((input, _) =>
     {
         var random = new Random(input.Vips.Length);
         input = input with { Nodes = [.. input.Nodes.Select(node => node with { Weight = random.Next(1, 1001) })] };
@@ -104,7 +104,7 @@ public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
     });
 
     [Fact]
-    public void Successive_losses_move_only_the_vips_of_the_lost_nodes() => ForLarge((input, plan) =>
+    public void Successive_node_failures_move_only_the_vips_of_the_failed_nodes() => ForLarge((input, plan) =>
     {
         var world = input.After(plan);
         while (world.Nodes.Length > 1)

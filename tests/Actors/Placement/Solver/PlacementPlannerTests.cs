@@ -17,7 +17,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Slow_to_move_vips_move_for_a_pin_or_a_drain_but_not_for_rebalancing()
+    public void Vips_marked_as_slow_to_move_are_moved_for_a_pin_or_a_drain_but_not_for_rebalancing()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with
@@ -80,7 +80,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Owned_vip_moves_to_its_home_when_return_home_is_set()
+    public void Vip_owned_by_another_node_moves_to_its_home_node_when_return_home_is_set()
     {
         var world = PlannerInputs.Of(2, 1) with { ReturnHome = true };
         world = world.After(PlacementPlanner.CreatePlan(world));
@@ -92,7 +92,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Owned_vip_does_not_move_to_its_home_by_default()
+    public void Vip_owned_by_another_node_does_not_move_to_its_home_node_by_default()
     {
         var world = PlannerInputs.Of(2, 2);
         world = world.After(PlacementPlanner.CreatePlan(world));
@@ -105,7 +105,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Failed_backend_moves_only_the_addresses_that_require_it()
+    public void Backend_failure_moves_only_the_vips_that_require_that_backend()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip.Name == "v1" ? vip with { Requires = ["app"] } : vip)] };
@@ -227,7 +227,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     [InlineData("weight 0")]
     [InlineData("restless node")]
     [InlineData("restless address")]
-    public void Pin_overrides_weight_0_and_flap_damping(string reason)
+    public void Pinning_a_vip_to_a_node_overrides_node_weight_0_and_flap_damping(string reason)
     {
         var world = PlannerInputs.Of(2, 4);
         world = world.After(PlacementPlanner.CreatePlan(world));
@@ -275,7 +275,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Pin_to_a_departed_node_waits_for_its_return()
+    public void Vip_pinned_to_a_node_that_left_moves_back_when_the_node_returns()
     {
         var pinned = PlannerInputs.Of(3, 3) with { Pins = Plan.None.Pins.Add("v1", "h3") };
         pinned = pinned.After(PlacementPlanner.CreatePlan(pinned));
@@ -303,7 +303,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Address_without_preemption_stays_with_its_living_owner()
+    public void Vip_with_preempt_off_stays_with_its_owner_while_the_owner_is_alive()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with
@@ -316,7 +316,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Address_without_preemption_is_taken_from_an_owner_that_is_drained()
+    public void Vip_with_preempt_off_is_moved_away_from_a_drained_owner()
     {
         var world = PlannerInputs.Of(2, 4);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
@@ -339,7 +339,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Unreachable_owner_does_not_force_preemption_on_return()
+    public void Plan_does_not_force_a_move_of_a_vip_with_preempt_off_when_its_owner_is_unreachable()
     {
         var world = PlannerInputs.Of(3, 6);
         world = world with { Vips = [.. world.Vips.Select(vip => vip with { Preempt = false })] };
@@ -367,7 +367,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Large_plan_is_made_in_reasonable_time()
+    public void Plan_for_a_large_cluster_is_computed_within_the_time_limit()
     {
         // ./ha bench placement measures; this only notices a planner that takes a hundred times as long.
         var world = PlannerInputs.Of(64, 1000);

@@ -26,11 +26,11 @@ public sealed class PoolBuilderTests
         Assert.Equal("", Pool(false, Server("a", Other, weight: 0), Server("b", null)));
 
     [Fact]
-    public void Backups_wait_until_no_other_server_is_usable() =>
+    public void Backup_servers_are_used_only_when_no_other_server_is_usable() =>
         Assert.Equal("b", Pool(false, Server("a", Other, backup: true), Server("b", Other)));
 
     [Fact]
-    public void First_usable_backup_serves_alone() => Assert.Equal(
+    public void Only_the_first_usable_backup_server_gets_traffic() => Assert.Equal(
         "c",
         Pool(
             false,
@@ -48,11 +48,11 @@ public sealed class PoolBuilderTests
     }
 
     [Fact]
-    public void Local_backup_does_not_outrank_a_remote_active_server() =>
+    public void Local_backup_server_is_not_preferred_over_a_remote_active_server() =>
         Assert.Equal("b", Pool(true, Server("a", Own, backup: true), Server("b", Other)));
 
     [Fact]
-    public void All_backups_serve_together_if_so_configured()
+    public void All_backup_servers_get_traffic_if_so_configured()
     {
         ServerCandidate[] servers =
             [Server("a", Other, HealthState.Down), Server("b", Other, backup: true), Server("c", Other, backup: true)];
@@ -63,7 +63,7 @@ public sealed class PoolBuilderTests
     }
 
     [Fact]
-    public void Remote_servers_are_marked_as_overflow_if_spill_is_on_and_a_local_server_is_up()
+    public void Remote_servers_are_marked_as_overflow_servers_if_spillover_is_enabled_and_a_local_server_is_up()
     {
         var spilling = Samples.Backend with { PreferLocal = true, Balancing = new BalanceSettings { Spill = true } };
 

@@ -19,7 +19,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     private static readonly ServerSettings S1 = Samples.Backend.Servers[0];
 
     [Fact]
-    public async Task Sessions_of_a_server_that_goes_down_are_ended_if_so_configured()
+    public async Task Sessions_of_a_server_that_goes_down_are_closed_if_so_configured()
     {
         var backend = StartBackend(S1 with { Health = ServerHealthSettings.None with { ShutdownSessions = true } });
         backend.Tell(CheckResult("s1", HealthState.Up));
@@ -34,7 +34,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     }
 
     [Fact]
-    public async Task Server_whose_check_drains_it_keeps_its_sessions_and_gets_no_new_ones()
+    public async Task Server_drained_by_its_health_check_keeps_its_sessions_and_gets_no_new_sessions()
     {
         using var folder = new TempFolder();
         var ran = folder.PathOf("ran");
@@ -55,7 +55,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     }
 
     [Fact]
-    public async Task Failed_first_check_ends_the_sessions_that_began_before_it()
+    public async Task Existing_sessions_of_a_server_are_closed_when_its_first_health_check_fails()
     {
         var backend = StartBackend(S1 with { Health = ServerHealthSettings.None with { ShutdownSessions = true } });
         backend.Tell(CheckResult("s1", HealthState.Down));
@@ -126,7 +126,7 @@ public sealed class ServerTransitionTrackerTests : ActorTest
     }
 
     [Fact]
-    public async Task State_change_time_follows_the_agent_reply()
+    public async Task Last_state_change_time_is_updated_when_an_agent_reply_changes_the_server_state()
     {
         var backend = StartBackend(S1);
         backend.Tell(CheckResult("s1", HealthState.Up));

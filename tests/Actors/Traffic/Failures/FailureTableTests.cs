@@ -26,7 +26,7 @@ public sealed class FailureTableTests
     }
 
     [Fact]
-    public void Group_expires_an_hour_after_its_last_failure()
+    public void Failure_group_expires_an_hour_after_its_last_failure()
     {
         Add("s1");
         _clock.Advance(TimeSpan.FromHours(1));
@@ -65,7 +65,7 @@ public sealed class FailureTableTests
     [InlineData("GET http://user:password@host/a/b?key=1 HTTP/1.1", "GET /a/b")]
     [InlineData("GET http://user:passw", "GET /")]
     [InlineData("", "")]
-    public void Excerpt_omits_credentials(string line, string shown)
+    public void Excerpt_of_a_failed_request_omits_credentials(string line, string shown)
     {
         var excerpt = default(RequestExcerpt);
         excerpt.Set(Encoding.ASCII.GetBytes(line));

@@ -10,7 +10,7 @@ public sealed class BanRegistryTests
     private static readonly DateTimeOffset Start = DateTimeOffset.UtcNow;
 
     [Fact]
-    public void Superseded_longer_ban_does_not_return_after_the_shorter_one_expires()
+    public void Long_ban_replaced_by_a_shorter_ban_is_not_reinstated_when_the_shorter_ban_expires()
     {
         var (here, table) = (new BanRegistry(), new BanTable());
         var first = here.CreateEntry(Client, Start, TimeSpan.FromHours(1), "h1", "");
@@ -32,7 +32,7 @@ public sealed class BanRegistryTests
     }
 
     [Fact]
-    public void Shorter_ban_is_retained_until_a_late_arriving_older_ban_expires()
+    public void Record_of_a_short_ban_is_kept_until_the_older_longer_ban_that_it_replaces_would_expire()
     {
         var (registry, table) = (new BanRegistry(), new BanTable());
         var older = new BanRegistry().CreateEntry(Client, Start, TimeSpan.FromHours(1), "h1", "");

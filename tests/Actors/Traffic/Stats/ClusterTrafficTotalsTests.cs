@@ -27,7 +27,7 @@ public sealed class ClusterTrafficTotalsTests
     }
 
     [Fact]
-    public void Node_that_joins_again_in_the_same_process_is_not_counted_twice()
+    public void Sessions_of_a_node_that_rejoins_without_a_process_restart_are_not_counted_twice()
     {
         _totals.Merge(Report("h2", began: 1, version: 9, total: 10, open: 2));
         _totals.ClearSessions("h2");

@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Traffic.Stats;
 public sealed class TrafficEntriesTests
 {
     [Fact]
-    public void Entries_are_rebuilt_only_while_the_backend_has_traffic()
+    public void Traffic_entries_are_reused_while_the_backend_is_idle_and_rebuilt_when_it_has_traffic()
     {
         var entries = new TrafficEntries();
         var traffic = new TrafficMessages.BackendTraffic("app", [new TrafficMessages.ServerTraffic("s1", 0, 0)]);

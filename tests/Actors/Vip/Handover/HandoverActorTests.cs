@@ -32,7 +32,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public void Owner_outside_the_cluster_is_notified_once_packets_are_redirected_to_it()
+    public void Vip_offer_from_an_owner_outside_the_cluster_is_acknowledged_once_the_redirect_to_that_owner_is_installed()
     {
         var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings));
 
@@ -69,7 +69,7 @@ public sealed class HandoverActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Owner_keeps_redirecting_to_a_temporary_owner_until_it_loses_the_vip(bool isLost)
+    public void Late_ownership_announcement_from_the_previous_owner_removes_the_redirect_only_if_the_node_has_lost_the_vip(bool isLost)
     {
         var handover = Start(
             HandoverActor.Props(
@@ -91,7 +91,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Redirect_lasts_only_while_the_previous_owner_reports_kept_connections()
+    public async Task Redirect_lasts_only_while_the_previous_owner_reports_open_connections()
     {
         // The previous owner's message that it has no connections left was lost, because this node was cut off.
         var handover = Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Moving, Timings));
@@ -166,7 +166,7 @@ public sealed class HandoverActorTests : ActorTest
     }
 
     [Fact]
-    public void Stopping_node_declines_offered_vips()
+    public void Stopping_node_declines_vips_that_are_offered_to_it()
     {
         var handover = Start(
             HandoverActor.Props(

@@ -13,7 +13,7 @@ public sealed class HandoverStateMachineTests
     private HandoverState _state = HandoverState.Initial;
 
     [Fact]
-    public void New_owner_waits_for_the_owner_and_redirects_existing_connections_to_it()
+    public void New_owner_waits_for_the_handover_reply_and_redirects_existing_connections_to_the_previous_owner()
     {
         Assert.Equal(
             [new SendRequest("h1", 1), new StartTimer(new ReplyOverdue(1)), new StartTimer(new TakeoverTimedOut(1))],
@@ -26,7 +26,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Previous_owner_serves_existing_connections_until_it_counts_zero_twice_in_a_row()
+    public void Previous_owner_serves_existing_connections_until_the_connection_count_is_zero_twice_in_a_row()
     {
         Step(new BecameMaster(false));
         Assert.Equal([new KeepConnections(7)], Step(new HandoverRequested(7, "h2")));
@@ -42,7 +42,7 @@ public sealed class HandoverStateMachineTests
     [Theory]
     [InlineData("h3", true)]
     [InlineData("h1", false)]
-    public void Owner_names_its_predecessor_in_the_reply_unless_the_vip_moves_back_to_it(string newOwner, bool isNamed)
+    public void Handover_reply_includes_the_previous_owner_unless_the_vip_moves_back_to_that_node(string newOwner, bool isNamed)
     {
         _state = HandoverState.Initial with { IsMaster = true, Route = ToH1 };
         Step(new HandoverRequested(7, newOwner));
@@ -51,7 +51,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Owner_redirects_to_the_owner_before_last_when_the_previous_owner_fails()
+    public void Owner_redirects_to_the_next_node_in_the_redirect_chain_when_the_previous_owner_fails()
     {
         _state = HandoverState.Initial with { IsMaster = true, Route = ToH2 with { Onward = ToH1 } };
 
@@ -97,7 +97,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Repeated_request_is_idempotent()
+    public void Repeated_handover_request_is_idempotent()
     {
         Step(new BecameMaster(false));
         Step(new HandoverRequested(7, "h2"));
@@ -110,7 +110,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Node_taking_a_vip_back_keeps_its_redirect_to_the_owner_when_its_own_old_connections_end()
+    public void Node_that_takes_a_vip_back_keeps_redirecting_to_the_current_owner_after_its_own_connections_have_drained()
     {
         // This node is h1, with a route to h0 from an earlier move. h2 took the address and gives it back.
         var toH0 = new NodeRoute("h0", "10.77.0.10", "");
@@ -150,7 +150,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Previous_owner_announces_the_end_of_its_drain_even_after_a_temporary_failback()
+    public void Previous_owner_announces_that_its_connections_have_drained_even_after_a_temporary_failback()
     {
         PrepareToGive();
         Step(new LeftMaster());
@@ -202,7 +202,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Restarted_new_owner_repeats_its_pending_step()
+    public void New_owner_repeats_the_pending_handover_step_after_an_actor_restart()
     {
         Step(new TakeRequested("h1", false));
         Assert.Equal([new SendRequest("h1", 1)], Step(new Resumed()));
@@ -243,7 +243,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Node_that_does_not_own_the_vip_replies_to_a_handover_request_without_a_redirect_target() =>
+    public void Handover_reply_has_no_redirect_target_if_the_node_does_not_own_the_vip() =>
         Assert.Equal([new SendReply("h2", 3, null)], Step(new HandoverRequested(3, "h2")));
 
     [Theory]
@@ -253,7 +253,8 @@ public sealed class HandoverStateMachineTests
     [InlineData("lost", false)]
     [InlineData("unroutable", true)]
     [InlineData("slow", false)]
-    public void Failed_handover_allows_a_move_only_if_a_node_is_unable_to_preserve_connections(string failure, bool isAgreed)
+    public void Failed_handover_lets_the_vip_move_only_if_the_cause_is_that_a_node_cannot_preserve_connections(
+        string failure, bool isAgreed)
     {
         Step(new TakeRequested("h1", false));
         if (failure is "unroutable" or "slow")
@@ -273,7 +274,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void No_request_is_sent_for_a_vip_without_an_owner() =>
+    public void No_handover_request_is_sent_for_a_vip_without_an_owner() =>
         Assert.Equal([new AllowTakeover(null, IsAgreed: false)], Step(new TakeRequested(null, false)));
 
     [Fact]
@@ -285,7 +286,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Replies_to_an_earlier_attempt_are_ignored()
+    public void Replies_to_an_earlier_handover_attempt_are_ignored()
     {
         Step(new TakeRequested("h1", false));
         Step(new TakeoverTimedOut(1));
@@ -358,7 +359,7 @@ public sealed class HandoverStateMachineTests
     }
 
     [Fact]
-    public void Taking_a_vip_back_gives_the_previous_owner_a_new_next_hop()
+    public void Node_that_takes_a_vip_back_announces_its_former_redirect_target_as_the_next_hop()
     {
         // This node is h2 and forwarded to h1. h3 took the address and forwards to h2, which takes it back.
         Prepare(ToH1);

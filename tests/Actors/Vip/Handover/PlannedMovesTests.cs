@@ -7,7 +7,7 @@ namespace HaActors.Actors.Tests.Vip.Handover;
 public sealed class PlannedMovesTests
 {
     [Fact]
-    public void Announced_vip_owner_is_trusted_until_that_node_has_sent_two_reports()
+    public void Ownership_announcement_of_a_node_is_trusted_until_the_node_has_sent_two_status_reports()
     {
         // The first report may have been in flight when the node took the VIP.
         var moves = new PlannedMoves { Snapshot = Snapshots.Of(3) };
@@ -29,7 +29,7 @@ public sealed class PlannedMovesTests
     }
 
     [Fact]
-    public void End_of_a_drain_is_announced_again_when_a_node_joins_or_restarts()
+    public void Completed_connection_drain_is_announced_again_when_a_node_joins_or_restarts()
     {
         var (moves, route) = EndedKeeping();
         var before = moves.Snapshot!.View.Nodes.Values;
@@ -42,7 +42,7 @@ public sealed class PlannedMovesTests
     }
 
     [Fact]
-    public void End_of_a_drain_is_not_announced_again_once_the_node_has_regained_the_vip()
+    public void Completed_connection_drain_is_not_announced_again_once_the_node_has_regained_the_vip()
     {
         var (moves, _) = EndedKeeping();
         moves.Set(Samples.Vips(1)[0], HandoverState.Initial with { IsMaster = true });

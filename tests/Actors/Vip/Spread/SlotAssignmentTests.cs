@@ -23,7 +23,7 @@ public sealed class SlotAssignmentTests
     [Theory]
     [InlineData(PeerSyncState.Present, 1)]
     [InlineData(PeerSyncState.Gone, 0)]
-    public void Generation_increases_only_when_a_slot_comes_from_a_live_node(PeerSyncState syncState, int generations)
+    public void Slot_generation_number_increases_only_when_a_slot_is_taken_over_from_a_live_node(PeerSyncState syncState, int generations)
     {
         _syncStates["h2"] = syncState;
 
@@ -35,7 +35,7 @@ public sealed class SlotAssignmentTests
 
     /// <summary>Earlier holders do not have the connections that were opened since.</summary>
     [Fact]
-    public void Joining_node_forwards_to_the_last_active_holder()
+    public void Joining_node_forwards_the_packets_of_a_slot_to_its_most_recent_active_holder()
     {
         var assignment = SlotAssignment.Create(Self, [All("h2"), All("h3"), All("h4")], node => node != "h4");
 
@@ -74,7 +74,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Slot_of_a_suspected_node_moves_only_after_its_successor_has_the_current_table()
+    public void Slot_of_a_suspected_node_moves_only_after_its_successor_has_the_current_slot_table()
     {
         _syncStates["h2"] = PeerSyncState.Suspected;
         Assert.Equal("h2", Assign(InitialAssignment("h2"), "h3").Targets[0]);
@@ -94,7 +94,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Node_that_never_held_a_slot_forwards_to_its_holder()
+    public void Node_that_never_held_a_slot_forwards_packets_to_the_slot_holder()
     {
         var assignment = Assign(InitialAssignment("h2"), "h3");
 
@@ -120,7 +120,7 @@ public sealed class SlotAssignmentTests
     }
 
     [Fact]
-    public void Slot_given_back_to_its_previous_holder_is_still_served_locally_until_the_table_settles()
+    public void Slot_returned_to_its_previous_holder_is_served_locally_until_traffic_switches_to_the_new_slot_table()
     {
         var assignment = Assign(Assign(InitialAssignment("h2"), Self).SwitchToNewHolders(), "h2");
 
@@ -132,7 +132,7 @@ public sealed class SlotAssignmentTests
     /// For any sequence of changes, a packet of an unknown connection stops somewhere, and a packet of a known connection reaches its node.
     /// </summary>
     [Fact]
-    public void Packets_reach_their_connection_and_never_loop()
+    public void Packets_reach_the_node_that_has_their_connection_and_never_loop()
     {
         var random = new Random(7);
         string[] names = ["h1", "h2", "h3", "h4"];

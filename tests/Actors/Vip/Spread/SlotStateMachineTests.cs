@@ -40,7 +40,7 @@ public sealed class SlotStateMachineTests
     }
 
     [Fact]
-    public void Suspected_peer_gets_no_slots_before_it_acknowledges_the_suspicion()
+    public void Peer_suspected_of_failure_gets_no_slots_until_it_confirms_that_it_was_suspected()
     {
         Assert.Contains("h2", Shared.Assignment!.Targets);
 

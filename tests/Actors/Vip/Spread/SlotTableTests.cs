@@ -22,7 +22,7 @@ public sealed class SlotTableTests
     }
 
     [Fact]
-    public void Order_in_which_nodes_are_named_makes_no_difference()
+    public void Slot_table_does_not_depend_on_the_order_of_the_nodes()
     {
         var nodes = Enumerable.Range(1, 9).ToDictionary(i => $"h{i}", i => i * 50);
 
@@ -34,7 +34,7 @@ public sealed class SlotTableTests
     [InlineData(100, 200, 300)]
     [InlineData(1, 1, 8)]
     [InlineData(1000, 500, 1000, 500, 1000)]
-    public void Slots_follow_the_weights(params int[] weights)
+    public void Slots_are_assigned_in_proportion_to_node_weights(params int[] weights)
     {
         var nodes = weights.Select((weight, i) => (weight, i)).ToDictionary(node => $"h{node.i + 1}", node => node.weight);
 
@@ -52,7 +52,7 @@ public sealed class SlotTableTests
 
     /// <summary>Nodes of every version have to agree: this table may never change.</summary>
     [Fact]
-    public void Table_is_the_same_in_every_version()
+    public void Slot_assignment_stays_the_same_across_releases()
     {
         var table = SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 50 });
 

@@ -32,7 +32,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Silent_node_loses_its_slots_when_its_connection_has_closed()
+    public async Task Unresponsive_node_loses_its_slots_once_its_cluster_connection_has_closed()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith(TableStamp));
@@ -49,7 +49,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Stalled_node_loses_its_slots_and_keeps_its_connections()
+    public async Task Stalled_node_loses_its_slots_but_keeps_its_existing_connections()
     {
         var actor = StartActor(stallTimeout: TimeSpan.FromMilliseconds(20));
         actor.Tell(SnapshotWith(TableStamp));
@@ -66,7 +66,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>Clients of a failed node are waiting, so the failover must not depend on an actor.</summary>
     [Fact]
-    public async Task Successors_are_computed_before_a_node_fails()
+    public async Task Replacement_slot_holders_are_computed_before_a_node_fails()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith(TableStamp));
@@ -81,7 +81,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>The network layer reassigned the node's slots while no actor was running to confirm that.</summary>
     [Fact]
-    public async Task Node_that_was_silent_during_a_reload_gets_its_slots_back()
+    public async Task Node_that_was_unresponsive_during_a_reload_gets_its_slots_back()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith(TableStamp));
@@ -100,7 +100,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>Other nodes may have accepted connections in its slots in the meantime.</summary>
     [Fact]
-    public async Task Node_wrongly_suspected_forwards_unknown_connections_and_acknowledges_the_suspicion()
+    public async Task Node_wrongly_suspected_of_failure_forwards_unknown_connections_and_confirms_that_it_was_suspected()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith(TableStamp));
@@ -129,7 +129,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>The other joining node already has its slots, but the connections were opened before it joined.</summary>
     [Fact]
-    public async Task Node_that_joins_together_with_another_forwards_unknown_connections_to_the_existing_member()
+    public async Task Node_that_joins_at_the_same_time_as_another_node_forwards_unknown_connections_to_the_existing_member()
     {
         var all = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }.ToImmutableDictionary();
 
@@ -142,7 +142,7 @@ public sealed class SpreadActorTests : ActorTest
 
     /// <summary>Connections accepted in those slots would be reset when the slots return to their holders.</summary>
     [Fact]
-    public async Task Joining_node_serves_no_slots_of_a_previously_suspected_node()
+    public async Task Joining_node_does_not_take_over_the_slots_of_a_node_that_was_suspected_of_failure_before_the_join()
     {
         var others = new Dictionary<string, int> { ["h2"] = 100, ["h3"] = 100 }.ToImmutableDictionary();
         var suspicions = new Dictionary<string, long> { ["h3"] = 7 }.ToImmutableDictionary();
@@ -161,7 +161,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Returning_node_gets_its_slots_once_it_acknowledges_the_suspicion()
+    public async Task Recovered_node_gets_its_slots_back_once_it_confirms_that_it_was_suspected_of_failure()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith(TableStamp));
@@ -182,7 +182,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public void Node_takes_the_address_only_after_its_slot_rules_are_applied()
+    public void Node_takes_over_the_vip_only_after_its_slot_forwarding_rules_are_applied()
     {
         Handover.BlockedCallPrefix = "spread";
         var actor = StartActor();
@@ -223,7 +223,7 @@ public sealed class SpreadActorTests : ActorTest
     }
 
     [Fact]
-    public async Task Spreading_stops_when_it_is_turned_off_for_a_vip()
+    public async Task Traffic_is_no_longer_spread_across_nodes_when_spread_is_turned_off_for_a_vip()
     {
         var actor = StartActor();
         actor.Tell(SnapshotWith());

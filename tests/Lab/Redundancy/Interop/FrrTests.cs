@@ -11,7 +11,7 @@ public sealed class FrrTests
 
     [SkippableTheory]
     [MemberData(nameof(Variants))]
-    public void Lower_priority_frr_yields_and_takes_over_after_release(VrrpVariant variant)
+    public void Frr_with_lower_priority_yields_the_vip_and_takes_over_when_the_engine_releases_it(VrrpVariant variant)
     {
         using var hosts = Hosts(variant);
         using var frr = Frr.On("b", 100, variant);
@@ -31,7 +31,7 @@ public sealed class FrrTests
 
     [SkippableTheory]
     [MemberData(nameof(Variants))]
-    public void Engine_yields_to_higher_priority_frr_and_takes_over_when_it_is_killed(VrrpVariant variant)
+    public void Engine_yields_to_frr_with_higher_priority_and_takes_over_when_frr_is_killed(VrrpVariant variant)
     {
         using var hosts = Hosts(variant);
         using var a = On("a").Open(100, Settings(variant));

@@ -11,7 +11,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 public abstract class KeepalivedTests(VrrpVariant variant)
 {
     [SkippableFact]
-    public void Lower_priority_keepalived_yields_and_takes_over_after_release()
+    public void Keepalived_with_lower_priority_yields_the_vip_and_takes_over_when_the_engine_releases_it()
     {
         using var hosts = Hosts();
         using var keepalived = Keepalived.On("b", 100, variant);
@@ -26,7 +26,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
     }
 
     [SkippableFact]
-    public void Engine_yields_to_higher_priority_keepalived_and_takes_over_when_it_stops()
+    public void Engine_yields_to_keepalived_with_higher_priority_and_takes_over_when_keepalived_stops()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100, variant.Settings());

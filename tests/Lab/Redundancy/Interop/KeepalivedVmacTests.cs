@@ -11,7 +11,7 @@ public sealed class KeepalivedVmacTests
 {
     [SkippableTheory]
     [MemberData(nameof(VrrpVariant.VirtualMacVariants), MemberType = typeof(VrrpVariant))]
-    public void Engine_and_keepalived_fail_over_and_send_equal_frames_from_the_virtual_mac(VrrpVariant variant)
+    public void Engine_and_keepalived_fail_over_to_each_other_and_send_identical_frames_from_the_virtual_mac(VrrpVariant variant)
     {
         Keepalived.Require();
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("client", "10.77.0.1/24"));

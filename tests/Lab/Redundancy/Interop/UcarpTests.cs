@@ -10,7 +10,7 @@ namespace HaActors.Lab.Tests.Redundancy.Interop;
 public sealed class UcarpTests
 {
     [SkippableFact]
-    public void Ucarp_with_higher_advskew_yields_and_takes_over_after_release()
+    public void Ucarp_with_higher_advskew_yields_the_vip_and_takes_over_when_the_engine_releases_it()
     {
         using var hosts = Hosts();
         using var ucarp = Ucarp.On("b", "10.77.0.12", 100);
@@ -25,7 +25,7 @@ public sealed class UcarpTests
     }
 
     [SkippableFact]
-    public void Engine_yields_to_ucarp_with_lower_advskew_and_takes_over_when_it_is_killed()
+    public void Engine_yields_to_ucarp_with_lower_advskew_and_takes_over_when_ucarp_is_killed()
     {
         using var hosts = Hosts();
         using var a = On("a").Open(100, CarpSettings());
@@ -54,7 +54,7 @@ public sealed class UcarpTests
     }
 
     [SkippableFact]
-    public void Liveness_probe_of_the_owner_does_not_make_ucarp_master()
+    public void Ucarp_stays_backup_when_another_backup_probes_whether_the_master_is_alive()
     {
         Require();
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("c", "10.77.0.13/24"));

@@ -17,7 +17,7 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Compression_applies_to_bodies_only_and_delays_no_message(Protocol protocol, bool isServerHttp2)
+    public async Task Compression_skips_grpc_and_websocket_and_does_not_delay_streamed_messages(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("compression.algo = [gzip, br]");
         using var client = proxy.Client(protocol);
@@ -55,7 +55,8 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Cookie_binds_the_client_also_while_its_server_drains(Protocol protocol, bool isServerHttp2)
+    public async Task Persistence_cookie_keeps_the_client_on_its_server_even_when_the_server_weight_is_0(
+        Protocol protocol, bool isServerHttp2)
     {
         const string Cookie = "cookie { name = SRV, indirect = true }";
         using var proxy = Proxy(isServerHttp2).Load(backend: Cookie);
@@ -118,7 +119,8 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
-    public async Task Queued_request_is_served_when_the_open_request_frees_its_server_slot(Protocol protocol, bool isServerHttp2)
+    public async Task Queued_request_is_served_when_the_active_request_finishes_and_frees_its_server_connection_slot(
+        Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load(backend: "timeout-queue = 1m, servers { s1.maxconn = 1, s2.weight = 0 }");
         using var client = proxy.Client(protocol);

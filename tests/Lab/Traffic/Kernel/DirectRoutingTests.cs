@@ -21,7 +21,7 @@ public sealed class DirectRoutingTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Flows_keep_their_server_when_the_list_changes(bool isV6)
+    public void Flows_keep_their_server_when_the_server_list_changes(bool isV6)
     {
         using var site = new DirectRoutingSite(isV6);
         using var node = new Forwarder(site);
@@ -69,7 +69,7 @@ public sealed class DirectRoutingTests
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Closed_frontend_keeps_its_connections_and_then_leaves_no_table(bool ownsTables)
+    public void Closed_frontend_keeps_existing_connections_and_its_nftables_tables_are_removed_once_they_close(bool ownsTables)
     {
         using var site = new DirectRoutingSite();
         Run("a", "sysctl -qw net.ipv4.ip_forward=0");
@@ -105,7 +105,7 @@ public sealed class DirectRoutingTests
     }
 
     [SkippableFact]
-    public void Server_behind_a_gateway_is_reported_and_used_once_it_is_a_neighbour()
+    public void Server_behind_a_gateway_is_reported_and_gets_traffic_once_it_is_on_the_local_network()
     {
         using var site = new DirectRoutingSite();
         using var node = new Forwarder(site);
@@ -120,7 +120,7 @@ public sealed class DirectRoutingTests
     }
 
     [SkippableFact]
-    public void Connections_survive_changes_between_a_socket_nat_and_direct_routing()
+    public void Connections_survive_switching_between_a_local_listener_and_NAT_and_direct_routing()
     {
         using var site = new DirectRoutingSite();
         using var node = new Forwarder(site);

@@ -93,7 +93,7 @@ public sealed class KernelModeBenchTests
     [SkippableTheory]
     [InlineData("roundrobin")]
     [InlineData("source, source-client = true")]
-    public void Reload_between_proxy_and_kernel_breaks_no_connection(string balance)
+    public void Reload_that_switches_between_proxy_mode_and_kernel_mode_breaks_no_connection(string balance)
     {
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         using var hosts = LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.78.0.21/24"));

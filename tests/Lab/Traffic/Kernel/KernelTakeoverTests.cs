@@ -34,7 +34,7 @@ public sealed class KernelTakeoverTests
     });
 
     [SkippableFact]
-    public void Connections_survive_a_move_and_the_move_back() => AssertConnectionsSurvive((owner, other, awaitTraffic) =>
+    public void Connections_survive_a_vip_move_and_the_move_back() => AssertConnectionsSurvive((owner, other, awaitTraffic) =>
     {
         foreach (var (from, to) in new[] { (owner, other), (other, owner) })
         {
