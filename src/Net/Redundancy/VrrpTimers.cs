@@ -1,7 +1,8 @@
 namespace HaActors.Net.Redundancy;
 
 /// <summary>
-/// The intervals of RFC 9568 section 6.1, in microseconds so that every priority keeps its own Skew_Time down to 10 ms adverts.
+/// The intervals of RFC 9568 section 6.1. They are in microseconds, so that each priority has a distinct Skew_Time even at an advert
+/// interval of 10 ms.
 /// </summary>
 internal static class VrrpTimers
 {

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Status;
 
 /// <summary>
-/// The current problems of this node. Any component raises and clears its own; the node reports them to the cluster, so that they appear in
-/// every node's status, page and metrics. It does not log. One per process. Thread-safe; it locks and allocates, so keep it off hot paths.
+/// The current problems of this node. Each component raises and clears its own problems. The node reports them to the cluster, so that they
+/// appear in every node's status, status page and metrics. This class does not log them. One per process. Thread-safe; it locks and
+/// allocates, so keep it off hot paths.
 /// </summary>
 public sealed class NodeProblems(TimeProvider time)
 {
@@ -38,7 +39,8 @@ public sealed class NodeProblems(TimeProvider time)
     /// Raises a problem, or updates the one with the same kind and subject and keeps its start time. See <see cref="Problem"/>.
     /// </summary>
     /// <param name="lifetime">
-    /// For a problem whose end cannot be observed: it expires this long after the last call. Null: it lasts until cleared.
+    /// For a problem whose end cannot be observed: it expires this long after the last call. If null, the problem lasts until it is
+    /// cleared.
     /// </param>
     public void Raise(
         string kind, string subject, string text, ProblemSeverity severity = ProblemSeverity.Warning, TimeSpan? lifetime = null)

@@ -7,12 +7,12 @@ public sealed class SegmentMonitor(TimeProvider time)
 {
     private volatile SegmentSnapshot _current = SegmentSnapshot.Empty;
 
-    /// <summary>Raised on the publisher's thread after each new view.</summary>
+    /// <summary>Raised on the publisher's thread after each new snapshot.</summary>
     public event Action? Changed;
 
     public SegmentSnapshot Current => _current;
 
-    /// <summary>Replaces the view, and sets the time at which each peer and owner entered its current state.</summary>
+    /// <summary>Replaces the snapshot, and records the time at which each peer and owner entered its current state.</summary>
     public void Publish(SegmentSnapshot view)
     {
         var (before, now) = (_current, time.GetTimestamp());

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Status;
 
-/// <summary>What this node observes on the segments of its VIPs, independently of the cluster port. Addresses are in text form.</summary>
+/// <summary>
+/// What this node observes on the segments of its VIPs, independently of its cluster connections. Addresses are in text form.
+/// </summary>
 /// <param name="OwnAddresses">This node's address on each interface where it sends heartbeats.</param>
 /// <param name="Peers">The senders of heartbeats with this cluster's name, one entry per interface.</param>
 /// <param name="Owners">For each VIP, the owner whose adverts this node follows as a Backup.</param>
@@ -13,7 +15,7 @@ public sealed record SegmentSnapshot(
     ImmutableDictionary<string, ObservedOwner> Owners,
     ImmutableDictionary<string, string> Rivals)
 {
-    /// <summary>The view of a node that takes part in no election.</summary>
+    /// <summary>The snapshot of a node that does not take part in any election.</summary>
     public static readonly SegmentSnapshot Empty = new([], [], [], []);
 
     /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>

@@ -7,7 +7,7 @@ namespace HaActors.Net.Steering;
 
 /// <summary>
 /// Counts this host's TCP connections per local address. Many VIPs request counts at the same time, and one scan of the kernel's table
-/// serves all requests made before it. Used by one thread.
+/// serves all requests that were made before the scan. Used by one thread.
 /// </summary>
 /// <param name="countAll">Counts connections by local address, which scans the kernel's whole table.</param>
 internal sealed class ConnectionCounts(Func<Dictionary<WireAddress, int>> countAll)
@@ -15,7 +15,9 @@ internal sealed class ConnectionCounts(Func<Dictionary<WireAddress, int>> countA
     private Dictionary<WireAddress, int> _counts = [];
     private long _countedAt;
 
-    /// <param name="requestedAt">When the count was requested (<see cref="Stopwatch.GetTimestamp"/>). The result is never older.</param>
+    /// <param name="requestedAt">
+    /// When the count was requested (<see cref="Stopwatch.GetTimestamp"/>). The returned count was taken no earlier than this time.
+    /// </param>
     public int CountFor(ImmutableArray<IpPrefix> addresses, long requestedAt)
     {
         if (_countedAt <= requestedAt)

@@ -7,11 +7,12 @@ namespace HaActors.Net.Steering;
 
 /// <summary>
 /// Matches an ICMP error to the TCP connection that it quotes, in nft syntax. nft refuses to look up raw bytes in a set of addresses and
-/// ports, so a second set holds a 32-bit hash of each connection. A collision only delivers an error to a node that ignores it.
+/// ports, so a second set holds a 32-bit hash of each connection. A hash collision is harmless: it only delivers the error to a node that
+/// does not have the connection and ignores the error.
 /// </summary>
 /// <remarks>
-/// The quoted packet starts after the 8-byte ICMP header (RFC 792, RFC 4443). A node sent it, so it has no IP options, and its
-/// destination is the client. Offsets are in bits.
+/// The quoted packet starts after the 8-byte ICMP header (RFC 792, RFC 4443). It was sent by a cluster node, so it has no IP options, and
+/// its destination is the client. Offsets are in bits.
 /// </remarks>
 internal sealed record FlowHash(bool IsV4)
 {
@@ -36,7 +37,7 @@ internal sealed record FlowHash(bool IsV4)
 
     public string QuotedClientPort => IsV4 ? "@th,240,16" : "@th,400,16";
 
-    /// <summary>The hash of the connection of a client's packet.</summary>
+    /// <summary>The nft expression that hashes the connection to which a client's packet belongs.</summary>
     public string OfPacket => $"jhash {Ip} saddr . tcp sport . {Ip} daddr . tcp dport {Range}";
 
     /// <summary>The hash of the connection that an ICMP error quotes.</summary>

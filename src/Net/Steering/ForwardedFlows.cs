@@ -6,8 +6,9 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// TCP connections to this machine whose destination Linux translates: for a frontend of mode kernel, a container's published port or a
-/// redirect to another port. No socket has their original address and port, but a planned move must keep them too.
+/// Finds the TCP connections to this machine whose destination Linux translates, such as those to a frontend of mode kernel, to a
+/// container's published port or to a redirected port. No socket has their original address and port, but they must survive a planned VIP
+/// move too.
 /// </summary>
 internal static class ForwardedFlows
 {
@@ -50,7 +51,7 @@ internal static class ForwardedFlows
         }
         catch (LinuxException e) when (e.Errno == Errno.Invalid)
         {
-            // The kernel lacks nf_conntrack_netlink. The move still keeps the connections of sockets.
+            // The kernel lacks nf_conntrack_netlink. A planned move still preserves the connections that have a local socket.
         }
     }
 }

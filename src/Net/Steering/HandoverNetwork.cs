@@ -257,7 +257,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         if (MovableAddresses(vip).Any(address => _loopback.IsForeign(address.Address)))
             UpdateCrashGuard();
         _states.Add(_loopback.State);
-        // Without its handover interface the node still serves the packets that reach it directly.
+        // If the handover interface is missing, continue without it. The node still serves the packets that reach it directly.
         var link = vip.HandoverInterface is { } name ? InterfaceInfo.Find(name) ?? info : info;
         return new Neighbour(OwnAddress(link), link.LinkLocal.IsNone ? null : link.LinkLocal.ToIPAddress()) { Mac = link.Mac };
     }
@@ -357,8 +357,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private void UpdateCrashGuard()
     {
-        // The guard keeps the nftables descriptor open, so that the rules are removed last. A node that redirects packets must never treat
-        // them as its own, even while it is crashing.
+        // The crash guard keeps the nftables descriptor open, so that the rules are removed last. A node that redirects packets to another
+        // node must never deliver them locally, even while its process is crashing.
         _guard ??= CrashGuard.TryStart(out _, _nft.Descriptor);
         _guard?.SetCleanupItems([
             .. _kept.Values.SelectMany(vip => MovableAddresses(vip)).Where(address => !_loopback.IsForeign(address.Address))
@@ -369,8 +369,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     }
 
     /// <summary>
-    /// The addresses whose connections can be kept. Link-local addresses are excluded, because no other interface can receive for them. An
-    /// address owner keeps its addresses and their connections anyway.
+    /// The addresses whose connections can survive a planned move. Link-local addresses are excluded, because packets for them cannot be
+    /// received through another interface. An address owner needs no handover, because it keeps its addresses and their connections anyway.
     /// </summary>
     private static ImmutableArray<IpPrefix> MovableAddresses(VipSettings vip) =>
         vip.AddressOwner ? [] : [.. vip.Addresses.Where(address => !address.Address.IsIPv6LinkLocal)];

@@ -9,9 +9,9 @@ using HaActors.Net.Native.Network;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// Addresses on the loopback interface, which let a host receive for an address without announcing it. Each has a lifetime, and VRRP's
-/// protocol number as its origin (IFA_PROTO, Linux 5.18), by which a later run recognizes it. Like VIPs on other interfaces, they are never
-/// the source of the node's own connections (<see cref="NetlinkAddressTable"/>). Used by one thread.
+/// Manages addresses on the loopback interface, which let a host accept packets for an address without announcing it. Each address has a
+/// lifetime. It is also tagged with VRRP's protocol number (IFA_PROTO, Linux 5.18), so that a later run recognizes it. Like VIPs on other
+/// interfaces, they are never the source of the node's own connections (<see cref="NetlinkAddressTable"/>). Used by one thread.
 /// </summary>
 internal sealed class LoopbackAddresses : IDisposable
 {
@@ -90,7 +90,7 @@ internal sealed class LoopbackAddresses : IDisposable
     /// <summary>The addresses that another program has removed, with their remaining lifetimes.</summary>
     private List<(IPAddress Address, TimeSpan Left)> Missing()
     {
-        // Linux before 5.18 does not report an origin, so any entry with the address counts.
+        // Linux before 5.18 does not report which program added an address (IFA_PROTO), so any entry with the address counts as present.
         var (present, now) = (List().Select(entry => entry.Address).ToHashSet(), Stopwatch.GetTimestamp());
         return
         [

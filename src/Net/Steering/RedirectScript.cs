@@ -58,7 +58,7 @@ internal static class RedirectScript
 
         handoverDevice ??= device;
         AddChain("ingress", device);
-        // After the next move, packets for earlier owners arrive on the handover interface.
+        // If the VIP moves again, packets for its earlier owners arrive on the handover interface.
         if (handoverDevice != device)
             AddChain("handover", handoverDevice);
         return text.ToString();
@@ -99,7 +99,8 @@ internal static class RedirectScript
         }
 
         // The SYN test also matches a SYN-ACK, which starts a connection that this node opens from the VIP. Each packet of a known
-        // connection refreshes its entry, because a later move may redirect unknown connections for another timeout period.
+        // connection refreshes its entry, because a later move may extend the redirection by another timeout period, and a connection whose
+        // entry had expired would then be redirected.
         foreach (var isOwn in (string[])["tcp flags & (fin | syn | rst) == syn", $"{flow} @{family.Set}"])
         {
             yield return $"{isOwn} update @{family.Hashes} {{ {hash.OfPacket} }}";

@@ -18,7 +18,8 @@ internal sealed class RedirectTables(Nft nft, KernelStateMonitor states)
     public string[] Vips => [.. _tables.Keys];
 
     /// <summary>
-    /// The items that the crash guard must remove. Owned tables disappear when the guard exits, because it holds their descriptor.
+    /// The items that the crash guard must remove. Tables with the nftables owner flag are not listed: the guard holds their descriptor, so
+    /// they disappear when it exits.
     /// </summary>
     public IEnumerable<string> GuardItems =>
         _tables.Values.SelectMany(table =>

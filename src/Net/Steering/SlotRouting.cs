@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// One node's current routing of a spread VIP's packets. Clients or connections are assigned to slots by a hash that is the same on every
-/// node.
+/// Describes where one node currently sends the packets of a spread VIP (one served by all nodes). Clients or connections are assigned to
+/// slots by a hash that is the same on every node, and each slot is served by one node, its holder.
 /// </summary>
 /// <param name="Holders">By slot: the holder's index in <paramref name="Nodes"/>, or <see cref="Here"/> for this node.</param>
 /// <param name="PreviousHolders">
@@ -27,11 +27,11 @@ public sealed record SlotRouting(
 
     /// <summary>
     /// Marks a slot whose unknown connections will soon be forwarded to a previous holder. This node already records its own new
-    /// connections in the slot, so that it can then tell them apart.
+    /// connections in the slot, so that it can later tell them from the previous holder's connections.
     /// </summary>
     public const int Learning = -2;
 
-    /// <summary>True if no slot has been reassigned recently, so every connection is on its slot's holder.</summary>
+    /// <summary>True if no slot has been reassigned recently, so every connection is on the node that currently holds its slot.</summary>
     public bool IsStable { get; init; }
 
     /// <summary>
@@ -40,12 +40,12 @@ public sealed record SlotRouting(
     /// </summary>
     public int Generation { get; init; }
 
-    /// <summary>True if new connections are also remembered for the next generation.</summary>
+    /// <summary>True if new connections are also recorded in the set that becomes active when <c>Generation</c> next changes.</summary>
     public bool EndsGeneration { get; init; }
 
     /// <summary>
-    /// For each slot, the node that takes over when the holder stops responding, encoded like <see cref="Holders"/>. If it is the holder
-    /// itself, the slot does not fail over until the next routing update.
+    /// For each slot, the node that takes over when the holder stops responding, encoded like <see cref="Holders"/>. If a slot's successor
+    /// is its holder, the slot does not fail over until the next routing update.
     /// </summary>
     public ImmutableArray<int> Successors { get; init; } = Holders;
 
@@ -102,7 +102,9 @@ public sealed record SlotRouting(
         };
     }
 
-    /// <summary>True if both produce the same kernel rules, which do not include the successors.</summary>
+    /// <summary>
+    /// True if both routings produce the same kernel rules. The successors are not compared, because the rules do not contain them.
+    /// </summary>
     public bool IsEquivalentTo(SlotRouting other) =>
         Holders.SequenceEqual(other.Holders)
         && PreviousHolders.SequenceEqual(other.PreviousHolders)

@@ -25,7 +25,8 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
 
     private const string TcpSyn = "tcp flags & (fin | syn | rst | ack) == syn";
 
-    // Maps by slot, shared by all rules: the node that gets its packets, and the node that gets those of unknown connections.
+    // The names of two nftables maps that all rules share. One maps a slot to the node that gets its packets, and the other to the node
+    // that gets the packets of unknown connections.
     private const string Holders = "holders";
     private const string PreviousHolders = "formers";
 
@@ -63,7 +64,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     }
 
     /// <summary>Returns a script that only reassigns slots in an existing table, which is much shorter than a full one.</summary>
-    /// <param name="present">The active routing, which must differ in nothing else.</param>
+    /// <param name="present">The active routing. It may differ from the new one only in its slot assignments.</param>
     public string BuildUpdate(SlotRouting present)
     {
         UpdateMap(Holders, present.Holders, routing.Holders, HolderChain);

@@ -17,7 +17,8 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
     public string[] Vips => [.. _tables.Keys];
 
     /// <summary>
-    /// The items that the crash guard must remove. Owned tables disappear when the guard exits, because it holds their descriptor.
+    /// The items that the crash guard must remove. Tables with the nftables owner flag are not listed: the guard holds their descriptor, so
+    /// they disappear when it exits.
     /// </summary>
     public IEnumerable<string> GuardItems =>
         _tables.Values.SelectMany(table =>
@@ -64,8 +65,8 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
             states.Add(new KernelState(Describe(entry.Name), () => nft.HasTable("netdev", entry.Name), () => Install(null)));
         return null;
 
-        // A node that forwards unknown connections must know all of its own. So first remember new connections, then add the existing ones,
-        // and only then apply the routing.
+        // A node that forwards unknown connections must know all of its own connections. So first start recording new connections, then add
+        // the existing ones, and only then apply the routing.
         string? Install(SlotRouting? before)
         {
             if (routing.GetPreparatoryStep(before) is { } first
@@ -85,7 +86,8 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
     }
 
     /// <summary>
-    /// Reassigns the slots of an unresponsive node to their successors, in all tables. A failed change is made by the next routing update.
+    /// Reassigns the slots of an unresponsive node to their successors, in all tables. If a change fails, the next routing update applies
+    /// it.
     /// </summary>
     /// <param name="node">The node's addresses.</param>
     public void FailOverSlots(ImmutableArray<IPAddress> node)

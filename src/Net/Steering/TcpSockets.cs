@@ -25,7 +25,8 @@ internal static class TcpSockets
     private const byte Tcp = 6;
     private const byte FinWait2 = 5;            // TCP_FIN_WAIT2, linux/tcp_states.h
 
-    // ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING, NEW_SYN_RECV: data may still be on its way.
+    // The TCP states in which data may still be in transit: ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING,
+    // NEW_SYN_RECV.
     private const uint OpenStates = (1 << 1) | (1 << 3) | (1 << 4) | (1 << 5) | (1 << 8) | (1 << 9) | (1 << 11) | (1 << 12);
 
     /// <summary>Lists the open connections to an address.</summary>

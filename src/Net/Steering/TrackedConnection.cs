@@ -96,7 +96,7 @@ internal readonly ref struct TrackedConnection
     private static WireAddress ReadAddress(ReadOnlySpan<byte> tuple, ushort attribute)
     {
         var addresses = NetlinkMessage.FindAttribute(tuple, Addresses);
-        // CTA_IP_V4_SRC and _DST are 1 and 2, those of IPv6 3 and 4.
+        // CTA_IP_V4_SRC and CTA_IP_V4_DST have the values 1 and 2. The IPv6 attributes have the values 3 and 4.
         var address = NetlinkMessage.FindAttribute(addresses, attribute) is { IsEmpty: false } v4
             ? v4
             : NetlinkMessage.FindAttribute(addresses, (ushort)(attribute + 2));

@@ -13,8 +13,8 @@ public interface ITrackMonitor
     IDisposable Subscribe(Action<TrackState> observer);
 
     /// <summary>
-    /// Applies the tracks of a new configuration. Unchanged tracks keep running. Until its first probe, a changed track keeps its effect
-    /// and a new one has none.
+    /// Applies the tracks of a new configuration. Unchanged tracks keep running. Until its first probe, a changed track keeps its previous
+    /// effect on VIPs, and a new track has no effect.
     /// </summary>
     void Reconfigure(ImmutableArray<TrackSettings> tracks);
 }
@@ -40,7 +40,8 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
 
     /// <summary>Starts probing. Interfaces are looked up in the calling thread's network namespace.</summary>
     /// <param name="applyEffect">
-    /// Receives each new effect before any subscriber does, starting with that of a pending track. Must not block.
+    /// Receives each new effect before any subscriber does, starting with the effect that a track has before its first probe. Must not
+    /// block.
     /// </param>
     public static TrackMonitor Start(ImmutableArray<TrackSettings> tracks, TimeProvider time, Action<TrackState> applyEffect)
     {
@@ -138,7 +139,7 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
     {
         lock (_gate)
         {
-            // A probe from a previous configuration may still be running.
+            // Ignore the result if it comes from a probe that was started under a previous configuration.
             if (!_states.TryGetValue(track.Name, out var before) || !ReferenceEquals(before.Settings, track))
                 return;
             if (before.Effect != effect || before.IsPending || before.Detail != detail)

@@ -16,7 +16,7 @@ internal readonly record struct TrackReading(bool Passed, long? Number, string D
 /// </summary>
 internal static class TrackProbes
 {
-    // Longer content cannot be a number.
+    // The maximum size of a track file. Longer content cannot be a number.
     private const int MaxFileBytes = 64;
 
     /// <summary>Creates the probe for a target. Interfaces are not polled; see <see cref="InterfaceMonitor"/>.</summary>

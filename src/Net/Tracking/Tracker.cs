@@ -48,7 +48,7 @@ internal sealed class Tracker : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Disposed.
+            // The tracker was disposed, which cancels polling.
         }
     }
 

@@ -7,7 +7,8 @@ namespace HaActors.Net.Wire;
 public readonly ref struct AdvertPacket
 {
     /// <summary>
-    /// Always sent, and required of multicast adverts: RFC 9568 sections 5.1.1.3 and 5.1.2.3; CARP_DFLTTL in FreeBSD's netinet/ip_carp.h.
+    /// The TTL of every advert that this node sends. Received multicast adverts must have it too: RFC 9568 sections 5.1.1.3 and 5.1.2.3;
+    /// CARP_DFLTTL in FreeBSD's netinet/ip_carp.h.
     /// </summary>
     public const byte FullTimeToLive = 255;
 

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace HaActors.Net.Wire;
 
 /// <summary>
-/// A CARP version 2 advertisement as in FreeBSD's netinet/ip_carp.h (struct carp_header, 36 bytes). Reading and writing allocate
-/// nothing. The digest is made and checked by <see cref="CarpKey"/>; it covers neither advbase nor advskew nor the demotion.
+/// A CARP version 2 advertisement as in FreeBSD's netinet/ip_carp.h (struct carp_header, 36 bytes). Reading and writing allocate nothing.
+/// The digest is made and checked by <see cref="CarpKey"/>; it does not cover advbase, advskew or the demotion counter.
 /// </summary>
 public readonly ref struct CarpAdvert
 {
@@ -37,7 +37,7 @@ public readonly ref struct CarpAdvert
     /// <summary>Whole seconds between adverts, 0-255.</summary>
     public byte AdvBase { get; private init; }
 
-    /// <summary>1/256 seconds on top of <see cref="AdvBase"/>, 0-255.</summary>
+    /// <summary>The fractional part of the advert interval, in 1/256 seconds, which is added to <see cref="AdvBase"/>; 0-255.</summary>
     public byte AdvSkew { get; private init; }
 
     /// <summary>OpenBSD's demotion counter (carp_demote). Other implementations call the byte carp_pad1 and send 0.</summary>
@@ -64,7 +64,7 @@ public readonly ref struct CarpAdvert
     public static bool IsCarp(ReadOnlySpan<byte> message) =>
         message.Length == Size && message[0] >> 4 == Version && message[3] == AuthenticationWords;
 
-    /// <summary>Writes a whole frame, without demotion.</summary>
+    /// <summary>Writes a whole frame, with a demotion counter of 0.</summary>
     /// <returns>Length of the frame.</returns>
     public static int Write(
         Span<byte> frame, in AdvertPath path, byte vhid, byte advBase, byte advSkew, ulong counter, CarpKey key)

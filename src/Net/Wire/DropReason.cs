@@ -25,17 +25,18 @@ public enum DropReason
     WrongProtocol,
 
     /// <summary>
-    /// Destination is not 224.0.0.18 or ff02::12 (RFC 9568 sections 5.1.1.2 and 5.1.2.2); for a VIP with unicast peers, not this node.
+    /// Destination is not 224.0.0.18 or ff02::12 (RFC 9568 sections 5.1.1.2 and 5.1.2.2). For a VIP with unicast peers, the destination is
+    /// not this node's address.
     /// </summary>
     WrongDestination,
 
     /// <summary>
-    /// TTL or hop limit is not 255, so the sender may be off the link (RFC 9568 section 7.1); for a VIP with unicast peers, below what
-    /// its settings allow.
+    /// TTL or hop limit is not 255, so the sender may be off the link (RFC 9568 section 7.1). For a VIP with unicast peers, the value is
+    /// below the configured minimum.
     /// </summary>
     WrongTtl,
 
-    /// <summary>VRRP version is neither 2 nor 3 (with IPv6 only 3), or CARP version not 2.</summary>
+    /// <summary>The VRRP version is neither 2 nor 3 (IPv6 allows only 3), or the CARP version is not 2.</summary>
     BadVersion,
 
     /// <summary>Type is not 1, advertisement (RFC 9568 section 5.2.2; CARP_ADVERTISEMENT).</summary>
@@ -44,7 +45,9 @@ public enum DropReason
     /// <summary>The virtual router id, CARP's vhid, is 0; RFC 9568 section 5.2.3 starts at 1.</summary>
     BadVrid,
 
-    /// <summary>Payload length is not 8 + 4 per IPv4 or 16 per IPv6 address, and 8 more with VRRP version 2.</summary>
+    /// <summary>
+    /// The payload length is wrong. It must be 8 bytes, plus 4 per IPv4 address or 16 per IPv6 address, plus another 8 with VRRP version 2.
+    /// </summary>
     BadLength,
 
     /// <summary>Address count is 0; RFC 9568 section 5.2.5 requires at least one.</summary>

@@ -13,10 +13,10 @@ public readonly ref struct Heartbeat
     /// <summary>IEEE 802 Local Experimental EtherType 1 (linux/if_ether.h ETH_P_802_EX1).</summary>
     public const ushort EtherType = 0x88b5;
 
-    /// <summary>Additional addresses of a node are omitted.</summary>
+    /// <summary>The maximum number of addresses in a heartbeat. If a node has more, the rest are omitted.</summary>
     public const int MaxAddresses = 16;
 
-    /// <summary>In bytes.</summary>
+    /// <summary>The maximum length of a heartbeat frame, in bytes.</summary>
     public const int MaxFrameLength = EthernetHeader.Size + HeaderSize + MaxAddresses * WireAddress.V6Size;
 
     private const ushort Magic = 0x4841;        // "HA", because other software may use the same EtherType
@@ -92,14 +92,14 @@ public readonly ref struct Heartbeat
     }
 
     /// <summary>
-    /// Appends the incarnation of a peer whose heartbeats no longer reach the sender, if the frame has room. Earlier releases ignore the
-    /// entries as padding.
+    /// Appends the incarnation (the per-start ID) of a peer whose heartbeats no longer reach the sender, if the frame has room. Earlier
+    /// releases ignore the entries as padding.
     /// </summary>
     /// <returns>The new length of the frame.</returns>
     public static int AppendSilentPeer(Span<byte> frame, int length, ulong incarnation) =>
         BinaryPrimitives.TryWriteUInt64BigEndian(frame[length..MaxFrameLength], incarnation) ? length + SilentPeerSize : length;
 
-    /// <summary>Whether the sender has stopped receiving the heartbeats of that incarnation.</summary>
+    /// <summary>Whether the sender reports that it no longer receives the heartbeats of the node with the given incarnation.</summary>
     public bool ReportsSilent(ulong incarnation)
     {
         for (var rest = SilentPeers; rest.Length >= SilentPeerSize; rest = rest[SilentPeerSize..])

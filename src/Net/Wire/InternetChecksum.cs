@@ -32,7 +32,9 @@ public static class InternetChecksum
         return Add(bytes[..size], sum) + protocol + (uint)length;
     }
 
-    /// <summary>Folds a sum to the value of the checksum field. 0 when the summed data held a correct checksum.</summary>
+    /// <summary>
+    /// Folds a sum to the value of the checksum field. Returns 0 if the summed data already contained a correct checksum.
+    /// </summary>
     public static ushort Finish(uint sum)
     {
         while (sum >> 16 != 0)

@@ -36,7 +36,9 @@ public readonly ref struct Vrrp2Advert
 
     private ReadOnlySpan<byte> Authentication { get; init; }
 
-    /// <summary>Whether a message begins like VRRP version 2; CARP's does too, see <see cref="CarpAdvert.IsCarp"/>.</summary>
+    /// <summary>
+    /// Whether a message begins like VRRP version 2. A CARP message begins the same way; see <see cref="CarpAdvert.IsCarp"/>.
+    /// </summary>
     public static bool IsVrrp2(ReadOnlySpan<byte> message) => VrrpMessage.HasVersion(message, Version);
 
     /// <summary>The length of a frame with the given number of addresses.</summary>

@@ -5,10 +5,15 @@ namespace HaActors.Net.Wire;
 /// <summary>The data covered by the checksum of a VRRPv3 advert. Implementations disagree for IPv4, but not for IPv6.</summary>
 public enum VrrpChecksum
 {
-    /// <summary>IPv4 pseudo header and message: RFC 5798 as read by keepalived, FRR and tcpdump. Our default.</summary>
+    /// <summary>
+    /// The checksum covers the IPv4 pseudo header and the message, which is how keepalived, FRR and tcpdump interpret RFC 5798. This is the
+    /// default.
+    /// </summary>
     PseudoHeader,
 
-    /// <summary>Message alone: RFC 9568 section 5.2.8, Cisco, Juniper, keepalived's v3_checksum_as_v2.</summary>
+    /// <summary>
+    /// The checksum covers only the message, as in RFC 9568 section 5.2.8, Cisco, Juniper and keepalived's v3_checksum_as_v2.
+    /// </summary>
     MessageOnly,
 }
 

@@ -17,7 +17,9 @@ internal static class VrrpMessage
     /// <summary>Whether a message begins with a version's number.</summary>
     public static bool HasVersion(ReadOnlySpan<byte> message, byte version) => message.Length > 0 && message[0] >> 4 == version;
 
-    /// <summary>Writes the headers of the packet and of the message, with zeros where the versions differ, and the addresses.</summary>
+    /// <summary>
+    /// Writes the packet headers, the message header and the addresses. The bytes in which the two versions differ are set to zero.
+    /// </summary>
     /// <param name="addresses">1-255 virtual addresses of the path's family in network order.</param>
     /// <param name="trailer">Bytes after the addresses; zeroed.</param>
     /// <returns>The message, without its checksum.</returns>

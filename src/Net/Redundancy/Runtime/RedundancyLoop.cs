@@ -126,7 +126,8 @@ internal sealed class RedundancyLoop : IDisposable
     /// <summary>The body of the thread; returns when everything is closed after <see cref="Stop"/>.</summary>
     public void Run()
     {
-        // The loop body is a separate method, because a method that never returns is never recompiled with optimizations.
+        // The loop body is a separate method, because the JIT compiler never recompiles a method with optimizations if that method never
+        // returns.
         while (!_isStopping || _vips.Count > 0)
             RunOnce();
     }

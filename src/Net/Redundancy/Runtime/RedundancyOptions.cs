@@ -29,7 +29,8 @@ public sealed record RedundancyOptions
 
     /// <summary>
     /// The descriptor that owns the kernel forwarding rules; negative for none. The crash guard keeps it open until the addresses are
-    /// removed. If it closed earlier, the kernel would treat forwarded packets as local.
+    /// removed. If the descriptor closed earlier, the rules would vanish and the kernel would deliver packets locally instead of forwarding
+    /// them.
     /// </summary>
     public int KeptOpen { get; init; } = -1;
 

@@ -3,12 +3,14 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Lowers this node's Masters to <see cref="OwnerPriority.Isolated"/> after a stall so long that their addresses expired. A successor that
-/// took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on the redundancy thread.
+/// Lowers the priority of the VIPs for which this node is Master to <see cref="OwnerPriority.Isolated"/> after a stall so long that their
+/// addresses expired. A successor that took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on
+/// the redundancy thread.
 /// </summary>
 internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
 {
-    // A successor replies as soon as it receives a lower-priority advert, so the demotion only has to outlast a few lost frames.
+    // How long the lowered priority lasts. A node that has taken over replies as soon as it receives a lower-priority advert, so the
+    // demotion only has to outlast a few lost frames.
     private static readonly long Duration = Ticks.PerSecond;
 
     private long _restoreAt = TimerTable.Never;
@@ -20,7 +22,8 @@ internal sealed class StallDemotion(VipTable vips, VipStepper stepper)
     }
 
     /// <summary>
-    /// Restores the priority of VIPs that are still Master. A VIP that was taken over stays demoted until the plan next sets its priority.
+    /// Restores the priority of the VIPs for which this node is still Master. A VIP that another node took over keeps the lowered priority
+    /// until the cluster's placement plan next sets it.
     /// </summary>
     public void RestoreIfDue(long now)
     {

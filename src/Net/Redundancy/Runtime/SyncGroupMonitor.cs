@@ -3,12 +3,13 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Keeps the VIPs of a sync group (keepalived's vrrp_sync_group) on one node. If one cannot run here, the others leave the election too.
-/// None is taken over on a timeout while another one's owner is still advertising. Redundancy thread only.
+/// Keeps the VIPs of a sync group (keepalived's vrrp_sync_group) on one node. If one VIP of a group cannot run on this node, the others
+/// leave the election too. This node does not take over a VIP on a timeout while the owner of another VIP in the group is still
+/// advertising. Redundancy thread only.
 /// </summary>
 internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
 {
-    // The shortest deferral of a takeover. Two links detect the same failure at slightly different times.
+    // The minimum time by which a takeover is deferred, because two interfaces detect the same failure at slightly different times.
     private static readonly long MinWait = Ticks.PerSecond / 200;
 
     /// <summary>Checks whether all VIPs of each group can run. Call at the end of each pass.</summary>
@@ -28,7 +29,10 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
         }
     }
 
-    /// <summary>Makes a Backup whose owner is silent wait for the rest of its group. Returns true if the timer was restarted.</summary>
+    /// <summary>
+    /// Defers the takeover of a VIP whose owner is silent until the other VIPs of its sync group can be taken over too. Returns true if the
+    /// timer was restarted.
+    /// </summary>
     public bool TryDeferTakeover(VipMachine machine, long now)
     {
         if (machine.Vip.Together is null

@@ -116,7 +116,8 @@ internal sealed class VipControl(
         if (link.IsUp && link.UnavailableReason(vip.IsV6) is null)
             return;
 
-        // The VIP stays in Initialize, but notify the subscribers anyway. Otherwise they would assume that this node can hold the VIP.
+        // The VIP stays in Initialize, but notify the subscribers anyway. Without a notification they would assume that this node can hold
+        // the VIP.
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
         notifier.Post(Notification.ForTransition(machine, VipState.Initialize, Ticks.Now));
     }

@@ -37,12 +37,14 @@ internal sealed class VipMachine
     /// <summary>A track of the VIP has failed.</summary>
     public bool IsFaulted { get; set; }
 
-    /// <summary>True if this node was Master during a stall so long that the address expired. Another node may be serving it.</summary>
+    /// <summary>
+    /// True if this node was Master during a stall so long that the address expired. Another node may have taken over the VIP.
+    /// </summary>
     public bool WasStalled { get; set; }
 
     /// <summary>
-    /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight does
-    /// not lift a backup into the range of <see cref="OwnerPriority"/>.
+    /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight never
+    /// raises a backup to the high priorities that are reserved for the VIP's current holder (see <see cref="OwnerPriority"/>).
     /// </summary>
     public byte EffectivePriority => Vip.IsAddressOwner
         ? byte.MaxValue
@@ -65,7 +67,10 @@ internal sealed class VipMachine
 
     public InterfaceAddress[] Addresses { get; private set; } = [];
 
-    /// <summary>The addresses that are added and removed with the state. Empty for an address owner.</summary>
+    /// <summary>
+    /// The addresses that are added when this node becomes Master and removed when it stops being Master. Empty for an address owner, whose
+    /// addresses are permanent.
+    /// </summary>
     public InterfaceAddress[] Floating => Vip.IsAddressOwner ? [] : Addresses;
 
     /// <summary>True if another VIP of the same sync group cannot run on this node.</summary>
@@ -93,10 +98,13 @@ internal sealed class VipMachine
     /// <summary>The interface index of the virtual MAC link; 0 if it does not exist.</summary>
     public int VirtualLink { get; set; }
 
-    /// <summary>The addresses that were removed and added again to change their label, until the removal notice arrives.</summary>
+    /// <summary>
+    /// The addresses that were removed and added again to change their label. Each stays in this list until the kernel's notification of
+    /// its removal arrives.
+    /// </summary>
     public List<WireAddress> RelabelledAddresses { get; } = [];
 
-    /// <summary>Whether that link should be up. Thread-safe.</summary>
+    /// <summary>Whether the VIP's virtual MAC link should be up. Thread-safe.</summary>
     public bool WantsLink
     {
         get => Volatile.Read(ref _wantsLink);
@@ -124,7 +132,7 @@ internal sealed class VipMachine
     /// <summary>Source of the last valid advert from another node, regardless of its effect.</summary>
     public WireAddress LastAdvertSource { get; set; }
 
-    /// <summary>When a router without heartbeats last advertised, in ticks; 0 for never.</summary>
+    /// <summary>When a router outside the cluster (one that sends no heartbeats) last sent an advert, in ticks; 0 for never.</summary>
     public long ExternalRouterSeenAt { get; set; }
 
     /// <summary>The advert of the current Master if that Master sends no heartbeats; otherwise default. Backup only.</summary>
@@ -136,7 +144,10 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time before which no further protocol mismatch is reported.</summary>
     public long NextMismatchWarningAt { get; set; }
 
-    /// <summary>The Master without heartbeats seen in the last poll; default for none.</summary>
+    /// <summary>
+    /// The Master that was seen in the last poll and sends no heartbeats; default for none. It is reported as external if the next poll
+    /// sees it too.
+    /// </summary>
     public WireAddress UnconfirmedExternalMaster { get; set; }
 
     /// <summary>The VRRP version 2 password, 0-8 bytes.</summary>
@@ -160,7 +171,9 @@ internal sealed class VipMachine
     /// <summary>The last claim by another host to one of the addresses.</summary>
     public AddressClaim Conflict { get; set; }
 
-    /// <summary>Stopwatch time when that claim was reported, because no advertisement explained it; 0: never.</summary>
+    /// <summary>
+    /// Stopwatch time when another host's claim to an address was last reported as a conflict because no advert followed it; 0 for never.
+    /// </summary>
     public long ClaimedAt { get; set; }
 
     /// <summary>Stopwatch time of the last advert with this VIP's ID but a different password or interval; 0 for none.</summary>
@@ -172,7 +185,7 @@ internal sealed class VipMachine
     /// <summary>The competing adverts that the <see cref="SegmentObserver"/> has counted.</summary>
     public SegmentObserver.CompetingMaster Contest { get; set; }
 
-    /// <summary>Stopwatch time before which no further claim is countered.</summary>
+    /// <summary>Stopwatch time before which this node does not answer another host's claim to an address with a new announcement.</summary>
     public long QuietUntil { get; set; }
 
     /// <summary>A job for the notifier thread that looks up the neighbours to probe.</summary>

@@ -18,8 +18,8 @@ internal sealed class VipStepper(
     public long CausedAt { get; set; }
 
     /// <summary>
-    /// The due time of a timer started now. Adverts of different VIPs are batched and sent up to an eighth of their interval early. Sent
-    /// separately, each would wake this thread and two threads on every other node.
+    /// The due time of a timer started now. Adverts of different VIPs are batched and sent up to an eighth of their interval early. If they
+    /// were sent separately, each advert would wake this thread and two threads on every other node.
     /// </summary>
     /// <param name="now">Ticks.</param>
     internal static long ComputeDueTime(in RedundancyEffect effect, long now)
@@ -53,9 +53,9 @@ internal sealed class VipStepper(
     }
 
     /// <summary>
-    /// Lowers the priority to the backup range as soon as the VIP stops being Master. The actors would need milliseconds to request that,
-    /// or seconds while the node rejoins the cluster. If this node kept an owner's priority that long, it would preempt its successor
-    /// without a handover when the successor lowers its own priority.
+    /// Lowers this node's priority to a backup's level as soon as it stops being the VIP's Master. Waiting for the actors to request that
+    /// would take milliseconds, or seconds while the node rejoins the cluster. If this node kept an owner's priority that long, it would
+    /// preempt its successor without a handover when the successor lowers its own priority.
     /// </summary>
     private void DropOwnerPriority(VipMachine machine)
     {

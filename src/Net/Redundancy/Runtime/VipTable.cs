@@ -30,7 +30,8 @@ internal sealed class VipTable
     public VipMachine[] All => [.. _byName.Values];
 
     /// <summary>
-    /// The VIPs that must be on one node, by group. A VIP that is still held back by a group that it has left forms its own group.
+    /// The VIPs of each sync group, which must stay together on one node. A VIP that has left its group but is still held back because of
+    /// that group is listed as a group of its own.
     /// </summary>
     public VipMachine[][] SyncGroups { get; private set; } = [];
 
@@ -90,7 +91,8 @@ internal sealed class VipTable
     private static IEnumerable<WireAddress> AddressesOf(VipMachine machine) => machine.Addresses.Select(address => address.Address);
 
     /// <summary>
-    /// An incremental <see cref="Refresh"/> for one added VIP. Hundreds may open together, and no heartbeat is sent meanwhile.
+    /// An incremental <see cref="Refresh"/> for one added VIP. It must be fast, because hundreds of VIPs may open together and no heartbeat
+    /// is sent meanwhile.
     /// </summary>
     private void AddToDerivedData(VipMachine machine)
     {

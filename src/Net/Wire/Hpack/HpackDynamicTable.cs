@@ -7,7 +7,8 @@ namespace HaActors.Net.Wire.Hpack;
 internal sealed class HpackDynamicTable
 {
     /// <summary>
-    /// The per-entry overhead in bytes (section 4.1). Because of it, the text always fits in a buffer of the table's size.
+    /// The per-entry overhead in bytes (section 4.1). Because this overhead counts towards the table size, the text always fits in a buffer
+    /// of the table's size.
     /// </summary>
     private const int Overhead = 32;
 

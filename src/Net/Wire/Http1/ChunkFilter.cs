@@ -18,8 +18,8 @@ internal struct ChunkFilter
     // The maximum digits of a chunk size, including leading zeros. 15 digits hold 2^60.
     private const int MaxSizeDigits = 15;
 
-    // Chunk extensions are limited because they cost work and carry no content. An attacker could send one-byte chunks with long
-    // extensions.
+    // The maximum size of chunk extensions. They cost work and carry no content, so without a limit an attacker could send one-byte chunks
+    // with long extensions.
     private const int MaxExtensionBytes = 256;
 
     private enum ParserState : byte
@@ -205,8 +205,8 @@ internal struct ChunkFilter
     }
 
     /// <summary>
-    /// Writes the canonical text that replaces the input before a position. The text is never longer than that input, unless part of the
-    /// input came from an earlier read.
+    /// Writes canonical text in place of the input that ends at the given position. The text is never longer than that input, unless part
+    /// of the input came from an earlier read.
     /// </summary>
     private void Emit(Span<byte> buffer, ReadOnlySpan<byte> text, int position)
     {

@@ -197,8 +197,8 @@ internal abstract class MessageHead(bool isResponse)
         return HeadError.None;
     }
 
-    // Drops a field that the Connection header lists as hop-by-hop (RFC 9110 section 7.6.1). The peer cannot use this to remove fields that
-    // determine the meaning of the message.
+    // Drops a field that the Connection header lists as hop-by-hop (RFC 9110 section 7.6.1). Fields that determine the meaning of the
+    // message are kept even if the peer lists them.
     private void DropHopByHopField(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> option)
     {
         for (var i = 0; i < _count; i++)

@@ -2,7 +2,7 @@ namespace HaActors.Net.Wire.Http1;
 
 /// <summary>
 /// The normalized path and query of the request that a loop is routing. It is computed when the first rule reads the path, so a frontend
-/// without such rules pays nothing and forwards every path unchanged.
+/// without such rules does no extra work and forwards every path unchanged.
 /// </summary>
 /// <param name="maxLength">The size of the largest request head.</param>
 internal sealed class NormalizedTarget(int maxLength)
@@ -16,8 +16,9 @@ internal sealed class NormalizedTarget(int maxLength)
     public bool Differs { get; private set; }
 
     /// <summary>
-    /// If true, the server receives <see cref="Path"/>. Servers disagree about dot segments, and one that does not resolve them would
-    /// serve <c>/admin/../public</c> from below <c>/admin</c> after the rules have allowed <c>/public</c>.
+    /// True if the path had dot segments. The server then receives the normalized <see cref="Path"/>. Servers disagree about dot segments,
+    /// and one that does not resolve them would serve <c>/admin/../public</c> from below <c>/admin</c> after the rules have allowed
+    /// <c>/public</c>.
     /// </summary>
     public bool HasDotSegments { get; private set; }
 

@@ -31,8 +31,10 @@ internal static class QueryString
     }
 
     /// <summary>Decodes percent escapes in place and returns the new length. Invalid escapes are kept.</summary>
-    /// <param name="isForm">True if a plus sign is always a space. Otherwise it is one only after a question mark.</param>
-    /// <param name="decodesControls">Must be false for text that is sent on, where a line break would start a new header.</param>
+    /// <param name="isForm">True if a plus sign is always a space. If false, a plus sign is a space only after a question mark.</param>
+    /// <param name="decodesControls">
+    /// Must be false for text that is forwarded in a message, where a line break would start a new header.
+    /// </param>
     public static int Decode(Span<byte> text, bool isForm, bool decodesControls)
     {
         var length = 0;

@@ -130,7 +130,8 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
     {
         if (Ascii.EqualsIgnoreCase(value, "chunked"u8))
             return HeadError.None;
-        // "gzip, chunked" is valid, but the proxy does not decode it. Any other value leaves the end of the body ambiguous.
+        // "gzip, chunked" is valid, but the proxy does not support it. A value that does not end in "chunked" leaves the end of the body
+        // ambiguous.
         var comma = value.LastIndexOf((byte)',');
         return comma > 0 && Ascii.EqualsIgnoreCase(HeadSyntax.Trim(value[(comma + 1)..]), "chunked"u8)
             && !HeadSyntax.Trim(value[..comma]).ContainsAnyExcept(HeadSyntax.Token)

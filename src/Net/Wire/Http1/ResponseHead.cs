@@ -38,7 +38,8 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
         HadAmbiguousLength = error == HeadError.AmbiguousLength;
         if (HadAmbiguousLength)
         {
-            // RFC 9112 section 6.3, rule 3, as in HAProxy. The connection is not reused, so no byte can be mistaken for another response.
+            // Transfer-Encoding overrides Content-Length (RFC 9112 section 6.3, rule 3), as in HAProxy. The connection is not reused, so
+            // leftover bytes cannot be mistaken for another response.
             DropFields(FieldName.ContentLength);
             (ContentLength, KeepsAlive) = (0, false);
         }
@@ -57,7 +58,7 @@ internal sealed class ResponseHead() : MessageHead(isResponse: true)
             Body = BodyKind.UntilClose;
         if (Status is < 200 or 204)
         {
-            // RFC 9110 section 8.6, RFC 9112 section 6.1: these responses must not have either header.
+            // RFC 9110 section 8.6, RFC 9112 section 6.1: these responses must have neither Content-Length nor Transfer-Encoding.
             DropFields(FieldName.ContentLength);
             DropFields(FieldName.TransferEncoding);
         }

@@ -1,8 +1,8 @@
 namespace HaActors.Net.Wire.Http1;
 
 /// <summary>
-/// Collects and validates the trailer fields of a chunked body (RFC 9112 section 7.1.2). Most bodies have none, which costs nothing.
-/// Otherwise the buffer is allocated once per instance.
+/// Collects and validates the trailer fields of a chunked body (RFC 9112 section 7.1.2). Most bodies have no trailers, so the buffer is
+/// allocated only when it is first needed, once per instance.
 /// </summary>
 internal sealed class TrailerFields
 {

@@ -13,7 +13,7 @@ internal static class UriNormalizer
         SearchValues.Create("-._~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"u8);
 
     // The characters that may appear unescaped in a path. "%" and "?" are excluded, because decoding them would change the meaning of the
-    // rest.
+    // characters after them.
     private static readonly SearchValues<byte> LiteralInPath =
         SearchValues.Create(
             [.. Enumerable.Range('!', '~' - ' ').Where(code => code is not ('%' or '?' or '#')).Select(code => (byte)code)]);
@@ -33,7 +33,7 @@ internal static class UriNormalizer
         if (decoded is not [(byte)'/', ..])
             return decoded.Length;
 
-        // In place: the result so far is decoded[..length], which ends with a slash until the last segment is copied.
+        // Normalize in place. The result so far is decoded[..length], which ends with a slash until the last segment is copied.
         var length = 1;
         for (var start = 1; start < decoded.Length;)
         {

@@ -24,10 +24,10 @@ internal sealed class StallMeter
         _logStall = LogStall;
     }
 
-    /// <summary>The maximum since startup, in microseconds. Thread-safe.</summary>
+    /// <summary>The largest wake-up delay since startup, in microseconds. Thread-safe.</summary>
     public long MaxLateness => Volatile.Read(ref _maxLateness);
 
-    /// <summary>Wake-ups that were late by more than half of the shortest interval. Thread-safe.</summary>
+    /// <summary>The number of wake-ups that were late by more than half of the shortest advert interval. Thread-safe.</summary>
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>Starts a new wake-up. Each wake-up counts as late at most once.</summary>
@@ -53,8 +53,8 @@ internal sealed class StallMeter
     }
 
     /// <summary>
-    /// The lateness to assume for a timer, in microseconds: its own, or that of a stall that ended less than an interval ago. Adverts that
-    /// arrived during that stall may still be on their way from the capture thread.
+    /// The lateness to assume for a timer, in microseconds. This is the timer's own lateness, or the length of a stall that ended less than
+    /// one advert interval ago. Adverts that arrived during that stall may still be on their way from the capture thread.
     /// </summary>
     public long EffectiveLateness(VipMachine machine, long late, long now) =>
         (now - _stalledAt < machine.Parameters.Interval * Ticks.PerMicrosecond ? Math.Max(late, _stall) : late) / Ticks.PerMicrosecond;

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace HaActors.Net.Redundancy.Runtime.Timing;
 
 /// <summary>
-/// The due times of all state machine timers, in ticks of the monotonic clock. With at most a few hundred machines, scanning one value for
-/// each is cheaper than maintaining a heap.
+/// The due times of all state machine timers, in ticks of the monotonic clock. With at most a few hundred machines, scanning one value per
+/// state machine is cheaper than maintaining a heap.
 /// </summary>
 internal sealed class TimerTable
 {
