@@ -21,7 +21,7 @@ public sealed record PostgresqlProbeSettings(string User, TlsSettings? Tls) : Pr
     /// <summary>The database in the startup message; null for the default.</summary>
     public string? Database { get; init; }
 
-    /// <summary>If set, the login must succeed. If null, a reply that rejects the user also passes.</summary>
+    /// <summary>If set, the login must succeed. If null, the check passes even if the server rejects the user.</summary>
     public string? Password { get; init; }
 
     /// <inheritdoc/>
@@ -36,7 +36,7 @@ public sealed record PostgresqlProbeSettings(string User, TlsSettings? Tls) : Pr
 /// <param name="Tls">Null for no TLS; otherwise TLS is negotiated after the greeting.</param>
 public sealed record MysqlProbeSettings(string User, TlsSettings? Tls = null) : ProbeSettings
 {
-    /// <summary>If set, the login must succeed. If null, a reply that rejects the user also passes.</summary>
+    /// <summary>If set, the login must succeed. If null, the check passes even if the server rejects the user.</summary>
     public string? Password { get; init; }
 
     /// <inheritdoc/>
