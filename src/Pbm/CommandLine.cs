@@ -8,11 +8,16 @@ namespace HaActors.Pbm;
 /// </summary>
 internal static class CommandLine
 {
-    /// <summary>True if the arguments need no conversion, and therefore no description of the command.</summary>
+    /// <summary>
+    /// True if the arguments are already pairs of switch and value. They can then be sent without first fetching the command's description
+    /// from the node.
+    /// </summary>
     public static bool AreNameValuePairs(IEnumerable<string> arguments) =>
         arguments.Chunk(2).All(pair => pair is [['-', not '-', ..] name, not ['-', ..]] && !name.Contains('='));
 
-    /// <exception cref="FormatException">A value is missing or left over. The node reports all other mistakes.</exception>
+    /// <exception cref="FormatException">
+    /// A switch has no value, or there are too many positional arguments. The node reports all other mistakes.
+    /// </exception>
     public static List<string> ToNameValuePairs(CommandHelp command, IEnumerable<string> arguments)
     {
         var (rest, pairs, positional) = (new Queue<string>(arguments), new List<string>(), new List<string>());
@@ -27,7 +32,7 @@ internal static class CommandLine
 
             var parts = word.Split('=', 2);
             var argument = command.Arguments.FirstOrDefault(known => MatchesSwitch(known, parts[0]));
-            // The node rejects an unknown switch with a list of the valid ones.
+            // Pass an unknown switch on unchanged. The node rejects it and lists the valid switches.
             if (argument is null)
                 return [parts[0], ""];
             unset.Remove(argument);
@@ -49,7 +54,8 @@ internal static class CommandLine
 
     private static string TakeValue(ArgumentHelp argument, Queue<string> rest)
     {
-        // A flag without a value means "yes". "true" and "false" are passed on for the node to reject, not read as positional arguments.
+        // A flag without a value means "yes". A following "true" or "false" is taken as the flag's value, so that the node rejects it,
+        // rather than as a positional argument.
         if (argument.Values.Contains("yes") && rest.FirstOrDefault() is not ("yes" or "no" or "true" or "false"))
             return "yes";
         return rest.TryDequeue(out var value) ? value : throw new FormatException($"Switch {argument.Switches[0]} needs a value.");

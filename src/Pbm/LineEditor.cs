@@ -8,7 +8,7 @@ internal sealed class LineEditor(string prompt, IReadOnlyList<PaletteHelp> palet
 {
     private const char EndOfInput = '\u0004';
 
-    /// <summary>Null at Ctrl-D on an empty line.</summary>
+    /// <summary>Reads one line. Returns null if the user presses Ctrl-D on an empty line.</summary>
     public override string? ReadLine()
     {
         var line = new StringBuilder();

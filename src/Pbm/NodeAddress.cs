@@ -6,7 +6,7 @@ namespace HaActors.Pbm;
 
 /// <summary>The address of a node's pbm listener.</summary>
 /// <param name="Text">As the user wrote it, for messages.</param>
-/// <param name="Places">Tried in order.</param>
+/// <param name="Places">The endpoints to connect to, which are tried in order.</param>
 internal sealed record NodeAddress(string Text, params EndPoint[] Places)
 {
     /// <summary>The default of ha.admin.pbm.socket.</summary>
@@ -22,7 +22,7 @@ internal sealed record NodeAddress(string Text, params EndPoint[] Places)
     /// <summary>The first word of a command never contains a colon or a slash, so a word that does is an address.</summary>
     public static bool LooksLikeAddress(string word) => word.Contains(':') || word.Contains('/');
 
-    /// <summary>HOST:PORT, with brackets around an IPv6 address, or the path of a socket file.</summary>
+    /// <summary>Parses either HOST:PORT, with brackets around an IPv6 address, or the path of a socket file.</summary>
     public static bool TryParse(string text, out NodeAddress address)
     {
         address = Default;

@@ -5,7 +5,7 @@ namespace HaActors.Pbm;
 /// <summary>Reads a node's tables as rows of strings, keyed by column name.</summary>
 internal sealed class NodeTables(NodeAddress node)
 {
-    /// <param name="palette">A palette that has a <c>show</c> command.</param>
+    /// <param name="palette">A command group (palette) that has a <c>show</c> command.</param>
     /// <exception cref="NodeUnreachableException">The node returned no table.</exception>
     public async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> ReadAsync(string palette)
     {

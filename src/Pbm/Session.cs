@@ -8,10 +8,13 @@ namespace HaActors.Pbm;
 /// <param name="screen">The terminal of <paramref name="output"/>, or null if it is redirected.</param>
 internal sealed class Session(NodeAddress node, TextWriter output, TextWriter error, Screen? screen = null)
 {
-    /// <summary>A node on the same site accepts within milliseconds. This also covers a lost packet (RFC 6298: 1 s).</summary>
+    /// <summary>
+    /// A node on the same site accepts a connection within milliseconds. This timeout also allows for a lost packet, which TCP retransmits
+    /// after 1 s (RFC 6298).
+    /// </summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Applies to the first reply message only. A streaming command may then pause indefinitely.</summary>
+    /// <summary>The timeout for the first message of a reply. After that message, a streaming command may pause indefinitely.</summary>
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 
     /// <returns>A value of ExitStatus.</returns>

@@ -1,13 +1,14 @@
 namespace HaActors.Pbm;
 
 /// <summary>
-/// <c>pbm status -check yes</c> as a Nagios plugin: all output goes to standard output, and its first word sets the exit status.
+/// <c>pbm status -check yes</c> as a Nagios plugin: all output goes to standard output, and the first word of the output determines the
+/// exit status.
 /// </summary>
 internal static class StatusCheck
 {
     private const int Unknown = 3;
 
-    /// <summary>Indexed by exit status.</summary>
+    /// <summary>The prefixes of the Nagios states, indexed by exit status.</summary>
     private static readonly string[] States = ["OK:", "WARNING:", "CRITICAL:"];
 
     /// <summary>Below the 10 s after which NRPE kills a plugin by default.</summary>

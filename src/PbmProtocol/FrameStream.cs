@@ -21,7 +21,7 @@ public sealed class FrameStream(Stream stream) : IDisposable
     {
     }
 
-    /// <summary>Null when the other side has closed.</summary>
+    /// <summary>Reads the next message. Returns null if the other side has closed the connection.</summary>
     /// <exception cref="IOException">The connection broke inside a frame.</exception>
     /// <exception cref="InvalidDataException">The frame is too long or not a message.</exception>
     public async Task<WireMessage?> ReadAsync(int maxBytes, CancellationToken cancel)
@@ -45,7 +45,7 @@ public sealed class FrameStream(Stream stream) : IDisposable
         }
     }
 
-    /// <summary>One write at a time.</summary>
+    /// <summary>Writes one message. Calls must not overlap.</summary>
     public async Task WriteAsync(WireMessage message, CancellationToken cancel)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(message, Json);

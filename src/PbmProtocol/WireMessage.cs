@@ -3,8 +3,9 @@ using System.Text.Json.Serialization;
 namespace HaActors.PbmProtocol;
 
 /// <summary>
-/// A message between pbm and a node, one JSON object per frame. The client sends one GetPalettes or RunCommand at a time.
-/// The node responds with Palettes, or with Answer messages of which the last is final. Names are JSON keys on the wire.
+/// A message between pbm and a node, one JSON object per frame. The client sends one GetPalettes or RunCommand at a time. The node responds
+/// with Palettes, or with Answer messages of which the last has <c>Final</c> set. Property names are sent as JSON keys, so renaming one
+/// changes the protocol.
 /// </summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(GetPalettes), "get-palettes")]
@@ -23,14 +24,14 @@ public sealed record Palettes(IReadOnlyList<PaletteHelp> Items) : WireMessage;
 /// <param name="Arguments">Alternating switches and values.</param>
 public sealed record RunCommand(string Palette, string Command, IReadOnlyList<string> Arguments) : WireMessage
 {
-    /// <summary>The client's folder, for arguments that name a file.</summary>
+    /// <summary>The client's working directory, against which the node resolves relative file names in arguments.</summary>
     public string WorkingDirectory { get; init; } = "";
 }
 
 /// <summary>A part of the response to <see cref="RunCommand"/>.</summary>
 public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMessage
 {
-    /// <summary>Printed on standard error without changing the exit status. Earlier clients ignore it.</summary>
+    /// <summary>Text that the client prints on standard error without changing the exit status. Older clients ignore it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Warning { get; init; }
 }
@@ -53,10 +54,10 @@ public sealed record PaletteHelp(string Name, IReadOnlyList<CommandHelp> Command
 public sealed record CommandHelp(string Name, string Description, IReadOnlyList<ArgumentHelp> Arguments);
 
 /// <summary>Describes an argument of a command.</summary>
-/// <param name="Values">Proposals for completion. The first is the default.</param>
+/// <param name="Values">The values that tab completion offers. The first is the default.</param>
 public sealed record ArgumentHelp(
     string Name, string Description, IReadOnlyList<string> Switches, bool Mandatory, bool Multiple, IReadOnlyList<string> Values)
 {
-    /// <summary>An optional argument that can be given by position, as mandatory ones can.</summary>
+    /// <summary>True if this optional argument can be given by position, as mandatory arguments can.</summary>
     public bool Positional { get; init; }
 }

@@ -1,11 +1,17 @@
 namespace HaActors.Host.Import;
 
-/// <summary>Closes a frontend whose access control could not be imported.</summary>
+/// <summary>
+/// Makes a frontend refuse clients if its access control could not be imported, so that the import never grants more access than the
+/// original.
+/// </summary>
 internal static class ClosedFrontend
 {
     public const string Notice = "The frontend is closed: it listens on loopback only and rejects all connections.";
 
-    /// <summary>Loopback alone is not enough, because another frontend or a local proxy may forward clients there.</summary>
+    /// <summary>
+    /// Closes the frontend to clients. Binding it to loopback is not enough on its own, because another frontend or a local proxy may
+    /// forward clients to a loopback address.
+    /// </summary>
     public static void Close(HoconBlock frontends, string name)
     {
         var frontend = frontends.GetOrAddBlock(name);

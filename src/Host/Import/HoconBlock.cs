@@ -5,7 +5,7 @@ namespace HaActors.Host.Import;
 
 /// <summary>
 /// Builds a HOCON block. Keys keep the order in which they were first set, and setting a key again replaces its value. A value can record
-/// its source line; otherwise it has that of the enclosing block.
+/// the input line that it came from. A value that records none inherits the line of the enclosing block.
 /// </summary>
 internal sealed class HoconBlock
 {
@@ -47,7 +47,7 @@ internal sealed class HoconBlock
             SetField(key, block, null);
     }
 
-    /// <summary>Copies those of the keys that this block has.</summary>
+    /// <summary>Copies the given keys to another block, skipping those that this block does not have.</summary>
     public void CopyTo(HoconBlock other, params string[] keys)
     {
         foreach (var field in _fields.FindAll(field => keys.Contains(field.Key)))
@@ -64,7 +64,8 @@ internal sealed class HoconBlock
     /// <summary>Removes the value or list item at a path. If the key does not exist, removes the innermost enclosing block.</summary>
     /// <param name="path">The keys; the last may end with an item index.</param>
     /// <param name="named">
-    /// If the path is a whole list, selects the item to remove by this word. If no item mentions it, the enclosing block is removed.
+    /// If the path is a whole list, the item that contains this word is removed. If no item contains the word, the enclosing block is
+    /// removed.
     /// </param>
     /// <returns>The removed path and its source line; null if not even the first key exists.</returns>
     public (string Path, Statement? At)? Remove(ReadOnlySpan<string> path, string? named)
@@ -146,7 +147,7 @@ internal sealed class HoconBlock
     private sealed record Field(string Key, object Value, Statement? At);
 }
 
-/// <summary>A list item, with its source line if it has its own.</summary>
+/// <summary>A list item and its input line. The line is null if the item has the same input line as its list.</summary>
 internal sealed record HoconItem(string Value, Statement? At)
 {
     /// <summary>True if the value equals the word or contains it.</summary>

@@ -8,7 +8,7 @@ namespace HaActors.Host.Import;
 
 /// <summary>The arguments of <c>haactors import</c>.</summary>
 /// <param name="Haproxy">Files and folders, in the order of HAProxy's <c>-f</c> options.</param>
-/// <param name="IsStrict">True to fail if a warning changes behaviour.</param>
+/// <param name="IsStrict">True to fail the import if any warning reports a change in behaviour.</param>
 internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> Haproxy, string? Hfm, bool IsStrict = false);
 
 /// <summary>
@@ -32,7 +32,7 @@ internal static class ImportCommand
         var warnings = new ImportWarnings();
         try
         {
-            // HAProxy comes first, because VIPs may require its backends.
+            // Import the HAProxy files first, because the VIPs imported from keepalived may require HAProxy's backends.
             if (!options.Haproxy.IsEmpty)
                 HaproxyImport.Read(ImportFile.ReadAll(options.Haproxy, "*.cfg"), ha, warnings);
             if (options.Keepalived is { } keepalived)

@@ -8,7 +8,7 @@ internal static class ImportFile
 {
     private const int MaxFileSize = 4 * 1024 * 1024;
 
-    /// <summary>Reads the inputs of one program.</summary>
+    /// <summary>Reads the configuration files of one imported program, such as HAProxy.</summary>
     /// <param name="pattern">Selects the files of a folder, which are read in name order; null if folders are not accepted.</param>
     /// <exception cref="IOException">An input is missing, or all of them hold only comments.</exception>
     public static ImmutableArray<(string File, string Text)> ReadAll(ImmutableArray<string> paths, string? pattern = null)

@@ -9,7 +9,8 @@ namespace HaActors.Host.Import;
 /// </summary>
 internal static class ImportSanitizer
 {
-    // Node settings are not imported. The address is reserved for documentation (RFC 5737), so no real file uses it.
+    // A dummy <c>ha.node</c> block, which validation needs because node settings are not imported. Its address is reserved for
+    // documentation (RFC 5737), so it cannot collide with an imported address.
     private const string PlaceholderNode = "\nha.node { name = import, interface = import, address = 192.0.2.1 }\n";
 
     private static readonly string[] MachineSpecificKeys =
@@ -17,7 +18,7 @@ internal static class ImportSanitizer
 
     private static readonly string[] GuardActions = ["deny", "reject", "basic-auth", "return", "redirect", "del-header", "use-backend"];
 
-    // Stands in for the source of a value that no single line produced.
+    // The source location used in warnings about a value that did not come from a single input line.
     private static readonly Statement WholeInput = new("import", 0, ["import"]);
 
     /// <param name="root">The output, which contains the <c>ha</c> block.</param>
@@ -27,7 +28,7 @@ internal static class ImportSanitizer
         var guarded = GuardedSections(ha);
         var (missing, closed) = (new HashSet<string>(), new HashSet<(string Kind, string Name)>());
 
-        // Settings that depend on a removed one fail in the next round.
+        // Repeat until the configuration is valid, because removing a setting can invalidate others that depend on it.
         while (FindErrors(root) is { Length: > 0 } errors)
         {
             var hasRemoved = false;
@@ -66,7 +67,9 @@ internal static class ImportSanitizer
            select (kind, name),
     ];
 
-    /// <summary>Returns the section that might admit more clients without the removed value.</summary>
+    /// <summary>
+    /// Returns the frontend or backend that might admit more clients once the value at this path is removed; null if there is none.
+    /// </summary>
     private static (string Kind, string Name)? WeakenedSection(string path, HashSet<(string, string)> guarded) =>
         path.Split('.', '[') switch
         {
@@ -91,7 +94,10 @@ internal static class ImportSanitizer
             section.Set("disabled", "true");
     }
 
-    /// <summary>Returns list item errors first, from the end of each list, so that a removal does not shift the next index.</summary>
+    /// <summary>
+    /// Validates the configuration and returns its errors. Errors in list items come first, highest index first, so that removing one item
+    /// does not shift the index in the next error.
+    /// </summary>
     private static ConfigError[] FindErrors(HoconBlock root) =>
     [
         .. new HaConfigReader(Interfaces.None, "import").ReadText(root + PlaceholderNode).Errors

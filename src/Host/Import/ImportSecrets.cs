@@ -8,7 +8,10 @@ internal static partial class ImportSecrets
 {
     public static bool IsSecretName(string word) => SecretNamePattern().IsMatch(word);
 
-    /// <summary>Joins a range of words. Everything from a word that announces a secret to the end of its condition is hidden.</summary>
+    /// <summary>
+    /// Joins a range of words, replacing secrets by asterisks. After a word such as "password" or "token", all words are hidden up to the
+    /// next closing brace, <c>if</c> or <c>unless</c>.
+    /// </summary>
     public static string Hide(ImmutableArray<string> words, Range range)
     {
         var isHidden = false;

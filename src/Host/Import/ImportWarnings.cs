@@ -13,8 +13,8 @@ internal enum WarningGrade
 }
 
 /// <summary>
-/// Collects the warnings of an import. A warning without a subject quotes its whole line and consumes it. A warning with a subject
-/// concerns a part of the line and consumes nothing.
+/// Collects the warnings of an import. A warning without a subject quotes its whole input line and marks the line as handled. A warning
+/// with a subject (the words that it is about) concerns only a part of the line and marks nothing as handled.
 /// </summary>
 internal sealed class ImportWarnings
 {
@@ -42,8 +42,9 @@ internal sealed class ImportWarnings
     public void AddCosmetic(Statement at, string subject, string text) => Add(WarningGrade.Cosmetic, at, subject, text);
 
     /// <summary>
-    /// Reports a difference between the programs that no word of the input asks for, once, at the first line that it affects. The operator
-    /// can only confirm it, so it does not fail a strict import.
+    /// Reports a built-in difference between HaActors and the original program, which no particular setting in the input causes. Each
+    /// difference is reported once, at the first line that it affects. The operator can only acknowledge it, so it does not fail a strict
+    /// import.
     /// </summary>
     public void AddDifference(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction)
     {

@@ -3,12 +3,15 @@ using System.IO.Enumeration;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Explains words that have no translation.</summary>
+/// <summary>The explanation for configuration keywords that the import cannot translate.</summary>
 /// <param name="Grade">Null if the words have no effect and need no warning.</param>
-/// <param name="Scope">A pattern for the section that has the line or, for an option, for the keyword of its line.</param>
+/// <param name="Scope">
+/// A pattern that limits where the note applies. For a line's keyword it matches the enclosing section; for an option it matches the
+/// keyword of the line.
+/// </param>
 /// <param name="Phrases">
-/// Phrases, separated by commas. In a word, <c>*</c> matches any text and <c>|</c> separates alternatives. A final <c>...</c> matches
-/// the rest of the line.
+/// Phrases, separated by commas. In a word, <c>*</c> matches any text and <c>|</c> separates alternatives. A final <c>...</c> matches the
+/// rest of the line.
 /// </param>
 /// <param name="Reason">Why the words have no effect, or what differs and what to do.</param>
 internal sealed record KeywordNote(WarningGrade? Grade, string Scope, string Phrases, string Reason)
@@ -27,7 +30,7 @@ internal sealed record KeywordNote(WarningGrade? Grade, string Scope, string Phr
     public static KeywordNote Changed(string scope, string phrases, string reason) =>
         new(WarningGrade.ChangesBehaviour, scope, phrases, reason);
 
-    /// <summary>Returns how many of the first words this note explains.</summary>
+    /// <summary>Returns how many words at the start of <c>words</c> this note matches; 0 if it does not apply.</summary>
     public int Match(string scope, ReadOnlySpan<string> words)
     {
         foreach (var phrase in Matches(_scopes, scope) ? _phrases : [])
@@ -56,14 +59,17 @@ internal sealed record KeywordNote(WarningGrade? Grade, string Scope, string Phr
     }
 }
 
-/// <summary>Reports the words that no translation has consumed. A word without a note is assumed to change behaviour.</summary>
+/// <summary>
+/// Reports the words of the input that were not translated. If no <c>KeywordNote</c> explains a word, dropping it is assumed to change
+/// behaviour.
+/// </summary>
 /// <param name="notes">The first matching note applies.</param>
 internal sealed class KeywordAudit(ImmutableArray<KeywordNote> notes, ImportWarnings warnings)
 {
     private const string Unsupported = "not imported: unknown or unsupported here.";
 
-    /// <param name="section">The scope of the line's first word.</param>
-    /// <param name="options">The scope of its other words.</param>
+    /// <param name="section">The <c>KeywordNote</c> scope in which to look up the line's first word.</param>
+    /// <param name="options">The scope in which to look up the line's other words.</param>
     public void ReportUnconsumed(Statement line, string section, string options)
     {
         for (int start = 0, end; start < line.Words.Length; start = end)

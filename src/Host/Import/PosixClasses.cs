@@ -2,7 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Host.Import;
 
-/// <summary>Expands classes such as <c>[[:digit:]]</c> in PCRE patterns. .NET accepts them but matches other characters.</summary>
+/// <summary>
+/// Expands classes such as <c>[[:digit:]]</c> in PCRE patterns. .NET accepts this syntax but interprets it as a different set of
+/// characters.
+/// </summary>
 internal static partial class PosixClasses
 {
     private static readonly Dictionary<string, string> Ranges = new()

@@ -20,8 +20,8 @@ internal static class ProgramImport
     }
 
     /// <summary>
-    /// Converts a program and arguments that the original also ran without a shell, whatever they contain. A missing program gives an empty
-    /// command, which <see cref="ImportSanitizer"/> reports.
+    /// Converts a command that the imported software also ran without a shell, so shell characters in the arguments have no special
+    /// meaning. A missing program gives an empty command, which <see cref="ImportSanitizer"/> reports.
     /// </summary>
     public static (string Command, ImmutableArray<string> Arguments) FromArguments(ImmutableArray<string> words) => words switch
     {

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import;
 
 /// <summary>
-/// One line of an imported configuration, split into words. A translation consumes the words that it uses, and
-/// <see cref="KeywordAudit"/> reports the others.
+/// One line of an imported configuration, split into words. The importer consumes the words that it translates, which marks them as
+/// handled, and <see cref="KeywordAudit"/> reports the others.
 /// </summary>
 /// <param name="File">The path as given on the command line.</param>
 /// <param name="Line">The 1-based line number.</param>
@@ -63,7 +63,7 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
         return at >= 0;
     }
 
-    /// <summary>Returns a statement with other words. Its warnings still quote this line.</summary>
+    /// <summary>Returns a copy of this statement with different words. Warnings about the copy still quote the original line.</summary>
     public Statement Rewrite(params ImmutableArray<string> words) =>
         new(File, Line, words) { SourceWords = SourceWords, Sequence = Sequence, HasParseError = HasParseError };
 

@@ -1,6 +1,9 @@
 namespace HaActors.Host.Import;
 
-/// <summary>Names characters that come from copying a configuration out of a web page or a word processor.</summary>
+/// <summary>
+/// Describes, for use in warnings, the typographic characters that appear when a configuration is copied from a web page or a word
+/// processor.
+/// </summary>
 internal static class Typography
 {
     public const string QuoteProblem = "the line has typographic quotes (“ ” or ‘ ’). Replace them with straight quotes.";

@@ -1,6 +1,8 @@
 namespace HaActors.Pbm.Terminal;
 
-/// <summary>The terminal that output is formatted for. Redirected output is written as the node sent it.</summary>
+/// <summary>
+/// The terminal that output is formatted for. Redirected output has no screen and is written exactly as the node sent it.
+/// </summary>
 /// <param name="Width">In columns.</param>
 /// <param name="HasColours">See https://no-color.org.</param>
 internal sealed record Screen(int Width, int Height, bool HasColours)

@@ -48,7 +48,9 @@ internal static class TableLayout
 
     private static int NaturalWidth(string[] column) => column.Max(cell => cell.Length);
 
-    /// <summary>Lines break between words only.</summary>
+    /// <summary>
+    /// Returns the narrowest possible width of a column. That is the length of its longest word, because lines break only between words.
+    /// </summary>
     private static int MinWidth(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
 
     /// <summary>Shrinks the widest columns until the table fits.</summary>

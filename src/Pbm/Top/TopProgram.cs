@@ -2,7 +2,7 @@ using HaActors.Pbm.Terminal;
 
 namespace HaActors.Pbm.Top;
 
-/// <summary><c>pbm top</c>: a live screen of the cluster, until q.</summary>
+/// <summary><c>pbm top</c>: shows a continuously updated view of the cluster until the user presses q.</summary>
 internal sealed class TopProgram(NodeAddress node, TextWriter output)
 {
     private const string EnterAlternateScreen = "\u001b[?1049h\u001b[?25l";

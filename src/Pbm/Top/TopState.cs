@@ -18,7 +18,7 @@ internal sealed class TopState
     /// <summary>Zero-based.</summary>
     public int SelectedIndex { get; private set; }
 
-    /// <summary>The result of the last key, or the reason why the data is stale.</summary>
+    /// <summary>The result of the command for the last key press, or the reason why the displayed data is stale.</summary>
     public string Message { get; set; } = "";
 
     /// <summary>The cluster's status summary.</summary>
@@ -45,7 +45,7 @@ internal sealed class TopState
         SelectedIndex = Math.Max(0, _rows.ToList().FindIndex(row => View.KeyOf(row) == key));
     }
 
-    /// <summary>The whole screen, from the top; no line is wider than it.</summary>
+    /// <summary>Renders all lines of the screen, from top to bottom. No line is wider than the screen.</summary>
     public IReadOnlyList<string> RenderLines(Screen screen)
     {
         var tabs =

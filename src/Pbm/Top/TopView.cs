@@ -1,12 +1,12 @@
 namespace HaActors.Pbm.Top;
 
 /// <summary>A view of <c>pbm top</c>, selected by its number key.</summary>
-/// <param name="Palette">The palette that provides its table.</param>
+/// <param name="Palette">The command group whose <c>show</c> command provides the view's table.</param>
 /// <param name="Columns">In display order. Columns that the node does not provide are hidden.</param>
 /// <param name="Names">The columns that identify a row.</param>
 internal sealed record TopView(string Title, string Palette, string[] Columns, string[] Names)
 {
-    /// <summary>Computed by the client from consecutive refreshes.</summary>
+    /// <summary>The name of the rate column, which the client computes from the difference between consecutive refreshes.</summary>
     public const string Rate = "rate";
 
     public static readonly TopView[] All =

@@ -24,7 +24,9 @@ internal static class HaproxyAudit
         (CreateNoEffectNote("tcp-check", "Needs option tcp-check."), section => CheckOptionOf(section) == "tcp-check"),
     ];
 
-    /// <param name="served">The sections without the one that became <c>admin.http</c>, to which <c>defaults</c> do not apply.</param>
+    /// <param name="served">
+    /// All sections except the statistics section that became <c>admin.http</c>. The lines of <c>defaults</c> do not apply to that section.
+    /// </param>
     public static void ReportUnimported(
         ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)
     {
@@ -33,7 +35,7 @@ internal static class HaproxyAudit
         {
             audit.ReportUnconsumed(section.Head, HaproxyKeywords.TopLevel, "head");
 
-            // The warning about a section covers its lines.
+            // If a whole section was reported as not imported, its lines need no warnings of their own.
             var lines = served.Any(other => other.Head == section.Head) ? section.Lines : section.OwnLines;
             foreach (var line in section.Head.IsConsumed(0) ? lines : [])
             {

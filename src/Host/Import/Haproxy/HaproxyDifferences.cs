@@ -4,7 +4,10 @@ using HaActors.Host.Import.Haproxy.Syntax;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Reports the built-in differences from HAProxy that affect the frontends and backends of a file.</summary>
+/// <summary>
+/// Reports where HaActors always behaves differently from HAProxy, if the difference affects the frontends and backends of the imported
+/// file.
+/// </summary>
 internal static partial class HaproxyDifferences
 {
     /// <param name="sections">The sections that were imported.</param>
@@ -68,7 +71,9 @@ internal static partial class HaproxyDifferences
             .Where((_, i) => i > 0 && line[i - 1] is not ("string" or "lf-string" or "file"))
             .Any(word => word.AsSpan().ContainsAnyInRange('\x80', '\xff'));
 
-    /// <summary>True if the line has the method, a header, an absolute URI, the name or the usual port of a forward proxy.</summary>
+    /// <summary>
+    /// True if the line suggests a forward proxy: it contains a method, header, name or port that is typical of one, or an absolute URI.
+    /// </summary>
     private static bool SuggestsForwardProxy(Statement line) =>
         line.Words.Any(word => word.TrimStart('!') == "METH_CONNECT" || (word == "CONNECT" && line.Words.Contains("method")))
         || line.Words.Any(word => word.TrimStart('!') == "HTTP_URL_ABS" || ProxyHeaderPattern().IsMatch(word))

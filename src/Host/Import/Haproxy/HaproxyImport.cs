@@ -40,7 +40,10 @@ internal static class HaproxyImport
         HaproxyAudit.ReportUnimported(sections, served, warnings);
     }
 
-    /// <summary>A TCP frontend whose backends are all in mode http carries HTTP (HAProxy manual, mode).</summary>
+    /// <summary>
+    /// Switches a TCP frontend to mode http if all its backends are in mode http, because HAProxy then treats its traffic as HTTP (HAProxy
+    /// manual, mode).
+    /// </summary>
     private static HaproxySection ResolveMode(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
     {
         if (!section.IsFrontend && !section.IsBackend)
@@ -49,7 +52,7 @@ internal static class HaproxyImport
             section.Consume("mode");
         section.Consume("disabled", values: 0);
 
-        // An ACL is translated, or reported, with each rule that uses it.
+        // Mark the acl lines as handled: each ACL is translated, or reported as unsupported, together with the rules that use it.
         foreach (var acl in section.Lines.Where(line => line.Keyword == "acl"))
             acl.Consume();
         if (!section.IsFrontend || section.IsHttp)
@@ -63,7 +66,8 @@ internal static class HaproxyImport
                     + "but applies them because the backends are in mode http. Remove the rules if they are not intended.");
             }
 
-            // After a backend upgrades the connection to HTTP, HAProxy applies all HTTP settings of the frontend except these.
+            // After a backend upgrades the connection to HTTP, HAProxy applies all HTTP settings of the frontend except the ones that are
+            // filtered out here.
             var lines = section.Lines.Where(line =>
                 line.Words is not (["stats", ..] or ["option", "forwardfor" or "forwarded" or "originalto", ..]));
             return section with { Lines = [.. lines, section.Head.Rewrite("mode", "http").Consume()] };
@@ -87,7 +91,9 @@ internal static class HaproxyImport
 /// <summary>Finds the port that the clients of a backend connect to, which is the default for servers without a port.</summary>
 internal static class ClientPorts
 {
-    /// <summary>Backends that are reached through several ports are omitted.</summary>
+    /// <summary>
+    /// Maps each backend to the port that its clients connect to. Backends that are reached through several ports are omitted.
+    /// </summary>
     public static Dictionary<string, string> FindByBackend(IEnumerable<HaproxySection> sections)
     {
         var ports = new Dictionary<string, HashSet<string>>();

@@ -3,10 +3,12 @@ using static HaActors.Host.Import.KeywordNote;
 
 namespace HaActors.Host.Import.Haproxy;
 
-/// <summary>Notes on the keywords of HAProxy that have no translation. Any other such keyword is reported as unsupported.</summary>
+/// <summary>
+/// Explanations for HAProxy keywords that have no translation. An untranslated keyword that is not listed here is reported as unsupported.
+/// </summary>
 internal static class HaproxyKeywords
 {
-    /// <summary>The scope of the lines that open sections.</summary>
+    /// <summary>The <c>KeywordNote</c> scope for lines that open a section, such as <c>frontend NAME</c>.</summary>
     public const string TopLevel = "top-level";
 
     private const string Proxy = "frontend|backend|listen";

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace HaActors.Host.Import.Hfm;
 
 /// <summary>
-/// <c>haactors import --hfm</c>: each rule of hfm becomes a backend of one server, whose check is the rule's program and whose
-/// <c>notify-up</c> and <c>notify-down</c> are its change commands.
+/// <c>haactors import --hfm</c>: converts each rule of hfm (High Frequency Monitor) to a backend with one server. The rule's test program
+/// becomes the health check, and its change commands become <c>notify-up</c> and <c>notify-down</c>.
 /// </summary>
 internal sealed partial class HighFrequencyMonitorImport
 {
@@ -100,8 +100,8 @@ internal sealed partial class HighFrequencyMonitorImport
 
     private void WriteTiming(HoconBlock check, ImmutableDictionary<string, ConfigField> all)
     {
-        // In hfm both default to 0, which means no pause between runs and no timeout. In HaActors a check fails if it outlasts its
-        // interval.
+        // In hfm the interval and the timeout both default to 0, which means no pause between runs and no timeout. In HaActors a check
+        // fails if it outlasts its interval.
         var inter = Read("interval") is { Ticks: > 0 } interval ? interval : TimeSpan.FromSeconds(1);
         var timeout = Read("timeout_int") is { Ticks: > 0 } given ? given : inter;
         check.Set("inter", ImportDurations.Format(inter));
@@ -146,7 +146,10 @@ internal sealed partial class HighFrequencyMonitorImport
         backend.SetList(targetKey, [command, .. arguments]);
     }
 
-    /// <summary>hfm does not specify a service's address, but a URL in the test arguments usually does.</summary>
+    /// <summary>
+    /// Infers the address of the monitored service. hfm has no setting for that address, but the test's arguments usually contain it in a
+    /// URL.
+    /// </summary>
     private string InferAddress(ImmutableDictionary<string, ConfigField> all, string group, Statement at)
     {
         foreach (var argument in GetValues(all, "test_arguments"))
@@ -155,7 +158,8 @@ internal sealed partial class HighFrequencyMonitorImport
                 return $"{uri.Host}:{uri.Port}";
         }
 
-        // The check runs a program, so this placeholder would only be used for traffic.
+        // Use a placeholder address. The check runs a program and ignores the address, which would matter only if traffic were sent to this
+        // backend.
         var address = $"{new ImportNames().GetUniqueName(group)}:1";
         _warnings.AddNeedsAction(at, group, $"the server address is unknown. Replace {address} before you send traffic to this backend.");
         return address;

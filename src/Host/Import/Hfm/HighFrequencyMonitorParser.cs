@@ -88,7 +88,7 @@ internal sealed partial class HighFrequencyMonitorParser
             return null;
         var value = CurrentStatement();
         _position++;
-        // a b { … } is a { b { … } }.
+        // In libucl, "a b { … }" is shorthand for "a { b { … } }".
         return IsAtSymbol("{") && ParseField(value) is { } named
             ? new ConfigField(at, at.Keyword, [], [named])
             : new ConfigField(at, at.Keyword, [value.Keyword], null);
@@ -164,7 +164,7 @@ internal sealed partial class HighFrequencyMonitorParser
 
     private static bool IsQuote(char c) => c is '"' or '\u201c' or '\u201d';
 
-    /// <summary>Some editors turn the two dashes of an option into one long dash.</summary>
+    /// <summary>Restores the two dashes of a command-line option, which some editors turn into one long dash.</summary>
     private string NormalizeDash(string text, int line)
     {
         if (text is not ['\u2013' or '\u2014', ..])

@@ -5,7 +5,7 @@ namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
 /// Selects the mode for a <c>virtual_server</c>. <c>protocol UDP</c> always gets mode kernel, because the proxy does not support UDP.
-/// <c>lb_kind NAT</c>, the default, and <c>lb_kind DR</c> get mode kernel if it supports all their settings.
+/// <c>lb_kind NAT</c>, the default, and <c>lb_kind DR</c> get mode kernel if that mode supports all settings of the virtual server.
 /// </summary>
 internal sealed class ForwardingImport
 {
@@ -28,7 +28,8 @@ internal sealed class ForwardingImport
             ? TimeSpan.FromMinutes(6)
             : server.ReadDuration("persistence_timeout") is { Ticks: > 0 } timeout ? timeout : null;
         IsUdp = server.ReadValue("protocol").Equals("UDP", StringComparison.OrdinalIgnoreCase);
-        // Direct routing with least connections stays in the kernel: a hash changes the behaviour less than the proxy would.
+        // Mode kernel does not support least connections. With direct routing, use mode kernel anyway: replacing the algorithm by a hash
+        // changes the behaviour less than switching to the proxy would.
         _unsupportedSetting = !IsKernelBalance && !(IsDirectRequested && balance == "leastconn") ? $"lb_algo {method}"
             : server.Inner.Any(HasLimit) ? "uthreshold"
             : IsDirectRequested && server.Inner.Any(inner => IsOnNode(inner, all)) ? "direct routing to a server on a node"
@@ -53,7 +54,7 @@ internal sealed class ForwardingImport
 
     private Statement Scheduler => (_server.FindLast("lb_algo") ?? _server.FindLast("lvs_sched") ?? _server).Head;
 
-    // The algorithms that the configuration accepts for mode kernel.
+    // True if mode kernel supports the balance algorithm.
     private bool IsKernelBalance => _balance is "roundrobin" or "random" or "source";
 
     /// <summary>Writes the backend's balance algorithm and source address setting for a frontend in mode kernel.</summary>

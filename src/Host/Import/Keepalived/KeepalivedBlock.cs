@@ -3,7 +3,10 @@ using System.Globalization;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary>A keepalived statement and the contents of its braces. The file itself is a block whose head has no meaning.</summary>
+/// <summary>
+/// A keepalived statement and the contents of its braces. The whole file is also represented as a block, whose <c>Head</c> is a
+/// placeholder.
+/// </summary>
 /// <param name="Inner">Empty for a plain statement.</param>
 internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<KeepalivedBlock> Inner)
 {
@@ -12,7 +15,10 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
     /// <summary>Returns the last nested statement with the keyword, or null.</summary>
     public KeepalivedBlock? FindLast(string keyword) => Inner.LastOrDefault(inner => inner.Keyword == keyword);
 
-    /// <summary>Like <see cref="FindLast"/>, but consumes the first words of that statement and of those that it overrides.</summary>
+    /// <summary>
+    /// Like <see cref="FindLast"/>, but also marks the first words as translated, both in the returned statement and in the earlier
+    /// statements that it overrides.
+    /// </summary>
     public Statement? Consume(string keyword, int words = 2)
     {
         foreach (var inner in Inner.Where(inner => inner.Keyword == keyword))
@@ -26,7 +32,10 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
     /// <summary>Consumes a setting and returns all its arguments; empty if there is none.</summary>
     public string ReadText(string keyword) => string.Join(' ', Consume(keyword, int.MaxValue)?.Arguments ?? []);
 
-    /// <summary>Consumes a setting in seconds. An invalid value is left for the audit to report.</summary>
+    /// <summary>
+    /// Reads a setting in seconds and marks it as translated. An invalid value stays unmarked, so that it is later reported as not
+    /// imported.
+    /// </summary>
     public TimeSpan? ReadDuration(string keyword)
     {
         var duration = ImportDurations.TryParse(FindLast(keyword)?.Head[1] ?? "", 1000);
@@ -34,7 +43,10 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
         return duration;
     }
 
-    /// <summary>Consumes a setting with a whole number. An invalid value is left for the audit to report.</summary>
+    /// <summary>
+    /// Reads a whole-number setting and marks it as translated. An invalid value stays unmarked, so that it is later reported as not
+    /// imported.
+    /// </summary>
     public int? ReadNumber(string keyword)
     {
         var isValid = int.TryParse(FindLast(keyword)?.Head[1], NumberStyles.None, CultureInfo.InvariantCulture, out var number);
@@ -42,7 +54,7 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
         return isValid ? number : null;
     }
 
-    /// <summary>Consumes the block with its contents, and returns its head.</summary>
+    /// <summary>Marks the block and its contents as translated, and returns the statement that opens the block.</summary>
     public Statement ConsumeAll()
     {
         foreach (var inner in Inner)

@@ -3,15 +3,17 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
-/// A keepalived file and the machines that it is for. A file with conditions (<c>@main priority 110</c>) serves several machines. It is
-/// read as this machine would read it or, if this one is not named, as the first named machine would.
+/// A keepalived file and the machines that it is for. A file with conditions (<c>@main priority 110</c>) serves several machines. Such a
+/// file is read as the local machine would read it. If no condition names the local machine, the file is read as the first named machine
+/// would read it.
 /// </summary>
 /// <param name="Home">
 /// Returns the machine on which an instance has its highest priority, or null if the file is for a single machine.
 /// </param>
 internal sealed record KeepalivedClusterConfig(ImmutableArray<KeepalivedBlock> Blocks, Func<string, string?> Home)
 {
-    // These need no warning: either HaActors nodes share the setting, or the importer reads it for all machines.
+    // Keywords that may differ between machines without causing a warning: either HaActors nodes share the setting, or the importer reads
+    // its value for every machine.
     private static readonly string[] IgnoredPerMachineKeywords =
         ["router_id", "unicast_src_ip", "mcast_src_ip", "priority", "state", "}", "{"];
 

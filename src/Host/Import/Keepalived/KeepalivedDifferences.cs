@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary>Reports repeated definitions, and the built-in differences from keepalived that affect a file.</summary>
+/// <summary>
+/// Reports repeated definitions in a keepalived file, and the cases that affect the file in which HaActors always behaves differently from
+/// keepalived.
+/// </summary>
 internal static class KeepalivedDifferences
 {
     /// <summary>Keeps the first definition of each name or address, so that a later one cannot overwrite parts of it.</summary>
@@ -23,7 +26,10 @@ internal static class KeepalivedDifferences
         return kept.ToImmutable();
     }
 
-    /// <summary>A repeated setting usually overrides the earlier one, but for some settings keepalived keeps the first value.</summary>
+    /// <summary>
+    /// Removes the repetitions that keepalived ignores. A repeated setting usually overrides the earlier one, but for some settings
+    /// keepalived keeps the first value.
+    /// </summary>
     public static ImmutableArray<KeepalivedBlock> WithoutIgnoredRepetitions(
         Statement head, ImmutableArray<KeepalivedBlock> contents, ImportWarnings warnings)
     {
@@ -40,7 +46,9 @@ internal static class KeepalivedDifferences
             or ("DNS_CHECK", "name");
     }
 
-    /// <summary>Call this after the translation, because only translated lines are affected.</summary>
+    /// <summary>
+    /// Reports the differences from keepalived. Call this after the translation, because only lines that were translated are reported.
+    /// </summary>
     public static void Report(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
     {
         foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0)))

@@ -8,7 +8,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public const string StrictModeWarning = "the node accepts packets for the VIP. Set accept = false to drop them, as strict mode does.";
 
     /// <summary>
-    /// The gratuitous ARP options of an instance. The global forms have the prefix vrrp_; the HaActors keys omit "master".
+    /// The gratuitous ARP options of an instance. In global_defs the same options have the prefix vrrp_. The HaActors keys have the same
+    /// names without the word "master".
     /// </summary>
     public static readonly string[] GarpKeywords =
     [
@@ -16,7 +17,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
         "garp_lower_prio_repeat", "garp_interval",
     ];
 
-    // keepalived.conf(5), script_user: keepalived_script if that account exists, otherwise root.
+    // keepalived's default account for scripts: keepalived_script if that account exists, otherwise root (keepalived.conf(5), script_user).
     private static readonly string DefaultScriptUser =
         File.Exists("/etc/passwd") && File.ReadLines("/etc/passwd").Any(line => line.Split(':')[0] == "keepalived_script")
             ? "keepalived_script"
@@ -56,8 +57,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public string? GetGarpSetting(string keyword) => _garp.GetValueOrDefault(keyword);
 
     /// <summary>
-    /// Parses the <c>USER [GROUP]</c> of a program, starting at the given word. A colon before the group adds the user's supplementary
-    /// groups.
+    /// Parses the <c>USER [GROUP]</c> of a program, starting at the given word. In keepalived, a colon before the group adds the user's
+    /// supplementary groups; the import drops that colon.
     /// </summary>
     public static string ParseUser(Statement line, int at) =>
         line[at + 1].TrimStart(':') is { Length: > 0 } group ? $"{line[at]}:{group}" : line[at];
@@ -68,7 +69,10 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
 
-    /// <summary>Sets keepalived's default account for programs without a user. A node's default account cannot control services.</summary>
+    /// <summary>
+    /// Sets <c>script-user</c> to keepalived's default account if the file names no user. The account that HaActors would use by default
+    /// lacks the privileges to control services.
+    /// </summary>
     public void WriteDefaultUser(HoconBlock block, Statement at)
     {
         if (_scriptUser is not null || block.Has("script-user"))

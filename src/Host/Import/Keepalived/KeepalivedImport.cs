@@ -48,7 +48,7 @@ internal static class KeepalivedImport
         {
             audit.ReportUnconsumed(head, scope, hasAddresses ? KeepalivedKeywords.AddressOptions : head.Keyword);
 
-            // The warning about a block covers its contents.
+            // If a whole block was reported as not imported, its contents need no warnings of their own.
             if (head.IsConsumed(0))
                 Audit(inner, head.Keyword, audit);
         }

@@ -3,7 +3,10 @@ using static HaActors.Host.Import.KeywordNote;
 
 namespace HaActors.Host.Import.Keepalived;
 
-/// <summary>Notes on the keywords of keepalived that have no translation. Any other such keyword is reported as unsupported.</summary>
+/// <summary>
+/// Explanations for keepalived keywords that have no translation. An untranslated keyword that is not listed here is reported as
+/// unsupported.
+/// </summary>
 internal static class KeepalivedKeywords
 {
     public const string TopLevel = "top-level";

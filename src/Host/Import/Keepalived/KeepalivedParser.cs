@@ -5,7 +5,7 @@ namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
 /// Parses a keepalived file (keepalived.conf(5)): one statement per line, blocks in braces, and comments that start at any unquoted
-/// <c>!</c> or <c>#</c>. A missing brace after a block keyword is assumed, with a warning.
+/// <c>!</c> or <c>#</c>. If the opening brace after a block keyword is missing, the parser warns and continues as if it were there.
 /// </summary>
 internal sealed class KeepalivedParser
 {
@@ -103,7 +103,8 @@ internal sealed class KeepalivedParser
             }
             else if (!quoted && c is '!' or '#')
             {
-                // As in decomment() in keepalived's parser.c. The rest may be part of a password, so it is dropped here too.
+                // A comment can start in the middle of a word, as in decomment() in keepalived's parser.c. The rest of the line may be part
+                // of a password, so the warning does not quote it.
                 if (inWord)
                 {
                     _warnings.AddNeedsAction(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}",

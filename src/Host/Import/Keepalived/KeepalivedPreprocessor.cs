@@ -14,11 +14,12 @@ internal sealed partial class KeepalivedPreprocessor
 {
     private const int MaxDepth = 32;
 
-    // ~SEQ multiplies lines; no real configuration has this many addresses.
+    // The limit on lines after expansion. ~SEQ repeats a line for each number of a range, but no real configuration has this many
+    // addresses.
     private const int MaxLines = 200_000;
 
-    // Limits on the characters that definitions and sequences expand to, counting whole lines, and on those of included files. Without
-    // them, a definition or file that refers to itself twice would not finish.
+    // Two limits: one on the total length of the lines that definitions and sequences expand to, and one on the total length of included
+    // files. Without them, expanding a definition or file that refers to itself twice would practically never finish.
     private const int MaxExpandedCharacters = 1_000_000;
     private const int MaxIncludedCharacters = 50_000_000;
     private const int CostOfFile = 1000;
@@ -117,7 +118,7 @@ internal sealed partial class KeepalivedPreprocessor
         }
         else if (ExpandParameters(line, text) is var replaced && replaced != text)
         {
-            // The text around the parameters is copied too, so it also counts.
+            // Count the whole line towards the expansion limit, because the text around the parameters is copied too.
             foreach (var part in TryCountExpansion(line, text.Length) ? replaced.Split('\n') : [])
                 Process(line with { Text = part }, depth + 1);
         }

@@ -14,12 +14,13 @@ internal static class PreferredNodeImport
     {
         var priority = instance.Consume("priority");
 
-        // keepalived adds the addresses at priority 255 too, so this is not an address owner in the sense of RFC 9568.
+        // Even at priority 255, keepalived adds and removes the addresses itself, so such an instance is not an address owner in the sense
+        // of RFC 9568.
         var isMaster = instance.ReadValue("state").Equals("MASTER", StringComparison.OrdinalIgnoreCase) || priority?[1] == "255";
         var at = instance.FindLast("state")?.Head ?? priority;
 
-        // keepalived.conf(5): nopreempt has no effect with state MASTER. Otherwise the current owner keeps the address and no node is
-        // preferred.
+        // keepalived.conf(5): nopreempt has no effect with state MASTER. With nopreempt and state BACKUP, the current owner keeps the
+        // address and no node is preferred.
         instance.Consume("nopreempt", 1);
         if (!isMaster && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
             vip.Set("preempt", "false");
@@ -43,7 +44,10 @@ internal static class PreferredNodeImport
         ha.GetOrAddBlock("placement").Set("return-home", "true");
     }
 
-    /// <summary>A node's name defaults to its host name. A router_id with an underscore is not a host name.</summary>
+    /// <summary>
+    /// Returns the local node's name, which in HaActors defaults to the host name. A router_id that contains an underscore cannot be a host
+    /// name and is not used.
+    /// </summary>
     private static string GetLocalNodeName(KeepalivedGlobals global) =>
         Names.IsNodeName(global.RouterId) && !global.RouterId.Contains('_') ? global.RouterId : Environment.MachineName;
 }

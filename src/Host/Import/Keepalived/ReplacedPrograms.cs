@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
-/// Detects checks for programs that HaActors replaces, which would always fail. A script is recognised by its contents or, if it cannot be
-/// read, by its file name, but never by its directory.
+/// Detects keepalived checks that monitor a program that HaActors replaces, such as HAProxy. Such checks would always fail after the
+/// migration. A script is recognised by its contents or, if it cannot be read, by its file name, but never by its directory.
 /// </summary>
 internal static partial class ReplacedPrograms
 {
@@ -35,7 +35,7 @@ internal static partial class ReplacedPrograms
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Fall back to the file name.
+            // The script cannot be read, so it is recognised by its file name instead.
         }
 
         return Replaced.FirstOrDefault(program => path.Split('/')[^1].Contains(program, StringComparison.OrdinalIgnoreCase));

@@ -21,10 +21,16 @@ internal sealed class SyncGroupImport
 
     public ImmutableArray<string> Members { get; }
 
-    /// <summary>Returns the group if its notify programs run with this instance. They run once, with the first member.</summary>
+    /// <summary>
+    /// Returns the sync group if this instance is its first member; otherwise null. The group's notify programs must run only once, so they
+    /// are attached to that member.
+    /// </summary>
     public KeepalivedBlock? GetGroupIfFirstMember(KeepalivedBlock instance) => instance.Head[1] == Members[0] ? _group : null;
 
-    /// <summary>True if keepalived ignores the weights in a member's block of tracks. The group's own tracks keep theirs.</summary>
+    /// <summary>
+    /// True if keepalived ignores the weights in this block of tracks because the block belongs to a member of the group. Weights in the
+    /// group's own track blocks always apply.
+    /// </summary>
     public bool IgnoresWeightsOf(KeepalivedBlock tracks) => !_keepsWeights && !_group.Inner.Contains(tracks);
 
     /// <summary>Keeps a VIP on the same node as the VIPs of the other instances.</summary>

@@ -9,8 +9,8 @@ namespace HaActors.Host.Import.Keepalived;
 internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, ImportWarnings warnings)
 {
     /// <summary>
-    /// Ranks are 40 apart in HaActors. keepalived weights are chosen to exceed the gap between priorities, which is usually smaller. This
-    /// minimum ensures that a weight meant to move a VIP still does.
+    /// The minimum weight of an imported track. In HaActors the VRRP priorities of the nodes are 40 apart. A keepalived weight is chosen to
+    /// exceed the gap between keepalived's priorities, which is usually smaller, so it must be raised to still move the VIP.
     /// </summary>
     private const int MinWeight = 50;
 
@@ -113,7 +113,9 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         return (weight, !line.ConsumeFlag("noreverse") && (line.ConsumeFlag("reverse") || defaults.Reverse));
     }
 
-    /// <summary>Replaces "HAProxy is running" by the backends that the VIP's frontends use by default.</summary>
+    /// <summary>
+    /// Replaces a check that HAProxy is running by a requirement that the default backends of the VIP's frontends are up.
+    /// </summary>
     private void ReplaceProcessCheck(Statement head, string program, HoconBlock vip)
     {
         string[] hosts = ["*", "::", .. vip.GetItems("addresses").Select(address => address.Value.Split('/')[0])];

@@ -30,7 +30,7 @@ internal sealed class VirtualRouteImport
 
     public bool IsEmpty => _entries.Count == 0;
 
-    /// <summary>Returns shell commands that may be repeated safely.</summary>
+    /// <summary>Returns the shell commands that add or remove the routes and rules. The commands are idempotent.</summary>
     public IEnumerable<string> BuildIpCommands(bool isMaster)
     {
         foreach (var (isRoute, arguments) in _entries)

@@ -10,8 +10,9 @@ namespace HaActors.Host.Import.Keepalived;
 internal sealed class VirtualServerImport(
     KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all, KeepalivedGlobals global, MailImport mail, ImportWarnings warnings)
 {
-    // ipvsadm(8), --scheduler: round robin and least connections (weighted or not), source hashes, and the server with the highest weight,
-    // either alone (fo) or until its connections reach its weight (ovf). A destination hash always selects the same server for one address.
+    // Maps the IPVS schedulers (ipvsadm(8), --scheduler) to balance algorithms. It covers round robin and least connections (weighted or
+    // not), source hashes, fo and ovf. fo uses only the server with the highest weight; ovf uses it until its connections reach its weight.
+    // A destination hash always selects the same server for one address.
     private static readonly Dictionary<string, string> Balances = new()
     {
         ["rr"] = "roundrobin",
@@ -32,7 +33,8 @@ internal sealed class VirtualServerImport(
 
     private const int MaxWeight = 256;
 
-    // Effectively unlimited. Neither HAProxy nor HaActors has another way to specify a server that takes all connections.
+    // A connection limit that is never reached in practice. Neither HAProxy nor HaActors has another way to make one server take all
+    // connections.
     private const string UnlimitedConnections = "1000000";
 
     private readonly string _method = ReadScheduler(server);
@@ -103,7 +105,7 @@ internal sealed class VirtualServerImport(
         {
             var one = servers.GetOrAddBlock($"s{Array.IndexOf(ordered, inner) + 1}", inner.Head);
             WriteAddress(one, inner.Head);
-            // Only the weighted schedulers use weights, but 0 stops new connections with all of them.
+            // Only the weighted schedulers use weights, but with every scheduler a server with weight 0 gets no new connections.
             var weight = ReadWeight(inner);
             if (weight == 0
                 || (_method is not ("rr" or "lc" or "fo" or "ovf") && (inner.FindLast("weight") ?? server.FindLast("weight")) is not null))
@@ -154,8 +156,8 @@ internal sealed class VirtualServerImport(
     }
 
     /// <summary>
-    /// A notify program that all servers share becomes the backend's. A program that only some servers have gets a warning, because the
-    /// backend would run it for all of them.
+    /// Imports the notify programs of real servers. A program that all servers share becomes the backend's notify program. A program that
+    /// only some servers have gets a warning, because the backend would run it for every server.
     /// </summary>
     private void WriteNotify(HoconBlock backend, KeepalivedBlock[] real)
     {
@@ -187,7 +189,10 @@ internal sealed class VirtualServerImport(
         }
     }
 
-    /// <summary>Direct routing and tunnels cannot change the port. With NAT, it defaults to that of the virtual server.</summary>
+    /// <summary>
+    /// Writes a real server's address and port. With direct routing or tunnelling, the port is always that of the virtual server. With NAT,
+    /// the virtual server's port is the default.
+    /// </summary>
     private void WriteAddress(HoconBlock block, Statement head)
     {
         var keepsPort = head.Consume(3)[2] is "" or "0" || (!_forwarding.IsNat && server.Head[1] != "group");

@@ -7,7 +7,10 @@ namespace HaActors.Host.Import.Keepalived;
 /// <summary>Reads the addresses of a <c>vrrp_instance</c>, the advertised ones first.</summary>
 internal static class VrrpAddresses
 {
-    /// <summary>The HaActors limit per VIP. keepalived also moves addresses that do not fit into an advert.</summary>
+    /// <summary>
+    /// The most addresses that a HaActors VIP can have. keepalived allows more, because it also moves addresses that do not fit into an
+    /// advert.
+    /// </summary>
     private const int MaxAddresses = 20;
 
     public static ImmutableArray<HoconItem> Read(KeepalivedBlock instance, ImportWarnings warnings)
@@ -27,7 +30,7 @@ internal static class VrrpAddresses
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }
 
-        // keepalived rejects adverts whose address list differs from its own.
+        // HaActors also advertises the excluded addresses, and keepalived rejects adverts whose address list differs from its own.
         if (instance.FindLast("virtual_ipaddress_excluded") is { } excluded
             && addresses.Any(address => excluded.Inner.Any(line => line.Head == address.At)
                 && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
@@ -39,7 +42,9 @@ internal static class VrrpAddresses
         return addresses.ToImmutable();
     }
 
-    /// <summary>Writes the labels of a VIP's addresses. Labels that the configuration would reject stay unconsumed.</summary>
+    /// <summary>
+    /// Writes the labels of a VIP's addresses. A label that HaActors would reject is skipped, and is later reported as not imported.
+    /// </summary>
     public static void WriteLabels(HoconBlock vip)
     {
         var link = vip.GetValue(vip.Has("virtual-mac") ? "virtual-mac-interface" : "interface").Trim('"');

@@ -49,7 +49,10 @@ internal sealed class VrrpInstanceImport(
         }
     }
 
-    /// <summary>A VIP has one interface, so addresses on another one become a VIP that stays on the same node.</summary>
+    /// <summary>
+    /// A HaActors VIP has only one interface, so an instance's addresses on another interface become a second VIP that is kept on the same
+    /// node as the first.
+    /// </summary>
     private void WriteOtherInterface(HoconBlock vip, HoconBlock other, IGrouping<string, HoconItem> addresses)
     {
         if (other != vip && !vip.Has("together"))
@@ -74,7 +77,10 @@ internal sealed class VrrpInstanceImport(
         return isV6 || (own?[1] ?? global.Version) == "3";
     }
 
-    /// <summary>Rounds the interval to the resolution of an advert as keepalived does, which is required to interoperate with it.</summary>
+    /// <summary>
+    /// Reads the advert interval and rounds it to the resolution of the advert's interval field. The rounding must match keepalived's for
+    /// the two to interoperate.
+    /// </summary>
     private string ReadAdvertInterval(bool isVersion3)
     {
         var (step, maxSteps) = isVersion3 ? (TimeSpan.FromMilliseconds(10), 4095) : (TimeSpan.FromSeconds(1), 255);

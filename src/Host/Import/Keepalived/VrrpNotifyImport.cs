@@ -26,7 +26,8 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
             }
             else if (!shared.IsEmpty)
             {
-                // keepalived.conf(5): a group's program gets GROUP, the group's name, the state and the priority 0.
+                // The notify program of a sync group gets four arguments: the word GROUP, the group's name, the state, and the priority 0
+                // (keepalived.conf(5)).
                 steps.Add(keyword == "notify"
                     ? $"{ProgramImport.ToShellCommand([.. shared, "GROUP", group!.Head[1]])} \"$HA_STATE\" 0"
                     : ProgramImport.ToShellCommand(shared));

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>
-/// Imports <c>unicast_peer</c>. In keepalived each machine lists only the others. HaActors nodes share one list and each skips itself, so
-/// the file's own machine is added at the start.
+/// Imports <c>unicast_peer</c>. In keepalived each machine lists only the others. HaActors nodes share one list, in which each node skips
+/// its own address. The address of the machine that the file belongs to is therefore added at the start of the list.
 /// </summary>
 internal static class VrrpPeers
 {
@@ -22,7 +22,8 @@ internal static class VrrpPeers
             "unicast-peers",
             own.Length == 0 || others.Any(peer => peer.Value == own) ? others : others.Insert(0, new HoconItem(own, peers.Head)));
 
-        // keepalived.conf(5), unicast_peer: min_ttl is set per peer. The lowest value admits all of them.
+        // keepalived sets min_ttl per peer (keepalived.conf(5), unicast_peer), but HaActors has one value. Use the lowest, which admits all
+        // peers.
         var minTtl = peers.Inner.Select(peer => peer.Head.ConsumeOption("min_ttl"))
             .Select(text => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var ttl) ? ttl : 0).Min();
         if (minTtl > 0)

@@ -12,14 +12,15 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 {
     private static readonly string[] MatchSuffixes = ["beg", "end", "sub", "reg", "dir", "dom", "len"];
 
-    // Fetches that describe the target of a request or the state of the proxy. Any other fetch may identify the client.
+    // The name prefixes of HAProxy sample fetches that describe the target of a request or the state of the proxy. Any other fetch is
+    // assumed to possibly identify the client.
     private static readonly string[] RoutingPrefixes =
     [
         "path", "base", "method", "dst", "rand", "nbsrv", "be_", "fe_", "srv_", "queue", "avg_queue", "connslots", "req.len", "req.ssl_",
         "req.ver", "req.proto_http", "req.payload", "payload", "ssl_fc_sni", "ssl_fc_alpn", "ssl_fc_npn", "so_",
     ];
 
-    // Fetches that read an HTTP request, by the part of their name before the first underscore.
+    // The HAProxy sample fetches that read an HTTP request. Each entry is the part of a fetch's name before the first underscore.
     private static readonly string[] HttpFetches =
         ["path", "pathq", "url", "urlp", "query", "method", "base", "hdr", "fhdr", "cook", "http", "req.ver", "req.body"];
 
@@ -29,10 +30,16 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         "fhdr_cnt", "req.len", "req.ssl_hello_type",
     ];
 
-    /// <summary>True for access-control conditions. They become unknown if they test a value that a dropped rule modifies.</summary>
+    /// <summary>
+    /// True if the condition is used for access control. Such a condition is treated as untranslatable if it tests a value that HAProxy
+    /// modifies with a rule that could not be imported.
+    /// </summary>
     public bool IsGuard { get; init; }
 
-    /// <summary>Supplies the result of <c>http_auth</c> for a named set of users with hashed passwords; null if it is unknown.</summary>
+    /// <summary>
+    /// A callback that returns the formula to use for <c>http_auth</c> when the named users have hashed passwords. Null if such a test
+    /// cannot be translated here.
+    /// </summary>
     public Func<string, ImportedUser[], Formula>? HashedLogin { get; init; }
 
     /// <param name="name">The ACL name; empty for an anonymous ACL.</param>
@@ -77,7 +84,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return formula;
         }
 
-        // ACLs test every header of a name, so the position of a value is known only if the header is not repeated.
+        // A HaActors ACL tests every header with the given name, so a test of the value at a certain position is exact only if the request
+        // has that header once.
         var isSingle =
             Formula.AclTest.Create(
                 "", [new AclLine($"{(SampleLocation.IsListHeader(header) ? "f" : "")}hdr-cnt({header})", false, ["1"])], at);
@@ -91,8 +99,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     }
 
     /// <summary>
-    /// In mode tcp, HAProxy can test the first HTTP request of a connection, but connection rules cannot. The test therefore fails closed,
-    /// except for TLS that is passed through, where it never matches in HAProxy.
+    /// Approximates an HTTP test in mode tcp. HAProxy can test the first HTTP request of a connection there, but HaActors connection rules
+    /// cannot, so the test fails closed. The exception is TLS passthrough, where the test never matches in HAProxy either.
     /// </summary>
     private Formula ApproximateHttpTest(string sourceText, Statement at)
     {
@@ -113,7 +121,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         !(fetch.Name == "url" || (fetch.Name == "hdr" && fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase))
             || Array.Exists(RoutingPrefixes, start => fetch.Name.StartsWith(start, StringComparison.Ordinal)));
 
-    /// <summary>Returns null if no ACL can express the test.</summary>
+    /// <summary>Translates a test to a formula. Returns null if no HaActors ACL can express the test.</summary>
     private Formula? TryTranslate(
         Sample sample, string match, ImmutableArray<AclPattern> patterns, Func<ImmutableArray<AclLine>, Formula> test)
     {
@@ -167,7 +175,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             case "hdr_cnt" or "fhdr_cnt" when isNumber && fetch.Arguments.Length == 1:
                 return TranslateNumber($"{fetch.Name.Replace('_', '-')}({fetch[0]})", 0, ushort.MaxValue, values, test);
 
-            // In mode tcp, SNI and ALPN come from the ClientHello. A large ClientHello cannot be inspected, so guards cannot use them.
+            // In mode tcp, SNI and ALPN come from the ClientHello. A large ClientHello cannot be inspected, so access-control conditions
+            // must not rely on these values.
             case "ssl_fc_sni" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty:
                 return TranslateText(new SampleLocation("sni"), match, patterns, test);
             case "ssl_fc_alpn" when facts is { IsHttp: false, IsTls: true } && !IsGuard && converters.IsEmpty && match != "bool":
@@ -214,7 +223,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             ? Formula.True
             : shape.ToAclLines(match, patterns) is { } lines ? test(lines) : null;
 
-    /// <summary>The handshake selects the first protocol of the <c>bind</c> line that the client offers.</summary>
+    /// <summary>
+    /// Translates a test of the negotiated ALPN protocol. The handshake selects the first protocol on the <c>bind</c> line that the client
+    /// also offers.
+    /// </summary>
     private Formula? TranslateNegotiatedProtocol(
         string match, ImmutableArray<AclPattern> patterns, Func<ImmutableArray<AclLine>, Formula> test)
     {
@@ -261,7 +273,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
     private static string MatchMethodOfMap(string map) => map.Split('_') is [_, var kind, ..] ? kind : "str";
 
-    /// <summary>ACLs can only test whether fewer than N servers are usable.</summary>
+    /// <summary>
+    /// Translates a test of the number of usable servers. HaActors ACLs can only test whether fewer than N servers are usable.
+    /// </summary>
     private Formula? TranslateServerCount(SampleCall fetch, ImmutableArray<string> values, Func<ImmutableArray<AclLine>, Formula> test)
     {
         var name = !fetch.Arguments.IsEmpty ? fetch[0] : backend.Length > 0 ? backend : facts.Name;
@@ -279,7 +293,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         return below is null ? null : results[0] ? below : Formula.Not(below);
     }
 
-    /// <summary>RFC 7617: an authenticated client sends its name and password with each request.</summary>
+    /// <summary>
+    /// Translates <c>http_auth</c> to a test of the request's credentials. With Basic authentication (RFC 7617), a client sends its name
+    /// and password in each request.
+    /// </summary>
     private Formula? TranslateHttpAuth(SampleCall fetch, ImmutableArray<string> groups, Func<ImmutableArray<AclLine>, Formula> test)
     {
         if (!facts.Userlists.TryGetValue(fetch[0], out var list))

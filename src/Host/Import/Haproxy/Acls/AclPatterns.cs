@@ -8,7 +8,8 @@ namespace HaActors.Host.Import.Haproxy.Acls;
 internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<string> UnreadableFiles)
 {
     /// <summary>
-    /// The file that is the only source of the patterns, and that a reload should read again. Null if there is none or it is a map.
+    /// The file that is the only source of the patterns, and that a reload should read again. Null if there is no such file, or if the file
+    /// is an HAProxy map.
     /// </summary>
     public string? File { get; private init; }
 
@@ -58,7 +59,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
             }
         }
 
-        // The last flag may lack its value.
+        // The index may be past the end, because the last flag may lack its value.
         return Rest(at < words.Length ? words[at..] : []);
 
         AclPatterns Rest(ReadOnlySpan<string> rest)

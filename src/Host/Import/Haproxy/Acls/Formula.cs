@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy.Acls;
 
 /// <summary>
-/// A boolean condition. A part that cannot be imported is <see cref="Unknown"/> and can be replaced by true or false, whichever is safe
-/// (<see cref="Approximate"/>). The factory methods simplify the formulas that they build.
+/// A boolean condition. A part that cannot be imported is <see cref="Unknown"/> and can later be replaced by true or false, whichever does
+/// not weaken access control (<see cref="Approximate"/>). The factory methods simplify the formulas that they build.
 /// </summary>
 internal abstract record Formula
 {
     public static readonly Formula True = new Constant(true);
     public static readonly Formula False = new Constant(false);
 
-    /// <summary>Equal for structurally identical formulas.</summary>
+    /// <summary>A comparison key that is equal for structurally identical formulas.</summary>
     public abstract string Key { get; }
 
     /// <summary>The parts that cannot be imported, in HAProxy syntax.</summary>
@@ -25,10 +25,13 @@ internal abstract record Formula
     /// <summary>The ACLs that the formula refers to.</summary>
     public virtual IEnumerable<ImportedAcl> Acls => [];
 
-    /// <summary>Replaces each unknown part by the constant that makes the formula match more often (when widening) or less often.</summary>
+    /// <summary>
+    /// Replaces each unknown part by the constant that makes the formula match more often if <c>widen</c> is true, and less often if it is
+    /// false.
+    /// </summary>
     public abstract Formula Approximate(bool widen);
 
-    /// <summary>True if the two formulas can be shown never to hold together.</summary>
+    /// <summary>True if the two formulas provably cannot both be true for the same request.</summary>
     public virtual bool Excludes(Formula other) => other is Any or All ? other.Excludes(this) : this == False || other == False;
 
     /// <summary>Formats the formula as a HaActors condition; empty if it is always true.</summary>
@@ -91,7 +94,7 @@ internal abstract record Formula
         public override string Write(Func<ImportedAcl, string> name) => "";
     }
 
-    /// <summary>True if an ACL matches.</summary>
+    /// <summary>A formula that is true if one ACL matches.</summary>
     internal sealed record AclTest(ImportedAcl Acl) : Formula
     {
         /// <param name="name">The ACL name; empty to generate one from the criterion.</param>

@@ -11,8 +11,10 @@ namespace HaActors.Host.Import.Haproxy.Acls;
 /// <param name="BackendName">Returns the imported name of a backend, or null if it does not exist.</param>
 /// <param name="Userlists">The userlist sections by name.</param>
 /// <param name="ClosedBackend">Returns the name of a backend that serves nothing.</param>
-/// <param name="StaleSamples">The parts of a request that a dropped rule would have changed (<see cref="StaleSample"/>).</param>
-/// <param name="WriteUserlist">Writes the <c>NAME:HASH</c> entries of a list and returns its imported name.</param>
+/// <param name="StaleSamples">
+/// The parts of a request that HAProxy changes with a rule that could not be imported (<see cref="StaleSample"/>).
+/// </param>
+/// <param name="WriteUserlist">Writes a user list with these <c>NAME:HASH</c> entries and returns the list's name in the output.</param>
 internal sealed record FrontendFacts(
     string Name, bool IsHttp, bool? IsTls, ImmutableArray<string> Ports, ImmutableArray<string> Addresses, bool HasCertificate,
     Func<string, string?> BackendName, Func<string> ClosedBackend, IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists,

@@ -50,7 +50,7 @@ internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray
 /// <param name="At">The source statement of each line.</param>
 internal sealed record ImportedAcl(string Name, ImmutableArray<AclLine> Lines, ImmutableArray<Statement> At)
 {
-    /// <summary>Equal for ACLs with the same tests.</summary>
+    /// <summary>A comparison key that is equal for ACLs with the same tests.</summary>
     public string Key { get; } = string.Join('\n', Lines);
 
     public bool Excludes(ImportedAcl other) => Lines.All(one => other.Lines.All(one.Excludes));

@@ -9,7 +9,7 @@ namespace HaActors.Host.Import.Haproxy.Acls;
 /// </summary>
 internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 {
-    // For a table that counts only open connections, whose period is never used.
+    // The period that is written for a table that counts only open connections. Such a table never uses its period.
     private const string PlaceholderPeriod = "1m";
 
     private readonly Dictionary<string, Statement> _tables = sections
@@ -59,8 +59,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     }
 
     /// <summary>
-    /// Returns the counter that a sample reads and its period (empty for <c>conn_cur</c>). Returns null if limits do not support the
-    /// counter or not all clients are tracked.
+    /// Returns the counter that a sample reads and its period (empty for <c>conn_cur</c>). Returns null if HaActors rate limits do not
+    /// support the counter, or if the HAProxy rules track only some clients.
     /// </summary>
     public (string What, string Period)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
     {
@@ -75,7 +75,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// </summary>
     private (string Table, string What, bool IsAlways)? Find(SampleCall fetch, string section)
     {
-        // sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)], src_http_req_rate[(TABLE)].
+        // The sample has one of these forms: sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)] or src_http_req_rate[(TABLE)].
         var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
         var (counter, named) = prefix switch
         {
@@ -88,7 +88,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             return null;
         var tracks = Array.FindAll(
             _tracks, track => (counter.Length == 0 || track.Counter == counter) && (named.Length == 0 || track.Table == named));
-        // A backend reads the counters that its frontend tracks.
+        // Prefer the section's own tracking rules. A backend without any reads the counters that its frontend tracks.
         var own = Array.FindAll(tracks, track => track.Section == section);
         var counting = own.Length > 0 ? own : tracks;
         return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)]
@@ -99,7 +99,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     private string? FindTrackedTable(ImmutableArray<string> action, string section) =>
         action is [var name, "src", ..] && name.StartsWith("track-sc", StringComparison.Ordinal) ? TableOf(action, 0, section) : null;
 
-    // The requests and connections of one stick table are counted in separate tables.
+    // Returns the name of the table for connection counters. HaActors needs separate tables for the request and connection counters that
+    // HAProxy keeps in one stick table.
     private static string ConnectionTableName(string table) => $"{ImportNames.Sanitize(table)}-conns";
 
     private IEnumerable<string> StoredCounters(string table)
@@ -107,7 +108,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         if (!_tables.TryGetValue(table, out var line))
             return [];
 
-        // Counter tables have a fixed size, and their entries expire with their period.
+        // These options need no translation: HaActors counter tables have a fixed size, and their entries expire after the counting period.
         foreach (var option in new[] { "type", "size", "expire", "store" })
             line.Consume(1).ConsumeOption(option);
         return line.Words.SelectMany(word => word.Split(','));

@@ -23,7 +23,9 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
         "x-forwarded-host", "if-none-match", "if-match", "allow", "vary",
     ];
 
-    /// <summary>True if the field may be percent-encoded while the sample is decoded (<c>url_dec</c>).</summary>
+    /// <summary>
+    /// True if the sample is percent-decoded (<c>url_dec</c>), so that the raw field may contain the percent-encoded form of a pattern.
+    /// </summary>
     public bool IsEncoded { get; init; }
 
     private bool IsWhole => (Begin, CharacterClass, End, IsEncoded) == ("^", ".", "$", false);
@@ -88,7 +90,8 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
             }
         }
 
-        // HAProxy compares the bytes of the file, usually UTF-8. ACLs compare Latin-1, except for literal paths and URLs.
+        // HAProxy compares the raw bytes of a pattern, which is usually UTF-8. HaActors ACLs compare Latin-1 characters, except for literal
+        // paths and URLs.
         return lines.All(line => line.Values.All(value => value.All(character => character <= MaxCharacter(line)))) ? lines : null;
 
         static int MaxCharacter(AclLine line) => line is { Subject: "path" or "url", MatchSuffix: not "-reg" } ? 0xFF : 0x7F;
@@ -103,7 +106,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
         "end" => $"{Begin}{CharacterClass}*{EscapeLiteral(value)}{End}",
         "sub" => $"{Begin}{CharacterClass}*{EscapeLiteral(value)}",
         "reg" => EmbedRegex(value),
-        // pattern.c, match_word: between delimiters, or the beginning or end of the sample.
+        // As in match_word in HAProxy's pattern.c, each end of the value must be at a delimiter or at an end of the sample.
         "dir" => DelimitedRegex(value, "/?"),
         "dom" => DelimitedRegex(value, "/?.:"),
         "len" => ToQuantifier(value) is { } length ? $"{Begin}{CharacterClass}{length}{End}" : null,

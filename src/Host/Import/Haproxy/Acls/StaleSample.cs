@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Host.Import.Haproxy.Acls;
 
 /// <summary>
-/// Names the parts of a request that actions write and samples read, to find the conditions that depend on a dropped rule.
+/// Names the parts of a request that actions write and samples read. The names are used to find conditions that depend on a rule that could
+/// not be imported.
 /// </summary>
 internal static class StaleSample
 {
@@ -18,7 +19,7 @@ internal static class StaleSample
         ["set-dst" or "set-dst-port", ..] => ["dst"],
         ["set-method", ..] => ["method"],
 
-        // ACLs normalize the path themselves.
+        // normalize-uri affects only tests of the query, because HaActors ACLs always test the normalized path.
         ["set-query" or "normalize-uri", ..] => ["query"],
         ["set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri", ..] => ["path", "query"],
         ["reqrep" or "reqirep", ..] => ["path", "query", "method", AnyHeader],

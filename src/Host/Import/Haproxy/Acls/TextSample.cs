@@ -8,7 +8,9 @@ internal static class TextSample
     // Clients append the port to the host name if it is not the default.
     private static readonly SampleLocation HostWithoutPort = new("hdr(host)", "^", "[^:]", "(?::[0-9]*)?$");
 
-    /// <param name="patterns">The patterns to match. After a case converter, only patterns that can still match are kept.</param>
+    /// <param name="patterns">
+    /// The patterns to match. If the sample is converted to lower or upper case, the patterns that can no longer match are removed.
+    /// </param>
     /// <returns>Null if ACLs cannot test the sample.</returns>
     public static SampleLocation? TryLocate(Sample sample, bool isHttp, ref ImmutableArray<AclPattern> patterns)
     {

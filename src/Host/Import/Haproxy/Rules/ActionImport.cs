@@ -6,7 +6,7 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 /// <summary>The effect of a rule on a request or response.</summary>
 internal enum ActionKind
 {
-    /// <summary>Needs no rule.</summary>
+    /// <summary>The action needs no rule in HaActors.</summary>
     Nothing,
 
     /// <summary>Denies access.</summary>
@@ -21,7 +21,7 @@ internal enum ActionKind
     /// <summary>Modifies the message.</summary>
     Change,
 
-    /// <summary>Selects a backend and ends the rules.</summary>
+    /// <summary>Selects a backend and stops the evaluation of further rules.</summary>
     Serve,
 
     /// <summary>Cannot be imported, but affects only logs, counters or performance.</summary>
@@ -48,7 +48,8 @@ internal static class ActionImport
     private static readonly string[] CosmeticActions =
         ["set-log-level", "do-log", "capture", "set-nice", "strict-mode", "wait-for-handshake", "early-hint", "send-spoe-group"];
 
-    // Actions that never deny access. Any other unsupported action may do so, and fails closed.
+    // The name prefixes of actions that never deny access. Any other unsupported action might deny access, so it is imported as a denial
+    // (fail closed).
     private static readonly string[] ModifyingPrefixes =
     [
         "set-", "add-", "replace-", "unset-var", "del-map", "del-acl", "cache-", "wait-for-body", "disable-l7-retry", "do-resolve", "pause",

@@ -8,7 +8,10 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 /// <summary>Imports <c>http-request auth</c> for users with hashed passwords, which only the <c>basic-auth</c> action can verify.</summary>
 internal static class BasicAuthImport
 {
-    /// <summary>Returns null unless the rule challenges only requests that lack a login from one set of users.</summary>
+    /// <summary>
+    /// Converts an <c>auth</c> rule. Returns null unless its condition refers to exactly one set of users and never matches a request that
+    /// is logged in as one of them.
+    /// </summary>
     /// <param name="backend">The backend's name; empty for a frontend.</param>
     public static (ImportedAction Action, Formula When)? TryRead(
         Statement line, HaproxySection section, FrontendFacts facts, string backend)
@@ -36,7 +39,7 @@ internal static class BasicAuthImport
         }).ParseIfOrUnless(condition, line);
     }
 
-    // crypt(3) accepts at most 511 bytes.
+    // True if the user's password hash can be verified. crypt(3) accepts at most 511 bytes.
     private static bool CanVerify(ImportedUser user) =>
         user.Password is { } text ? Encoding.UTF8.GetByteCount(text) < 512 && !text.Contains('\0') : PasswordHash.IsSupported(user.Hash);
 }

@@ -12,7 +12,8 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     private const string PlaceholderPattern =
         @"%%|%(?:\{(?<flags>[^}]*)\})?(?:\[(?<sample>(?:[^\[\]""]|""[^""]*""|\[[^\]]*\])*)\]|(?<name>[A-Za-z]+))";
 
-    // In a replacement (HAProxy's exp_replace), \xNN is a byte and a backslash escapes any other character except a group's number.
+    // In a replacement string (HAProxy's exp_replace), \xNN is a byte, a backslash with a digit refers to a capture group, and a backslash
+    // escapes any other character.
     private const string EscapePattern = @"\\(?:x(?<hex>[0-9A-Fa-f]{2})|[^0-9])";
 
     private static readonly Dictionary<string, string> Variables = new()
@@ -36,7 +37,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     /// <summary>Returns null if any part cannot be expressed.</summary>
     public string? TranslateFormat(string format)
     {
-        // In HaActors, %[query] includes the question mark, so that none appears when there is no query.
+        // In HaActors, %[query] includes the question mark, so that no question mark appears when there is no query.
         var text = new StringBuilder();
         var rest = format.Replace("?%[query]", "%[query-with-mark]").Replace("?%[req.query]", "%[query-with-mark]");
         var at = 0;
@@ -63,7 +64,10 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercentRegex().IsMatch(whole) ? null : whole;
     }
 
-    /// <summary>Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. Rules support its other escapes.</summary>
+    /// <summary>
+    /// Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. The other escape sequences are left unchanged, because HaActors rules
+    /// support them.
+    /// </summary>
     public static string DecodeReplacement(string format) =>
         PlaceholderOrEscapeRegex().Replace(format, match => match.Value is ['\\', 'x', ..]
             ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
@@ -89,7 +93,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             ("unique-id", 0) => "unique_id",
             ("var", 1) when facts.Variables.IsAvailable(fetch[0]) => $"var({fetch[0]})",
             ("fhdr", >= 1) => $"fhdr({fetch[0]})",
-            // Only the last of several values is available.
+            // If a header has several values, HaActors format strings can read only the last one.
             ("hdr", >= 1) when fetch[1] is "" or "-1" || !SampleLocation.IsListHeader(fetch[0]) =>
                 fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase) && !isResponse ? "host" : $"hdr({fetch[0]})",
             _ when isResponse => null,
@@ -115,7 +119,10 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         }
     }
 
-    /// <summary>The <c>regsub</c> of HaActors has no escape sequences. Returns null if the replacement needs one.</summary>
+    /// <summary>
+    /// Translates a <c>regsub</c> converter. Returns null if the replacement needs an escape sequence, which the <c>regsub</c> of HaActors
+    /// does not support.
+    /// </summary>
     private static string? TranslateSubstitution(SampleCall call)
     {
         if (call.Arguments is not [var regex, var with, .. var flags]
@@ -129,7 +136,10 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         return $"{call with { Arguments = [PosixClasses.Expand(regex), decodedReplacement, .. flags] }}";
     }
 
-    /// <summary>An incomplete <c>\x</c> becomes a null character, which no text may contain.</summary>
+    /// <summary>
+    /// Decodes one escape sequence. An incomplete <c>\x</c> becomes a null character, which is invalid in any text and so is rejected
+    /// later.
+    /// </summary>
     private static char Decode(Match escape) => escape.Groups["hex"] is { Success: true } hex
         ? (char)Convert.ToByte(hex.Value, 16)
         : escape.Value[1] == 'x' ? '\0' : escape.Value[1];

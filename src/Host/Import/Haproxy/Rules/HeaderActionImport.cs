@@ -35,7 +35,7 @@ internal static class HeaderActionImport
                 new ImportedAction(ActionKind.Missing, "a request keeps its Host header until a rule replaces it."),
             ["add-header", _, .. var value] when !isHost && format.TranslateFormat(string.Join(' ', value)) is { } text =>
                 new ImportedAction(ActionKind.Change, $"add-header {name} {RuleText.Quote(text)}"),
-            // The two actions are equivalent for a header that is not a list.
+            // replace-header and replace-value are equivalent for a header that is not a comma-separated list.
             ["replace-header" or "replace-value", _, var regex, .. var value]
                 when isWhole && PathActionImport.IsSupportedRegex(regex) && format.TranslateFormat(string.Join(' ', value)) is { } text =>
                 new ImportedAction(ActionKind.Change, $"replace-header {name} {RuleText.Quote(regex)} {RuleText.Quote(text)}")

@@ -18,7 +18,9 @@ internal sealed class HttpFrontendRuleImport(
 
     public List<ImportedRule> ConnectionRules { get; } = [];
 
-    /// <summary>The line that closes the frontend; null if there is none.</summary>
+    /// <summary>
+    /// The access-control line that could not be imported and so causes the frontend to be closed; null if there is none.
+    /// </summary>
     public Statement? ClosedBy { get; private set; }
 
     /// <summary>The condition under which <c>monitor-uri</c> responds with 503; null for never.</summary>
@@ -91,8 +93,8 @@ internal sealed class HttpFrontendRuleImport(
     }
 
     /// <summary>
-    /// Returns the condition under which requests reach a backend: a line that names it is the first to match, or no line matches and it is
-    /// the default.
+    /// Returns the condition under which requests reach a backend. That happens if the first matching <c>use_backend</c> line names the
+    /// backend, or if no line matches and it is the default backend.
     /// </summary>
     private Formula SelectionCondition(string backend)
     {

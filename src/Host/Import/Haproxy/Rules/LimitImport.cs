@@ -7,12 +7,12 @@ using HaActors.Host.Import.Haproxy.Syntax;
 namespace HaActors.Host.Import.Haproxy.Rules;
 
 /// <summary>
-/// Imports lines that reject clients based on stick-table counters, where a limit can express them and a rule cannot: <c>http-request
-/// tarpit</c>, error rates and byte rates (<c>sc_http_err_rate</c>, <c>sc_bytes_out_rate</c>).
+/// Imports lines that reject clients based on stick-table counters, if a HaActors rate limit can express them but a request rule cannot.
+/// These are lines with <c>http-request tarpit</c>, error rates and byte rates (<c>sc_http_err_rate</c>, <c>sc_bytes_out_rate</c>).
 /// </summary>
 internal sealed class LimitImport(HaproxySection section, RateImport rates)
 {
-    // HAProxy manual, timeout tarpit: defaults to timeout connect.
+    // The default tarpit duration. In HAProxy, timeout tarpit defaults to timeout connect (HAProxy manual, timeout tarpit).
     private const string DefaultTarpit = "5s";
 
     private static readonly TimeSpan MinTarpit = TimeSpan.FromMilliseconds(100);
@@ -45,7 +45,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
         if (!section.IsHttp || !section.IsFrontend || line.Keyword != "http-request" || line.HasParseError)
             return null;
         var (action, when) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
-        // Limits apply before all rules, so they cannot honour an earlier allow rule.
+        // HaActors applies rate limits before all rules, so a limit cannot exempt clients that an earlier allow rule admits.
         if (TranslateAction(action) is not { } then
             || section.Lines.TakeWhile(other => other != line).Any(other => other is { Keyword: "http-request", Words: [_, "allow", ..] }))
         {

@@ -22,7 +22,7 @@ internal static class PathActionImport
         ["replace-path", var regex, var path]
             when !path.Contains('?') && format.TranslateFormat(path) is { } text && IsSupportedRegex(regex) =>
                 CreatePathAction(regex, text),
-        // If the regex and the replacement both end with the last group, the query is unchanged.
+        // If the regex ends with (.*) and the replacement ends with a reference to that group, the query is copied unchanged.
         ["replace-pathq" or "replace-uri", var regex, var path]
             when regex.TrimEnd('$').EndsWith("(.*)", StringComparison.Ordinal)
             && path.EndsWith($"\\{regex.Count(character => character == '(')}", StringComparison.Ordinal)

@@ -11,7 +11,7 @@ internal sealed record ImportedRule(string Text, Formula When, Statement At);
 
 /// <summary>
 /// Imports the rules of one section in the order in which HAProxy applies them. Conditions that cannot be imported fail closed: a client
-/// that might be denied is denied, and a header that must not be forged is deleted.
+/// that HAProxy might deny is denied, and a header that must not be forged is deleted.
 /// </summary>
 /// <param name="backend">The backend's name; empty for a frontend.</param>
 internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
@@ -26,10 +26,12 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 
     public List<ImportedRule> Rules { get; } = [];
 
-    /// <summary>The frontend rules that apply before the first request.</summary>
+    /// <summary>The frontend's rules that are applied to a new connection, before its first request.</summary>
     public List<ImportedRule> ConnectionRules { get; } = [];
 
-    /// <summary>The line that closes the frontend; null if there is none.</summary>
+    /// <summary>
+    /// The access-control line that could not be imported and so causes the frontend to be closed; null if there is none.
+    /// </summary>
     public Statement? ClosedBy { get; private set; }
 
     public SectionAcls Acls => _acls;
@@ -37,7 +39,10 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// <summary>True if the caller appends rules that an <c>allow</c> must not skip.</summary>
     public bool HasLaterRules { get; init; }
 
-    /// <summary>True for a TCP frontend with a backend in mode http. HAProxy applies the frontend's HTTP rules on that route.</summary>
+    /// <summary>
+    /// True for a TCP frontend with a backend in mode http. HAProxy applies the frontend's HTTP rules to connections that reach that
+    /// backend.
+    /// </summary>
     public bool HasHttpBackend { get; init; }
 
     public void Read()
@@ -62,7 +67,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             return;
         (_allowed, _isConnectionStage) = (Formula.False, false);
 
-        // In HaActors, allow skips all later rules. In HAProxy it skips only rules of the same type.
+        // In HaActors, allow skips all later rules. In HAProxy it skips only the later rules with the same keyword, such as http-request.
         _canEmitAllow = !HasLaterRules
             && !section.Lines.Any(line => line.Words is ["redirect", ..] or ["compression", "offload"] or [_, "use-service", ..]);
         var limits = new LimitImport(section, facts.Rates);
@@ -76,7 +81,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             AddUseBackendRule(at, statsBackend, StatsCondition(uri, at));
         (_allowed, _canEmitAllow) = (_served, false);
 
-        // Unlike http-request redirect, this keyword takes its target literally.
+        // Unlike http-request redirect, the redirect keyword treats its target as literal text, not as a log format.
         foreach (var line in section.Lines.Where(line => line.Keyword == "redirect"))
         {
             ImportRule(
@@ -194,7 +199,10 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         (_allowed, _served) = (Formula.Or(_allowed, when), Formula.Or(_served, when));
     }
 
-    /// <summary>Stores the result of an <c>allow</c> condition, because later rules may change what it tests.</summary>
+    /// <summary>
+    /// Stores the result of an <c>allow</c> condition in a variable, because later rules may change the parts of the request that the
+    /// condition tests.
+    /// </summary>
     private Formula StoreInVariable(Formula when, Statement line)
     {
         if (!when.IsExact || when.Acls.SelectMany(acl => acl.Lines).All(test => test.Criterion is "src" or "method"))
@@ -207,7 +215,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private void AddDenyRule(Statement line, ImportedAction imported, Formula condition)
     {
         var bound = condition.Approximate(widen: true);
-        // If the rule would deny all clients, a frontend is closed instead; a backend denies all requests.
+        // If the imported rule would deny all clients of a frontend, close the frontend instead. In a backend, keep the rule, which then
+        // denies all requests.
         if (condition.IsExact || bound != Formula.True || backend.Length > 0)
         {
             (_isConnectionStage ? ConnectionRules : Rules).Add(
@@ -250,7 +259,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         MarkDropped(action);
     }
 
-    /// <summary>Records the samples and variables that a dropped rule sets, so that conditions on them become unknown.</summary>
+    /// <summary>
+    /// Records the samples and variables that an unsupported rule would have set, so that conditions on them are treated as untranslatable.
+    /// </summary>
     private void MarkDropped(ImmutableArray<string> action)
     {
         facts.StaleSamples.UnionWith(StaleSample.PartsWrittenBy(action));

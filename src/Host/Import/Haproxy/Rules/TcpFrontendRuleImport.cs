@@ -4,19 +4,21 @@ using HaActors.Host.Import.Haproxy.Syntax;
 namespace HaActors.Host.Import.Haproxy.Rules;
 
 /// <summary>
-/// Imports the rules of a TCP frontend. Access control becomes <c>connection-rules</c>. Backend selection also does, or becomes
-/// <c>server-names</c> if it depends only on SNI. Access rules that cannot be imported fail closed.
+/// Imports the rules of a TCP frontend. Access control becomes <c>connection-rules</c>. Backend selection becomes <c>server-names</c> if it
+/// depends only on SNI, and <c>connection-rules</c> if it does not. Access rules that cannot be imported fail closed.
 /// </summary>
 internal sealed class TcpFrontendRuleImport(
     HaproxySection section, FrontendFacts facts, IReadOnlyDictionary<string, HaproxySection> backends, ImportWarnings warnings)
 {
-    // The first word of each criterion, as in src-rate and dst-port.
+    // The ACL criteria that connection rules support. Each entry is the first word of a criterion, so "src" also covers src-rate.
     private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
 
     /// <summary>The backend for connections that match no rule or server name; null if there is none.</summary>
     public string? Backend { get; private set; }
 
-    /// <summary>The line that closes the frontend; null if there is none.</summary>
+    /// <summary>
+    /// The access-control line that could not be imported and so causes the frontend to be closed; null if there is none.
+    /// </summary>
     public Statement? ClosedBy { get; private set; }
 
     /// <summary>Entries of the form "NAME BACKEND".</summary>
@@ -68,14 +70,16 @@ internal sealed class TcpFrontendRuleImport(
         ];
         foreach (var backend in reached)
         {
-            // A frontend and a backend may share a name. Only a listen section is its own backend.
+            // A frontend and a backend may share a name. Equal names mean the same section only if it is a listen section.
             var isOwn = section.IsBackend && backend == section.Name;
             ReadUseServer(backends[backend], isOwn ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend), byName);
         }
     }
 
     /// <summary>Imports the access rules of a section and returns its ACLs.</summary>
-    /// <param name="backend">Empty if all connections reach this section.</param>
+    /// <param name="backend">
+    /// The name of the backend that the rules are limited to; empty if they apply to all connections of the frontend.
+    /// </param>
     private SectionAcls ReadAccessRules(HaproxySection from, string backend)
     {
         var rules = new SectionRuleImport(from, facts, backend, warnings)
@@ -133,7 +137,7 @@ internal sealed class TcpFrontendRuleImport(
         when.IsExact
         && when.Acls.SelectMany(test => test.Lines).All(line => SupportedCriteria.Contains(line.Criterion.Split('(', ' ', '-')[0]));
 
-    /// <summary>Returns the SNI names if the condition only tests for one of them; otherwise null.</summary>
+    /// <summary>Returns the host names if the condition only tests whether the SNI is one of those names; otherwise null.</summary>
     private static IEnumerable<string>? HostsOf(Formula when)
     {
         var lines = when.Acls.SelectMany(test => test.Lines).ToArray();

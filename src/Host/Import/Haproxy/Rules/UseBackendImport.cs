@@ -31,7 +31,8 @@ internal sealed partial class UseBackendImport(
             if (choice.When.IsExact)
                 continue;
 
-            // Traffic that might be meant for a restricted backend must not fall through to an open one.
+            // If the condition cannot be translated, traffic that might be meant for a restricted backend must not fall through to an
+            // unrestricted one.
             var isGuard = choice.When.Unknowns.Any(unknown => unknown.IdentifiesClient) || backend is null || RestrictsAccess(backend);
             warnings.AddChanged(line, isGuard
                 ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match."
@@ -95,7 +96,7 @@ internal sealed partial class UseBackendImport(
         warnings.AddNeedsAction(line, $"the entries of {map[0]} were copied to acls. Make future changes there.");
         var kind = map.Name.Split('_') is [_, var written, ..] && written is not ("str" or "int") ? written : "str";
         var pairs = entries.Select(entry => entry.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(pair => pair.Length == 2);
-        // HAProxy keeps prefixes and networks in trees, where the longest match wins. Otherwise the first match wins.
+        // In a map of prefixes or networks, HAProxy uses the longest match. In any other map it uses the first match.
         pairs = pairs.DistinctBy(pair => pair[0]).OrderByDescending(pair => kind switch
         {
             "beg" => pair[0].Length,

@@ -5,7 +5,8 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 
 /// <summary>
 /// Imports <c>use-server</c>, which sends certain requests to one server while it is up. HaActors rules can only select backends, so that
-/// server gets its own backend, in which the other servers are backups. All of them track the checks of the original backend.
+/// server gets its own backend, in which the other servers are backups. All servers of the new backend track the health checks of the
+/// original backend.
 /// </summary>
 internal static class UseServerImport
 {

@@ -7,7 +7,7 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>Writes a <c>backend</c> and its servers, or the backend part of a <c>listen</c> section.</summary>
 internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
 {
-    // Effectively unlimited: balance first fills the first server up to its connection limit.
+    // A connection limit that is never reached in practice. With it, balance first sends all connections to the first usable server.
     private const string UnlimitedConnections = "1000000";
 
     private readonly ImportWarnings _warnings = file.Warnings;
@@ -42,7 +42,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         var written = new List<HoconBlock>();
         foreach (var server in servers)
         {
-            // Check settings of discovered servers are set on the backend, where they would also affect its static servers.
+            // The check settings of servers that are discovered through SRV records are set on the backend, so they would also affect the
+            // backend's static servers.
             if (server.SrvName is not null && servers.Length > 1)
             {
                 _warnings.AddChanged(server.Line, "not imported: SRV records beside other servers. Add a discovery block to the backend.");
@@ -140,8 +141,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
     }
 
     /// <summary>
-    /// HAProxy redispatches on the last retry, or on every Nth. If neither persistence nor a hash binds a client to one of several active
-    /// servers, it does so on every retry.
+    /// Imports <c>option redispatch</c>, with which HAProxy picks another server on the last retry, or on every Nth retry. HAProxy picks
+    /// another server on every retry if there are several active servers and neither persistence nor a hash binds the client to one.
     /// </summary>
     private void WriteRedispatch(HoconBlock block, ImmutableArray<ServerImport> servers)
     {
@@ -182,8 +183,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
     }
 
     /// <summary>
-    /// HaActors always inserts its own cookie. If HAProxy shared the application's cookie, the imported one needs a different name, because
-    /// the proxy drops any cookie that a server sets under that name.
+    /// Imports <c>cookie</c>. HaActors always inserts its own cookie. If HAProxy reused the application's cookie, the HaActors cookie needs
+    /// a different name, because HaActors drops any cookie that a server sets under that name.
     /// </summary>
     private void WriteCookie(HoconBlock block, Statement line)
     {

@@ -10,7 +10,9 @@ internal sealed record BindImport(
     ImmutableArray<string> Endpoints, ImmutableArray<BindCertificate> Certificates, string? Alpn,
     string? MinVersion, TlsOptionImport Options, bool AcceptProxy, bool DeferAccept)
 {
-    /// <summary>The line that closes the frontend; null if there is none.</summary>
+    /// <summary>
+    /// The access-control line that could not be imported and so causes the frontend to be closed; null if there is none.
+    /// </summary>
     public Statement? ClosedBy { get; private init; }
 
     /// <summary>The server names whose client authentication differs from that of the first certificate.</summary>
@@ -55,7 +57,7 @@ internal sealed record BindImport(
                     bind = bind with { Alpn = "" };
                     break;
 
-                // Both protocols are detected.
+                // Nothing to import: HaActors detects HTTP/1 and HTTP/2 automatically.
                 case "proto" when value is "h1" or "h2":
                     i++;
                     break;
@@ -91,7 +93,7 @@ internal sealed record BindImport(
                     bind = bind with { Options = bind.Options.WithOption(flag, "", line, warnings) };
                     break;
 
-                // A socket's name may look like an option.
+                // Skip the socket's name, which could otherwise be mistaken for an option.
                 case "name":
                     i++;
                     continue;
@@ -188,6 +190,9 @@ internal static class BindAddresses
         return hosts.Select(each => first == last ? $"{each}:{first}" : $"{each}:{first}-{last}");
     }
 
-    /// <summary>On Linux, a socket bound to the IPv6 wildcard address also accepts IPv4 unless v6only is set.</summary>
+    /// <summary>
+    /// Returns the hosts to bind for the IPv6 wildcard address. On Linux, a socket bound to that address also accepts IPv4 unless v6only is
+    /// set.
+    /// </summary>
     private static ImmutableArray<string> IPv6WildcardHosts(Statement line) => line.Words.Contains("v6only") ? ["[::]"] : ["*", "[::]"];
 }

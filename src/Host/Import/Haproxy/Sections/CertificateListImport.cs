@@ -31,7 +31,10 @@ internal sealed record BindCertificate(string File, ClientAuthImport Auth, Immut
 /// <summary>Imports <c>crt-list</c>, whose client authentication per certificate becomes <c>tls.client-auth</c>.</summary>
 internal static partial class CertificateListImport
 {
-    /// <summary>HAProxy loads almost all files of a folder, but HaActors only <c>*.pem</c>. The others are listed by name.</summary>
+    /// <summary>
+    /// Expands a certificate path. HAProxy loads almost all files of a folder, but HaActors loads only <c>*.pem</c>, so the other files are
+    /// listed individually.
+    /// </summary>
     public static IEnumerable<BindCertificate> Expand(string path)
     {
         string[] files = !Directory.Exists(path) ? [] :
@@ -56,8 +59,8 @@ internal static partial class CertificateListImport
     }
 
     /// <summary>
-    /// Returns the names whose client authentication differs from that of the first certificate, which serves all other names. Returns
-    /// null, after adding a warning, if they cannot be determined.
+    /// Returns the server names whose client authentication differs from that of the first certificate. All other names use the first
+    /// certificate's settings. Returns null, after adding a warning, if the names cannot be determined.
     /// </summary>
     public static ImmutableArray<(string Name, ClientAuthImport Auth)>? AuthByName(
         ImmutableArray<BindCertificate> certificates, Statement line, ImportWarnings warnings)

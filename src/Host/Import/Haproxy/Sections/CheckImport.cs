@@ -108,7 +108,10 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         return connect;
     }
 
-    /// <summary>Returns the rules up to the second connection. A check has only one, so the audit reports the remaining rules.</summary>
+    /// <summary>
+    /// Returns the check rules that precede the second <c>connect</c>. A HaActors check uses only one connection, so the remaining rules
+    /// are later reported as not imported.
+    /// </summary>
     private Statement[] FirstConnectionRules(string keyword) =>
     [
         .. section.Lines.Where(line => line.Keyword == keyword && line[1] is not ("comment" or "disable-on-404" or "send-state"))
@@ -168,7 +171,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     }
 
     /// <summary>
-    /// HAProxy manual, external-check command: the arguments are the proxy's address and port, which are unused, and the server's.
+    /// Imports <c>external-check command</c>. As in HAProxy (see its manual), the program gets four arguments: the proxy's address and
+    /// port, which are unused, and the server's address and port.
     /// </summary>
     private void WriteExternalCheck(HoconBlock check, Statement option)
     {
@@ -206,8 +210,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     }
 
     /// <summary>
-    /// Writes the check's target and the settings in which a server differs from the backend's check, which is based on the first checked
-    /// server.
+    /// Writes a server's check target, and those of its check settings that differ from the backend's check. The backend's check is based
+    /// on the first server that has a check.
     /// </summary>
     public void WriteServerOverrides(HoconBlock block, ServerImport server, ImmutableArray<ServerImport> servers)
     {
@@ -267,8 +271,9 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     }
 
     /// <summary>
-    /// HAProxy manual, timeout check: without it, inter limits the whole check. It starts only when the connection is established, so it
-    /// does not apply to a check that only connects.
+    /// Returns the timeout of a server's check. Without <c>timeout check</c>, HAProxy limits the whole check to <c>inter</c>. <c>timeout
+    /// check</c> starts only once the connection is established, so it does not apply to a check that only connects (HAProxy manual,
+    /// timeout check).
     /// </summary>
     private TimeSpan TimeoutOf(ServerImport server)
     {

@@ -6,14 +6,15 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 
 /// <summary>
 /// Imports <c>option forwardfor</c>. HAProxy combines the options of the frontend and the backend, and appends one header after all rules.
-/// The key <c>forwarded-for</c> does the same in simple cases. Otherwise the backend's last rule adds the header.
+/// In simple cases the HaActors key <c>forwarded-for</c> does the same. Where that key is not sufficient, a rule at the end of the
+/// backend's rules adds the header.
 /// </summary>
 internal static class ForwardedImport
 {
     private const string DefaultHeader = "X-Forwarded-For";
     private const string FrontendVariable = "forwarded.frontend";
 
-    /// <returns>The rule that identifies the frontend to its backends, if they need it.</returns>
+    /// <returns>A rule that records which frontend received the request, if the backends' rules depend on that; otherwise empty.</returns>
     public static ImportedRule[] WriteFrontend(HoconBlock block, HaproxySection frontend, HaproxyFile file)
     {
         if (OptionOf(frontend) is not null && !DefersToBackends(frontend, file))
@@ -39,7 +40,10 @@ internal static class ForwardedImport
         ];
     }
 
-    /// <summary>Groups a backend's frontends by the rule that their requests need; empty if the keys are sufficient.</summary>
+    /// <summary>
+    /// Groups a backend's frontends by the header rule that their requests need. Returns no groups if the <c>forwarded-for</c> settings are
+    /// sufficient without rules.
+    /// </summary>
     private static (ImportedRule? Rule, IEnumerable<string> Frontends)[] RulesByFrontend(HaproxySection backend, HaproxyFile file)
     {
         var frontends =

@@ -52,7 +52,9 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
 
     private static string PortOf(string endpoint) => endpoint[(endpoint.LastIndexOf(':') + 1)..];
 
-    /// <summary>True if any rule uses the destination port, which is a constant in a frontend with a single port.</summary>
+    /// <summary>
+    /// True if any rule tests the destination port. Such a test can be evaluated at import time if the frontend has a single port.
+    /// </summary>
     private bool UsesDestinationPort() =>
         section.Lines.SelectMany(line => line.Words)
             .Any(word => word.Contains("dst_port", StringComparison.Ordinal) || word.Contains("%fp", StringComparison.Ordinal));
@@ -131,7 +133,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             tls.SetList("alpn", alpn.Split(',', StringSplitOptions.RemoveEmptyEntries).Where(name => name != "h3"));
         if (binds[0].MinVersion == "1.3")
             tls.SetQuoted("min-version", "1.3");
-        // The binds of one group share the remaining settings.
+        // All binds of a group have the same remaining TLS options, so take them from the first bind.
         binds[0].Options.Write(tls);
         CertificateListImport.Write(tls, binds[0].Kind.Auth, binds[0].AuthByName);
     }

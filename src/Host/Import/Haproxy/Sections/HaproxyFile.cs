@@ -70,8 +70,8 @@ internal sealed class HaproxyFile
     public ConcurrentDictionary<string, bool> NeedsForwardingRules { get; } = [];
 
     /// <summary>
-    /// Returns the imported name of a backend and marks it as needed. Returns null if it does not exist, or is a TCP backend without
-    /// servers.
+    /// Returns the imported name of a backend and marks it as needed. Returns null if the backend does not exist, or is a TCP backend
+    /// without servers.
     /// </summary>
     public string? BackendName(string name)
     {
@@ -96,7 +96,7 @@ internal sealed class HaproxyFile
     public HashSet<string> StaleSamplesOf(HaproxySection frontend) =>
         _staleSamples.TryGetValue(frontend.Name, out var known) ? known : _staleSamples[frontend.Name] = [];
 
-    /// <summary>True if all frontends use this error page, so that backends need not repeat it.</summary>
+    /// <summary>True if all frontends use this error page, so that it need not be written for the backends too.</summary>
     public bool IsCommonErrorPage(Statement page)
     {
         _commonPages ??=

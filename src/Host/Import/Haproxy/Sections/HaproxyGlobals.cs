@@ -107,7 +107,7 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         if (address.StartsWith('/') && Path.GetDirectoryName(address) is not "/run/haactors" and var folder)
             warnings.AddNeedsAction(line, "stats socket", $"the node must be able to write to {folder}. Check the owner of that folder.");
 
-        // Without a mode, the usual umask lets only the owner connect.
+        // If the line sets no mode, use 600: with the usual umask, only the owner can connect to HAProxy's socket.
         socket.Set("mode", line.ConsumeOption("mode")?.TrimStart('0').PadLeft(3, '0') ?? "600");
         if (line.ConsumeOption("group") is { } group)
             socket.SetQuoted("group", group);

@@ -58,14 +58,17 @@ internal static class HttpCheckImport
 
     private static void WriteHeader(HoconBlock check, string name, string value, Statement line)
     {
-        // The check sets the framing headers itself.
+        // Skip Content-Length and similar framing headers, which the HaActors check sets itself.
         if (name.Equals("host", StringComparison.OrdinalIgnoreCase))
             check.SetQuoted("host", value, line);
         else if (name.ToLowerInvariant() is not ("connection" or "content-length"))
             check.SetList("headers", [.. check.GetItems("headers"), new HoconItem($"{name}: {value}", line)]);
     }
 
-    /// <summary>All expect rules must hold. Any of them replaces the default status test, even if it tests the body.</summary>
+    /// <summary>
+    /// Imports the expect rules, all of which must hold. Any expect rule replaces the default status test, even a rule that tests only the
+    /// body.
+    /// </summary>
     private static void WriteExpectations(HoconBlock check, IEnumerable<Statement> rules)
     {
         var statusTests = new List<Func<int, bool>>();

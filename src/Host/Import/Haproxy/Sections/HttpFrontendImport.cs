@@ -8,7 +8,9 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>Writes the settings specific to HTTP frontends: rules, the monitor URI, error pages and header captures.</summary>
 internal static partial class HttpFrontendImport
 {
-    /// <returns>The line that closes the frontend, and the default backend. Either may be null.</returns>
+    /// <returns>
+    /// The access-control line that could not be imported and so closes the frontend, and the default backend. Either may be null.
+    /// </returns>
     public static (Statement? Closed, string? Backend) Write(
         HoconBlock block, HaproxySection section, FrontendFacts facts, HaproxyFile file)
     {
@@ -18,14 +20,14 @@ internal static partial class HttpFrontendImport
         var requests = ForwardedImport.WriteFrontend(block, section, file).Concat(rules.RequestRules);
         var writer = HttpSectionImport.Write(block, section, requests, rules.ResponseRules, file);
 
-        // Rules always wait for the complete request head.
+        // inspect-delay needs no translation, because HaActors always waits for the complete request head before it applies rules.
         section.Consume("tcp-request", "inspect-delay");
         writer.Write("connection-rules", rules.ConnectionRules);
         new LimitImport(section, facts.Rates).Write(block, file.Warnings);
         if (block.Has("rules") || block.Has("response-rules"))
             block.Set("rules-see-changes", "true");
-        // HAProxy compares the Host header including its port, so normalizing the host could change the selected backend. Paths stay
-        // normalized, because that only prevents ACL bypasses and replaces normalize-uri.
+        // HAProxy compares the Host header including its port, so normalizing the host could change the selected backend. Path
+        // normalization stays on, because it only prevents ACL bypasses and replaces normalize-uri.
         if (file.Backends.Values.Prepend(section).Any(ReadsHost))
             block.Set("host-matching", "raw");
         if (section.Consume("monitor-uri") is { } monitor)
@@ -38,7 +40,7 @@ internal static partial class HttpFrontendImport
             block.SetQuoted("monitor-fail", writer.WriteCondition(when), fail.At);
         }
 
-        // Without a format, HAProxy sends no header.
+        // Without unique-id-format, HAProxy ignores unique-id-header and sends no header.
         if (section.Consume("unique-id-header") is { } id && section.FindLast("unique-id-format") is not null)
             block.SetQuoted("request-id-header", id[1], id);
         WriteCaptures(block, section, "request");

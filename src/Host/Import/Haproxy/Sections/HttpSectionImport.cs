@@ -34,7 +34,7 @@ internal static class HttpSectionImport
     /// <summary><c>compression algo</c>, <c>type</c> and <c>offload</c>.</summary>
     private static IEnumerable<ImportedRule> WriteCompression(HoconBlock block, HaproxySection section, ImportWarnings warnings)
     {
-        // Settings from defaults are applied in the frontend.
+        // Compression settings inherited from defaults are imported for the frontend only, so a backend uses only its own lines.
         var lines = (section.IsFrontend ? section.Lines : section.OwnLines).Where(line => line.Keyword == "compression").ToArray();
         foreach (var line in lines.Where(line => line[1] is "algo" or "algo-res" or "type" or "type-res" or "offload"))
             line.Consume();

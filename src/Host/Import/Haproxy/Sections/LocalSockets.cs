@@ -4,12 +4,12 @@ using HaActors.Host.Import.Haproxy.Syntax;
 namespace HaActors.Host.Import.Haproxy.Sections;
 
 /// <summary>
-/// Maps Unix sockets between two proxies of the file, such as a TLS terminator and its upstream, to loopback ports. A socket with only one
-/// end in the file belongs to another program.
+/// Maps Unix sockets between two proxies of the file, such as a TLS terminator and its upstream, to loopback ports. If the file only binds
+/// a socket or only connects to it, another program uses the other end.
 /// </summary>
 internal sealed class LocalSockets
 {
-    // Below the ephemeral port range, and rarely used.
+    // The first loopback port that replaces a socket. It is below the ephemeral port range and rarely used.
     private const int FirstPort = 27_100;
 
     private readonly ImmutableArray<string> _pairedSockets;
@@ -33,7 +33,9 @@ internal sealed class LocalSockets
     /// <summary>True if the address is a Unix socket.</summary>
     public static bool IsSocket(string address) => ParseSocketName(address) is not null;
 
-    /// <summary>Returns the loopback address that replaces the socket at both ends; null if the file has only one end.</summary>
+    /// <summary>
+    /// Returns the loopback address that replaces a Unix socket in both its bind and its server line; null unless the file has both lines.
+    /// </summary>
     public string? GetLoopbackAddress(string address) =>
         ParseSocketName(address) is { } name && _pairedSockets.IndexOf(name) is >= 0 and var index
             ? $"127.0.0.1:{FirstPort + index}"
@@ -43,7 +45,10 @@ internal sealed class LocalSockets
     public string? GetServerAddress(string address) =>
         ResolveServerSocket(address) is { } name ? GetLoopbackAddress(name) ?? (name.StartsWith('/') ? $"unix:{name}" : null) : null;
 
-    /// <summary>HAProxy binds its sockets before it enters its chroot, but connects to servers from within.</summary>
+    /// <summary>
+    /// Resolves a server's socket path against the chroot directory. HAProxy binds its sockets before it enters the chroot, but connects to
+    /// servers from inside it.
+    /// </summary>
     private string? ResolveServerSocket(string address) =>
         ParseSocketName(address) is ['/', ..] path ? _chroot + path : ParseSocketName(address);
 

@@ -13,7 +13,7 @@ internal static partial class LogFormatImport
         section.ConsumeOption("tcplog");
         section.Consume("log-format");
 
-        // The last of these lines wins.
+        // If several lines set the log format, the last one wins.
         if (section.Lines.LastOrDefault(line =>
             line.Keyword == "log-format" || line is { Words: ["option", "httplog" or "tcplog" or "httpslog", ..] })
                 is not { Keyword: "log-format" } line)

@@ -5,7 +5,9 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>Imports servers from SRV records, and the <c>resolvers</c> that servers use (HAProxy manual, section 5.3).</summary>
 internal static class ResolverImport
 {
-    /// <summary>Writes the source of the servers, and returns the block for their settings.</summary>
+    /// <summary>
+    /// Writes the backend's DNS discovery settings, and returns the block that holds the settings of the discovered servers.
+    /// </summary>
     public static HoconBlock WriteDiscovery(HoconBlock backend, ServerImport template, HaproxyFile file)
     {
         var discovery = backend.GetOrAddBlock("discovery", template.Line);
@@ -22,7 +24,10 @@ internal static class ResolverImport
         return backend.GetOrAddBlock("server-defaults", template.Line);
     }
 
-    /// <summary>HaActors uses the system's resolver. That is equivalent only if the section lists no name servers.</summary>
+    /// <summary>
+    /// Imports a server's <c>resolvers</c> option. HaActors uses the system's resolver, which is equivalent only if the <c>resolvers</c>
+    /// section lists no name servers.
+    /// </summary>
     public static void ReadHostResolvers(ServerImport server, HaproxyFile file)
     {
         if (FindResolversSection(server, file) is { } section && section.FindLast("nameserver") is null)

@@ -7,7 +7,7 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>A <c>server</c> line, with the options of <c>default-server</c> applied before its own (HAProxy manual, section 5.2).</summary>
 internal sealed class ServerImport
 {
-    // HAProxy ignores each of these groups unless the feature is switched on.
+    // The server options of health checks and, below, of agent checks. HAProxy ignores each group unless that kind of check is enabled.
     private static readonly string[] CheckOptions =
     [
         "inter", "fastinter", "downinter", "rise", "fall", "error-limit", "on-error", "observe", "addr", "port", "check-sni", "check-alpn",
@@ -156,7 +156,7 @@ internal sealed class ServerImport
                 case "proto" when value == "h1":
                     break;
 
-                // A server whose name does not resolve is down until it does.
+                // This needs no translation: in HaActors, a server whose name does not resolve stays down until the name resolves.
                 case "init-addr" when value.Split(',').All(method => method is "last" or "libc" or "none"):
                     break;
                 default:

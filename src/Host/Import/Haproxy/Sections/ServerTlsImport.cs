@@ -5,7 +5,7 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 
 /// <summary>
 /// Builds the <c>tls</c> block of a backend from the <c>ssl</c> options of its servers, and adds TLS to its check. All servers of a
-/// HaActors backend share TLS settings, so those of the first server that verifies certificates are used.
+/// HaActors backend share TLS settings, so the import uses the settings of the first server that verifies certificates.
 /// </summary>
 internal static partial class ServerTlsImport
 {
@@ -90,7 +90,7 @@ internal static partial class ServerTlsImport
                 server.Line, $"server {server.Name} … crt", "the check sends no client certificate. Use type = program if it must.");
         }
 
-        // If the traffic uses TLS, the check inherits these settings from the tls block.
+        // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
         var name = server.GetOption("check-sni");
         if (!server.Has("ssl"))
             WriteVerification(check, server, name is null ? null : $"str({name})", warnings);

@@ -6,8 +6,9 @@ using HaActors.Host.Import.Haproxy.Syntax;
 namespace HaActors.Host.Import.Haproxy.Sections;
 
 /// <summary>
-/// Replaces HAProxy's statistics and metrics by the status pages. A section that does nothing else becomes <c>admin.http</c>. In any other
-/// case the pages listen on loopback, and generated backends forward to them, so that binds, paths, logins and rules stay in force.
+/// Replaces HAProxy's statistics page and metrics exporter by the HaActors status pages. A section that serves nothing else becomes
+/// <c>admin.http</c>. If a section also serves other traffic, the status pages listen on loopback and generated backends forward to them,
+/// so that the section's binds, paths, logins and rules stay in force.
 /// </summary>
 internal static class StatsImport
 {
@@ -54,7 +55,8 @@ internal static class StatsImport
     private static bool IsDedicated(HaproxySection section) => section.IsFrontend && section.Binds.Count() == 1 && section.Lines.All(line =>
         !line.HasParseError && line.Words switch
         {
-            // The exporter needs no login, even if the statistics do.
+            // HAProxy's exporter needs no login even if its statistics page does, so admin.http can replace both only if the section has no
+            // login.
             [_, _, _] or [_, _, _, "if", "{", "path", "/metrics", "}"] when IsExporter(line) => LoginsOf(section).Length == 0,
             ["stats", "scope" or "http-request", ..] => false,
             _ => line.Keyword is not ("server" or "server-template" or "default_backend" or "use_backend" or "monitor-uri" or "redirect"
@@ -77,7 +79,7 @@ internal static class StatsImport
         admin?.Consume();
         section.Consume("stats", "enable", 0);
 
-        // The status pages have their own limits, error pages and log.
+        // Lines about limits, error pages and logging are not imported, because the status pages have their own.
         foreach (var line in section.Lines)
         {
             if (IsExporter(line) || line.Keyword is "timeout" or "maxconn" or "log" or "errorfile" || line[1] is "httplog" or "tcplog")
@@ -91,7 +93,8 @@ internal static class StatsImport
         var at = StatsLines(section).First();
         var (uri, name) = (UriOf(section), $"stats {(section.IsFrontend ? "" : "backend ")}{section.Name}");
 
-        // Copy a backend's rules to the generated backend. A frontend's rules run before that backend is selected.
+        // If the section is a backend, copy its rules to the generated backend. A frontend's rules need no copy, because they run before
+        // the generated backend is selected.
         List<Statement> rules =
         [
             .. section.Lines.Where(line =>
@@ -120,7 +123,8 @@ internal static class StatsImport
             rules = [at.Rewrite("http-request", "deny")];
         }
 
-        // Rewrite the path last, so that the other rules see the original path, but before an allow, which skips later rules.
+        // Rewrite the path as late as possible, so that the other rules see the original path. The rewrite must still precede the first
+        // allow rule, which skips all later rules.
         rules.InsertRange(rules.FindIndex(line => line[1] == "allow") is >= 0 and var allow ? allow : rules.Count,
         [
             at.Rewrite("http-request", "set-path", "/;csv", "if", "{", "url_sub", ";csv", "}"),
@@ -133,7 +137,10 @@ internal static class StatsImport
         return [section with { Stats = (uri, name, at) }, CreateBackend(at, name, rules)];
     }
 
-    /// <summary>Consumes the <c>stats scope</c> lines. Returns the first one if together they hide a proxy; otherwise null.</summary>
+    /// <summary>
+    /// Consumes the <c>stats scope</c> lines. Returns the first such line if the scopes leave out at least one proxy of the file; otherwise
+    /// null.
+    /// </summary>
     private static Statement? FindRestrictingScope(HaproxySection section, ImmutableArray<HaproxySection> all)
     {
         var scopes = StatsLines(section).Where(line => line[1] == "scope").Select(line => line.Consume(3)).ToArray();

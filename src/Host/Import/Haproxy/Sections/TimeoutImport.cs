@@ -64,7 +64,7 @@ internal static class TimeoutImport
             ? (timeout > MaxTimeout ? MaxTimeout : timeout < MinTimeout ? MinTimeout : timeout, line)
             : (MaxTimeout, null);
 
-    /// <summary>Keeps the original spelling of a duration where possible.</summary>
+    /// <summary>Writes a timeout, keeping the duration's original spelling where possible.</summary>
     private static void SetTimeout(HoconBlock block, string key, (TimeSpan Length, Statement? Line) timeout) => block.Set(
         key,
         timeout.Line is { } line && Durations.TryParse(line[2], out _) && ImportDurations.TryParse(line[2], 1) == timeout.Length

@@ -2,7 +2,10 @@ using HaActors.Host.Config.Tls;
 
 namespace HaActors.Host.Import.Haproxy.Sections;
 
-/// <summary>The TLS options of a <c>bind</c> or <c>server</c> line, or their defaults in <c>global</c>. An empty list is not set.</summary>
+/// <summary>
+/// The TLS options of a <c>bind</c> or <c>server</c> line, or their defaults in <c>global</c>. An empty string means that the list of
+/// ciphers or groups is not set.
+/// </summary>
 internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites = "", string Groups = "")
 {
     public bool StrictSni { get; private init; }
@@ -44,7 +47,7 @@ internal sealed record TlsOptionImport(string Ciphers = "", string CipherSuites 
             tls.Set("tickets", "false");
     }
 
-    // HAProxy skips names that OpenSSL does not know. HaActors rejects them, so they are removed here.
+    // Removes the cipher or group names that OpenSSL does not know from a list. HAProxy skips such names, but HaActors would reject them.
     private static string FilterSupported(string key, string list, Statement line, ImportWarnings warnings)
     {
         var names = TlsAlgorithmReader.Split(list).ToLookup(name => TlsAlgorithmReader.IsKnown(key, name));

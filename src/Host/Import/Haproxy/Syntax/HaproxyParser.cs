@@ -8,7 +8,8 @@ namespace HaActors.Host.Import.Haproxy.Syntax;
 /// </summary>
 internal static class HaproxyParser
 {
-    // These lines are kept even if they cannot be parsed, so that they fail closed.
+    // A line with one of these keywords is kept even if it cannot be parsed, so that the import denies access instead of dropping the
+    // restriction.
     private static readonly string[] AccessControlKeywords =
         ["acl", "http-request", "http-response", "tcp-request", "tcp-response", "use_backend", "redirect", "stats", "mode"];
 
@@ -38,7 +39,7 @@ internal static class HaproxyParser
                     statement, "evaluated for the latest HAProxy with all features, in this environment. Check the result.");
             }
 
-            // HAProxy expands an unset variable to nothing, which in an address may mean the wildcard.
+            // HAProxy expands an unset variable to nothing, which could turn a specific address into the wildcard address.
             var error = words.Error ?? (words.UnsetVariables.Count > 0
                 ? $"{string.Join(", ", words.UnsetVariables.Distinct())} is not set. Run the import with HAProxy's environment."
                 : null);

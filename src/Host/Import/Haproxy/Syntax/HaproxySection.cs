@@ -35,7 +35,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
 
     public bool HasServers => Lines.Any(line => line.Keyword is "server" or "server-template" && line.Words.Length > 2);
 
-    /// <summary>The <c>bind</c> lines, including the address that HAProxy 1.x allows in the head.</summary>
+    /// <summary>The <c>bind</c> lines, including the address that HAProxy 1.x allows on the line that opens the section.</summary>
     public IEnumerable<Statement> Binds => Lines.Where(line => line.Keyword == "bind")
         .Concat(Head[2] is "" or "from" ? [] : [Head.Consume(3).Rewrite("bind", Head[2])]);
 
@@ -55,7 +55,10 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     public Statement? FindLast(string keyword, string? argument = null) =>
         Lines.LastOrDefault(line => line.Keyword == keyword && (argument is null || line[1] == argument));
 
-    /// <summary>Like <see cref="FindLast"/>, but consumes the setting in that line and in those that it overrides.</summary>
+    /// <summary>
+    /// Like <see cref="FindLast"/>, but also marks the setting as translated, both in the returned line and in the earlier lines that it
+    /// overrides.
+    /// </summary>
     /// <param name="values">The number of words to consume after the keyword and the argument.</param>
     public Statement? Consume(string keyword, string? argument = null, int values = 1)
     {
@@ -66,14 +69,18 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
 
     public Statement? ConsumeOption(string name) => Consume("option", name, 0);
 
-    /// <summary>Consumes the lines of a section that has been reported as a whole.</summary>
+    /// <summary>
+    /// Marks all of the section's own lines as handled. Used after a single warning has been issued for the whole section.
+    /// </summary>
     public void ConsumeOwnLines()
     {
         foreach (var line in OwnLines)
             line.Consume();
     }
 
-    /// <summary>Returns the last of several alternative lines, and consumes those that it overrides.</summary>
+    /// <summary>
+    /// Returns the last line that matches the predicate, and marks the earlier matching lines, which it overrides, as handled.
+    /// </summary>
     public Statement? FindEffective(Func<Statement, bool> isAlternative)
     {
         foreach (var overridden in Lines.Where(isAlternative).SkipLast(1))
@@ -150,7 +157,10 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
         static bool IsCheckRule(Statement line) => line.Words is ["tcp-check", ..] or ["http-check", "connect" or "send" or "expect", ..];
     }
 
-    /// <summary>HAProxy rejects duplicate names since version 1.8. In earlier versions the name refers to the first section.</summary>
+    /// <summary>
+    /// Renames a section whose name is already taken. HAProxy rejects duplicate names since version 1.8; in earlier versions the name
+    /// refers to the first section that has it.
+    /// </summary>
     private static Statement EnsureUniqueName(Statement head, HashSet<(bool IsFrontend, string Name)> taken, ImportWarnings warnings)
     {
         var name = head[1];

@@ -112,7 +112,7 @@ internal sealed partial class HaproxyTokenizer
     /// <summary>
     /// Appends the character for an escape sequence. In an unknown sequence, as in a regular expression, the backslash is kept.
     /// </summary>
-    /// <returns>The last index consumed.</returns>
+    /// <returns>The index of the last character of the sequence.</returns>
     private int AppendEscape(string line, int at, bool isQuoted)
     {
         var next = line[at + 1];

@@ -14,7 +14,10 @@ internal static partial class LegacySyntax
         return words is null ? line : line.Rewrite(words.Value);
     }
 
-    /// <summary>HAProxy 1.x applied the kinds of rules in this order, wherever they were in the section.</summary>
+    /// <summary>
+    /// Returns the position of a rule's kind in the order of evaluation. HAProxy 1.x applied the kinds of rules in a fixed order,
+    /// regardless of their position in the section.
+    /// </summary>
     public static int EvaluationOrderOf(Statement line) => line.SourceWords[0] switch
     {
         "block" => -1,
