@@ -134,7 +134,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""))]);
     }
 
-    /// <returns>The number of shards.</returns>
+    /// <returns>The number of shards that the entries were written to.</returns>
     private int Replicate(IEnumerable<IntentEntry> entries, long? id = null)
     {
         var peers = Replicas.Count();

@@ -11,12 +11,13 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Placement;
 
 /// <summary>
-/// Makes the plans while a majority follows this node as its leader. A plan is derived from the operator intent, the members and the
-/// current owners. One per node, created by the guardian, which sends it snapshots and forwards its plans to the gossip actor.
+/// Makes the VIP placement plans while a majority of the nodes regards this node as the leader. A plan is derived from the state set by
+/// operator commands, the members and the current owners. One per node, created by the guardian, which sends this actor the cluster
+/// snapshots and forwards its plans to the gossip actor.
 /// </summary>
 internal sealed class PlannerActor : ReceiveActor, IWithTimers
 {
-    // Continuous changes must not postpone the plan forever.
+    // Limits the total delay of a plan to this multiple of the hold-down time, so that continuous changes cannot postpone the plan forever.
     private const int MaxHoldDownFactor = 10;
 
     private const string NoSnapshotError = "this node has not joined a cluster yet";
@@ -85,7 +86,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _snapshot = snapshot;
         if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
         {
-            // A new leader always plans once, in case its predecessor failed before it could.
+            // Reset the planning state, so that this node always makes a plan when it next becomes leader. The previous leader may have
+            // failed before it could make a plan that was due.
             (_plannedTrigger, _pendingTrigger, _upAtLastPlan) = (null, null, []);
             Timers.Cancel(nameof(PlanNow));
             Timers.Cancel(nameof(MoveInterval));
@@ -106,7 +108,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         }
         else if (!_upAtLastPlan.IsSupersetOf(UpNodes(snapshot)) && PlanningPolicy.HaveAllNodesReported(snapshot, _settings))
         {
-            // The last missing node has joined.
+            // A node has joined and no other expected node is missing, so plan now instead of waiting for the hold-down.
             MakePlan();
         }
         else if (trigger != _pendingTrigger)

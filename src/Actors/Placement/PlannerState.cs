@@ -5,7 +5,9 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
-/// <summary>The working state of one planner run: everything in name order, so that the input's order does not matter.</summary>
+/// <summary>
+/// The working state of one planner run. Nodes and VIPs are sorted by name, so that the result does not depend on their order in the input.
+/// </summary>
 internal sealed class PlannerState
 {
     private readonly PlannerInput _input;
@@ -59,8 +61,8 @@ internal sealed class PlannerState
     }
 
     /// <summary>
-    /// Returns the VIP's ranking: the nodes ranked so far, then the other eligible nodes by fitness and name. The name order is rotated for
-    /// each VIP.
+    /// Returns the VIP's ranking: the nodes ranked so far, then the other eligible nodes by fitness and name. The name order starts at a
+    /// different node for each VIP.
     /// </summary>
     public VipRanking RankingOf(VipPlacement placement)
     {
@@ -87,8 +89,8 @@ internal sealed class PlannerState
         };
     }
 
-    // True if this node is the only member and is unfit to own the VIP. It never applies with a second member: then either that member is
-    // the better owner, or no node is better.
+    // True if this node is the only member and is unfit to own the VIP. Always false if there is a second member, because then either that
+    // member is the better owner or no better owner exists.
     private bool IsSoleNodeUnfit(VipPlacement placement) =>
         _input.IsAlone
         && !placement.Vip.AddressOwner
@@ -100,7 +102,7 @@ internal sealed class PlannerState
         { Vip.Preempt: true } or { Vip.AddressOwner: true } => false,
         { Frozen: false } when _input.SplitGroups.Contains(placement.Vip.Name) => true,
         { Frozen: false, Holder: >= 0 } when placement.Holder != placement.Owner => _input.Owners.ContainsKey(placement.Vip.Name),
-        // Keep the last plan's value, because a move that it started may still be in progress.
+        // Keep the IsRelief flag of the last plan, because a forced move that the last plan started may still be in progress.
         _ => placement.Owner == placement.LastOwner && _input.Last.Rankings[placement.Vip.Name].IsRelief,
     };
 
@@ -116,7 +118,7 @@ internal sealed class PlannerState
         // Never defer a VIP in an anti-affinity group: it could end up on the same node as another VIP of the group.
         && placement.Group < 0;
 
-    /// <summary>Ranks another node first.</summary>
+    /// <summary>Makes the given node the VIP's first-ranked node, replacing the earlier choice.</summary>
     public void SetOwner(VipPlacement placement, int node)
     {
         Loads[placement.Owner] -= placement.Vip.Weight;
@@ -136,9 +138,9 @@ internal sealed class PlannerState
             fitness[holder] = Fitness.Good;
         }
 
-        // An unreachable planned owner may be dead or still serving; only adverts show which. So the VIP's ranking is frozen until that
-        // node is downed or reachable again. If this node is alone, it has downed the owner, but still assumes that the owner may be
-        // serving its VIPs.
+        // If the planned owner is unreachable, the planner cannot know whether it is dead or still serving; only VRRP or CARP adverts show
+        // that. So the VIP's ranking is frozen until that node is downed or reachable again. If this node is alone, it has already downed
+        // the owner, but still assumes that the owner may be serving its VIPs.
         var frozen = lastFirst >= 0
             && !Nodes[lastFirst].Reachable
             && fitness[lastFirst] != FitnessTable.None

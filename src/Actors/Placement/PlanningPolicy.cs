@@ -7,10 +7,15 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
-/// <summary>Pure decisions around the planner: whether to plan, with which input, and which moves to reject.</summary>
+/// <summary>
+/// Side-effect-free decisions that the planner actor needs: whether to make a plan, what input to use, and which requested moves to reject.
+/// </summary>
 internal static class PlanningPolicy
 {
-    /// <summary>Whether this node may plan now: a majority follows it, and it has the latest plan and operator intent.</summary>
+    /// <summary>
+    /// Whether this node may make a plan now. That requires that a majority regards it as the leader, and that it has the latest plan and
+    /// the latest state set by operator commands.
+    /// </summary>
     /// <param name="waited">True to stop waiting for members that have not reported.</param>
     public static bool MayPlan(ClusterSnapshot snapshot, bool waited) =>
         snapshot.View.IsLeader
@@ -19,7 +24,10 @@ internal static class PlanningPolicy
         && !LegacyIntent.NeedsImport(snapshot.Intent, snapshot.Plan)
         && (waited || IsInSync(snapshot));
 
-    /// <summary>True if the snapshot is settled and every reachable member reports the same operator intent as this node.</summary>
+    /// <summary>
+    /// True if every reachable member has reported, no member has a newer plan, and every reachable member reports the same operator-set
+    /// state (drains, pins and so on) as this node.
+    /// </summary>
     public static bool IsInSync(ClusterSnapshot snapshot) =>
         snapshot.IsSettled()
         && snapshot.Reports.Values.All(report =>
@@ -48,7 +56,8 @@ internal static class PlanningPolicy
 
     /// <summary>Builds the planner input from a snapshot.</summary>
     /// <param name="moving">
-    /// True if the moves of the active plan may still be in progress. They count as done, or the next plan would undo them.
+    /// True if the moves of the active plan may still be in progress. Those moves are then treated as completed, because otherwise the next
+    /// plan would undo them.
     /// </param>
     public static PlannerInput InputFrom(
         ClusterSnapshot snapshot, ServiceSettings settings, PlanConstraints constraints, FlapScores flaps, bool moving)
@@ -78,7 +87,10 @@ internal static class PlanningPolicy
         };
     }
 
-    /// <summary>Returns this node's VIPs and those that only other members have. The latter are usable only for planning.</summary>
+    /// <summary>
+    /// Returns the VIPs in this node's configuration, plus the VIPs that only other members are configured with. The settings of that
+    /// second group are incomplete and usable only for planning.
+    /// </summary>
     public static ImmutableArray<VipSettings> VipsOf(ClusterSnapshot snapshot, ServiceSettings settings) =>
         CatalogComparison.From(snapshot).Vips is { IsEmpty: false } all
             ? settings.Vips.AddRange(
@@ -112,7 +124,8 @@ internal static class PlanningPolicy
         };
     }
 
-    // The nodes in the last plan that are no longer members. They are unreachable, so their weight does not matter.
+    // Returns the nodes in the last plan that are no longer members. They are marked as unreachable, so the weight that they are given here
+    // does not matter.
     private static IEnumerable<PlannerNode> FormerMembers(ClusterSnapshot snapshot, ImmutableSortedSet<string> drains) =>
         from name in snapshot.Plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct()
         where !snapshot.View.Nodes.TryGetValue(name, out var node) || !node.IsFullMember
@@ -120,8 +133,8 @@ internal static class PlanningPolicy
 
     private static ImmutableDictionary<string, string> OwnersAfterMoves(ClusterSnapshot snapshot, ImmutableArray<PlannerNode> nodes)
     {
-        // Do not count a stopping node as the owner of the VIPs planned for it. They go to its successor immediately, so the reported owner
-        // is more accurate.
+        // Do not count a stopping node as the owner of the VIPs planned for it. Those VIPs pass to the next nodes in their rankings
+        // immediately, so the reported owners are more accurate than the plan.
         var present = nodes.Where(node => node.Reachable && !node.Stopping).Select(node => node.Name).ToHashSet();
         var planned = snapshot.Plan.Rankings
             .Where(pair => pair.Value.Nodes is [var first, ..] && present.Contains(first))
@@ -136,7 +149,8 @@ internal static class PlanningPolicy
     /// existing plan, and an unreachable node may return shortly.
     /// </summary>
     /// <param name="missed">
-    /// The nodes that were unreachable at the last plan, which left their VIPs unchanged. Their return changes the key.
+    /// The nodes that were unreachable when the last plan was made, so that the plan left their VIPs unchanged. The key changes when one of
+    /// these nodes becomes reachable again.
     /// </param>
     public static string BuildReplanKey(PlannerInput input, int revision, ImmutableHashSet<string> missed) =>
         $"{revision}|{string.Join(';', input.Nodes.Select(node =>

@@ -3,25 +3,26 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Placement;
 
 /// <summary>
-/// Maps a rank to a VRRP priority. All planned priorities are above the fallback priorities, so a node with the cluster's plan never loses
-/// an address to a node without it.
+/// Maps a node's position in a VIP's ranking to a VRRP priority. Every priority derived from a placement plan is higher than every fallback
+/// priority (used without a plan), so a node that has the cluster's plan never loses a VIP to a node that does not.
 /// </summary>
 internal static class RankPriority
 {
-    /// <summary>Rank 0 of a plan.</summary>
+    /// <summary>The priority of the first-ranked node in a placement plan.</summary>
     public const byte HighestPlanned = OwnerPriority.Planned;
 
     /// <summary>Lowest priority that a plan gives.</summary>
     public const byte LowestPlanned = 101;
 
-    /// <summary>Rank 0 of a fallback ranking.</summary>
+    /// <summary>The priority of the first-ranked node when there is no placement plan.</summary>
     public const byte HighestFallback = 100;
 
-    // One step separates the Skew_Times of two successors by 40/256 of the advertisement interval (RFC 9568 section 6.1). At 50 ms that is
-    // 7.8 ms, enough for the advert of the first to stop the second.
+    // The maximum priority difference between consecutive ranks. It makes the Skew_Times of two Backups differ by 40/256 of the
+    // advertisement interval (RFC 9568 section 6.1). At an interval of 50 ms that is 7.8 ms, which is long enough for the first Backup's
+    // advert to stop the second from becoming Master.
     private const int MaxStep = 40;
 
-    /// <summary>Priority of a rank in a plan: 254 for the first, then at most 248, and never below 101.</summary>
+    /// <summary>Returns the priority for a rank in a plan: 254 for the first rank, and between 248 and 101 for the other ranks.</summary>
     /// <param name="rank">From 0.</param>
     /// <param name="nodes">Length of the ranking.</param>
     public static byte ForPlannedRank(int rank, int nodes)

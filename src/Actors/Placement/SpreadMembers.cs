@@ -5,7 +5,10 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
-/// <summary>Selects the nodes that serve a spread VIP: the fittest, by the same criteria as for its owner. Pure.</summary>
+/// <summary>
+/// Selects the nodes that serve a spread VIP. These are the fittest nodes, judged by the same criteria that select the VIP's owner. Has no
+/// side effects.
+/// </summary>
 internal static class SpreadMembers
 {
     /// <summary>Returns every node of the cluster, in name order.</summary>
@@ -35,7 +38,9 @@ internal static class SpreadMembers
             ? shares
             : [.. shares.Select(share => share with { Connections = ReportedMemberOf(vip, snapshot, share.Node)?.Connections ?? 0 })];
 
-    /// <summary>Returns where a node receives packets for a VIP, or null if it receives none.</summary>
+    /// <summary>
+    /// Returns the addresses at which a node has reported that it receives forwarded packets for a VIP, or null if it receives none.
+    /// </summary>
     public static ClusterMessages.SpreadMember? ReportedMemberOf(string vip, ClusterSnapshot snapshot, string node) =>
         snapshot.Reports.GetValueOrDefault(node)?.Seats?.FirstOrDefault(member => member.Vip == vip);
 

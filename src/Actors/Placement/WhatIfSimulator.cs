@@ -8,13 +8,14 @@ namespace HaActors.Actors.Placement;
 /// <summary>Predicts which VIPs would move after a change to a node, by running the planner on modified input. Pure.</summary>
 internal static class WhatIfSimulator
 {
-    // The default of ha.node.weight. An absent node has not reported its own.
+    // The default of ha.node.weight. It is assumed for an absent node, which has not reported its weight.
     private const int DefaultWeight = 100;
 
     /// <param name="change">lose, drain, join, or empty for no change.</param>
     public static AdminMessages.WhatIfTable Simulate(string change, string node, PlannerInput input)
     {
-        // Simulates only the nodes that are present. The input of a sole member also contains the former members.
+        // Restrict the simulation to the nodes that are present. If this node is the only member, the planner input also contains the
+        // former members.
         if (input.IsAlone && change.Length > 0)
             input = input with { Nodes = [.. input.Nodes.Where(candidate => candidate.Reachable)], IsAlone = false };
 
@@ -52,7 +53,9 @@ internal static class WhatIfSimulator
         return new AdminMessages.WhatIfTable([.. rows], null);
     }
 
-    /// <summary>The input once all nodes run the given settings. Null leaves it unchanged.</summary>
+    /// <summary>
+    /// Returns the planner input as it would be if all nodes used <c>next</c>. Returns <c>input</c> unchanged if <c>next</c> is null.
+    /// </summary>
     public static PlannerInput WithSettings(PlannerInput input, ServiceSettings? next) => next is null ? input : input with
     {
         Vips = next.Vips,

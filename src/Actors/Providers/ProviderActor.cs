@@ -11,7 +11,8 @@ namespace HaActors.Actors.Providers;
 
 /// <summary>
 /// Configures <see cref="ProviderRoutes"/> and logs its results. Triggers a check of a VIP's route when a peer has claimed the route, has
-/// failed or has returned. One per node, created by the guardian. The routes are still reconciled after this actor stops.
+/// failed or has returned. One per node, created by the guardian. Route reconciliation runs outside this actor and continues when the actor
+/// stops.
 /// </summary>
 internal sealed class ProviderActor : ReceiveActor
 {

@@ -11,20 +11,28 @@ namespace HaActors.Actors.Replication;
 internal sealed record LegacyProtocol<TEntry>(
     Func<long, ImmutableArray<TEntry>, IEnumerable<IClusterMessage>> Encode, Func<IClusterMessage, LegacyInput<TEntry>?> Decode)
 {
-    /// <summary>Whether the old node acknowledges pages. If not, each page is sent once.</summary>
+    /// <summary>Whether a node of release 0.1 acknowledges the pages of this table. If it does not, each page is sent only once.</summary>
     public bool Acknowledges { get; init; }
 
-    /// <summary>Sent to an old node that becomes reachable, if it sends its table only on request.</summary>
+    /// <summary>
+    /// The request to send to a node of release 0.1 when it becomes reachable. Set only for tables that such a node sends only on request.
+    /// </summary>
     public IClusterMessage? CopyRequest { get; init; }
 }
 
 /// <summary>The meaning of one message from a node of release 0.1.</summary>
 internal sealed record LegacyInput<TEntry>(IReadOnlyList<TEntry> Entries, IClusterMessage? Reply = null, long? AcknowledgedPage = null);
 
-/// <summary>The tables that are exchanged with nodes of release 0.1. Limit counts and traffic totals are not.</summary>
+/// <summary>
+/// Defines the protocols of the tables that are exchanged with nodes of release 0.1. Limit counts and traffic totals are not exchanged with
+/// such nodes.
+/// </summary>
 internal static class LegacyProtocol
 {
-    /// <summary>Paces the pages that an old node does not acknowledge.</summary>
+    /// <summary>
+    /// Nodes of release 0.1 do not acknowledge the pages of some tables. Such a page counts as acknowledged after this delay, which limits
+    /// the sending rate.
+    /// </summary>
     public static readonly TimeSpan AssumedAckDelay = TimeSpan.FromMilliseconds(100);
 
     // A key has at most 64 characters of up to six bytes each in JSON, so a batch fits Akka's frame of 128,000 bytes.
@@ -50,7 +58,8 @@ internal static class LegacyProtocol
             ClusterMessages.StickPiece piece => new LegacyInput<StickEntry>(
                 [.. piece.Batches.SelectMany(FromBatch)],
                 piece.NextPlace < 0 ? null : new ClusterMessages.AskStick(piece.Attempt, piece.NextBackend, piece.NextPlace)),
-            // A node of release 0.1 receives a full copy without asking, so its request is answered with an empty last page.
+            // This node sends a full copy of the table to a node of release 0.1 unprompted, so an explicit request from that node is
+            // answered with an empty last page.
             ClusterMessages.AskStick ask => new LegacyInput<StickEntry>([], new ClusterMessages.StickPiece(ask.Attempt, [], "", -1)),
             _ => null,
         })
@@ -66,7 +75,10 @@ internal static class LegacyProtocol
     public static LegacyProtocol<TEntry>? ForEntryType<TEntry>() =>
         new object[] { Bans, Stick, Events }.OfType<LegacyProtocol<TEntry>>().SingleOrDefault();
 
-    /// <summary>An acknowledgement on behalf of an old node, which has no sessions.</summary>
+    /// <summary>
+    /// Creates an acknowledgement on behalf of a node of release 0.1. Its session ID is 0, because that release has no replication
+    /// sessions.
+    /// </summary>
     public static ReplicationMessages.Ack CreateAck(long page) => new(Session: 0, page);
 
     private static IEnumerable<ClusterMessages.StickBatch> ToBatches(IEnumerable<StickEntry> entries) =>

@@ -9,7 +9,10 @@ namespace HaActors.Actors.Replication;
 /// <param name="readAll">Enumerates the encoded entries of the table, lazily.</param>
 internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBytes)
 {
-    /// <summary>A page is closed once it has this size. With one more entry, in base64, it fits Akka's frame of 128,000 bytes.</summary>
+    /// <summary>
+    /// No more entries are added to a page once it has reached this size. Even if the last entry overshoots the size, the page in base64
+    /// fits Akka's frame of 128,000 bytes.
+    /// </summary>
     public const int PageBytes = 30_000;
 
     /// <summary>Max size of an encoded entry.</summary>
@@ -18,7 +21,8 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
     /// <summary>Max unacknowledged pages. Cluster heartbeats share the connection and must not queue behind a large table.</summary>
     public const int Window = 8;
 
-    // In timer ticks. The first tick can follow the send immediately. The timeout doubles with each retransmission.
+    // The initial retransmission timeout, in timer ticks. One tick is not enough, because the first tick can come immediately after the
+    // send. The timeout doubles with each retransmission.
     private const int MinTimeout = 2;
     private const int MaxTimeout = 8;
 
@@ -60,7 +64,7 @@ internal sealed class Outbox(Func<IEnumerable<byte[]>> readAll, int maxBacklogBy
         if (_sent.Count >= Window || !HasUnsent)
             return null;
 
-        // Changes and the copy alternate, so neither can starve the other.
+        // Pages of queued changes alternate with pages of the full copy, so that neither kind can starve the other.
         _isCopyTurn = IsCopying && (_backlog.Count == 0 || !_isCopyTurn);
         var entries = new ArrayBufferWriter<byte>();
         while (entries.WrittenCount < PageBytes && (_isCopyTurn ? NextFullCopyEntry() : NextChange()) is { } entry)

@@ -23,7 +23,8 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan RetransmitTick = TimeSpan.FromMilliseconds(500);
 
-    // The problem is shown for this long after a limit was last reached, and is logged at most once in this time.
+    // A "limit reached" problem stays in the status for this long after the limit was last reached, and is logged at most once in this
+    // time.
     private static readonly TimeSpan BoundLifetime = TimeSpan.FromMinutes(1);
 
     private readonly string _table;
@@ -40,7 +41,8 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         (_table, _context) = (table, context);
         _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
 
-        // Clear this table's "limit reached" problems, because a reload may have raised the limit. If it has not, they are raised again.
+        // Clear this table's "limit reached" problems, because a reload may have increased the limit. If the limit is still reached, the
+        // problems are reported again.
         context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
 
         Receive<ClusterSnapshot>(snapshot =>
@@ -78,7 +80,10 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     {
     }
 
-    /// <summary>Sends entries to all peers. Apply them to the local table first: a peer may receive them through a full copy.</summary>
+    /// <summary>
+    /// Sends entries to all peers. Apply the entries to the local table first, because a peer may be sent a full copy of the table instead
+    /// of these entries.
+    /// </summary>
     protected void Publish(IEnumerable<TEntry> entries)
     {
         if (!_replicator.HasPeers)
@@ -119,7 +124,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     private void OnMembership(Membership view)
     {
-        // After a reload the view is empty until the cluster state has been read again.
+        // After a reload the member list is empty until the cluster state has been read again.
         if (view.Nodes.IsEmpty)
             return;
 

@@ -12,6 +12,6 @@ public static class ReplicationMessages
     public sealed record Page(long Session, long Number, ReadOnlyMemory<byte> Entries) : IClusterMessage;
 
     /// <summary>Confirms that a <see cref="Page"/> was merged.</summary>
-    /// <param name="Session">The session that merged the page.</param>
+    /// <param name="Session">The replication session ID of the node that merged the page.</param>
     public sealed record Ack(long Session, long Number) : IClusterMessage;
 }

@@ -14,7 +14,10 @@ namespace HaActors.Actors.Replication;
 /// </list>
 /// Once everything is acknowledged, nothing is sent and no timer is needed.
 /// </remarks>
-/// <param name="session">A positive random number below 2^62. Page numbers start here too, so a restart does not reuse them.</param>
+/// <param name="session">
+/// The ID of this replication session: a positive random number below 2^62. Page numbers also start at this value, so a restart does not
+/// reuse them.
+/// </param>
 /// <param name="readAll">Enumerates the encoded entries of the table. The table may change between two steps of the enumeration.</param>
 internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll, int maxBacklogBytes)
 {
@@ -62,7 +65,10 @@ internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll
         return overflowed;
     }
 
-    /// <summary>Starts a new session, which makes all peers send their tables again. For a table that had to discard entries.</summary>
+    /// <summary>
+    /// Starts a new session, which makes all peers send their tables again. Call it to recover entries that the table had to discard
+    /// earlier.
+    /// </summary>
     public void RequestFullCopies()
     {
         _session++;

@@ -6,7 +6,8 @@ namespace HaActors.Actors.Serialization;
 /// <summary>Brotli compression (RFC 7932) for messages that would not otherwise fit in a frame.</summary>
 internal static class BrotliCodec
 {
-    // The range is 0-11. At this level a 300 kB plan shrinks to 20 kB in a millisecond. Higher levels are much slower for little gain.
+    // The Brotli quality level, in the range 0-11. At this level a 300 kB plan shrinks to 20 kB in a millisecond. Higher levels are much
+    // slower for little gain.
     private const int Quality = 4;
 
     // The base-2 logarithm of the window size: 1 MB.
@@ -21,8 +22,8 @@ internal static class BrotliCodec
     }
 
     /// <summary>
-    /// Returns the decompressed bytes, or null if the input is damaged or expands beyond <paramref name="maxLength"/>, as even a few bytes
-    /// can.
+    /// Returns the decompressed bytes, or null if the input is damaged or expands beyond <paramref name="maxLength"/>. The limit is needed
+    /// because even a few input bytes can expand to a huge size.
     /// </summary>
     public static byte[]? Decompress(ReadOnlySpan<byte> packed, int maxLength)
     {

@@ -30,7 +30,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public const int MaxBodyBytes = 1 << 20;
 
     // Akka does not send messages over its maximum-frame-size of 128000 bytes. Plans and reports of large sites exceed it and are
-    // compressed. Smaller ones are not, so that nodes of an earlier version can read them.
+    // compressed. Messages up to this size are not compressed, so that nodes of an earlier version can read them.
     private const int MaxUncompressedBytes = 100_000;
 
     // The maximum of ha.node.weight.
@@ -65,7 +65,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string AskStick = "SA1";
     private const string StickPiece = "SP1";
 
-    // Manifests are stored so that each is logged once. A peer can invent manifests, so their number is limited.
+    // The manifests of unreadable messages are remembered so that each is logged only once. A peer can send arbitrary manifests, so the
+    // number remembered is limited.
     private const int MaxLoggedManifests = 64;
 
     private readonly ConcurrentDictionary<string, bool> _logged = new();

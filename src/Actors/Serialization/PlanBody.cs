@@ -6,7 +6,9 @@ namespace HaActors.Actors.Serialization;
 
 /// <summary>The wire format of a plan. Rankings refer to nodes by a one-byte index into a shared table.</summary>
 /// <param name="Drains">Null from a node that does not support drains.</param>
-/// <param name="Origin">0 from a node that does not distinguish clusters.</param>
+/// <param name="Origin">
+/// The time of the cluster's first plan, which identifies the series of plans. 0 if the sender's version does not have this field.
+/// </param>
 internal sealed record PlanBody(
     long Epoch,
     string Leader,

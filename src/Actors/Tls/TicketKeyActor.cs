@@ -11,7 +11,7 @@ namespace HaActors.Actors.Tls;
 /// </summary>
 internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
 {
-    // A key is replaced or deleted at most this fraction of a period late.
+    // The number of timer ticks per key period. A key is therefore replaced or deleted at most one twentieth of a period late.
     private const int TicksPerPeriod = 20;
 
     private readonly TicketKeyTable _table;

@@ -11,7 +11,7 @@ namespace HaActors.Actors.Tls;
 /// A key lives for four periods. In the first it is only distributed, so that every peer has it before the first ticket arrives. In the
 /// second it encrypts tickets. In the last two it only decrypts them.
 /// </remarks>
-/// <param name="ring">Receives every change.</param>
+/// <param name="ring">The key ring that is updated whenever the keys change.</param>
 public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
 {
     /// <summary>Enough for four keys from each of 64 nodes, plus the old keys of nodes that have restarted.</summary>
@@ -29,13 +29,14 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
     private TimeSpan Now => time.GetElapsedTime(_start);
 
     /// <summary>Rotates if that is due, and deletes expired keys. Call it several times per period.</summary>
-    /// <returns>The keys that it created, for the peers.</returns>
+    /// <returns>The newly created keys, which the caller sends to the peers.</returns>
     public IReadOnlyList<SharedTicketKey> RotateIfDue(TimeSpan period)
     {
         var created = new List<SharedTicketKey>();
         if (period != _period || Now >= _rotatesAt)
         {
-            // The prepared key would expire too early after a change of the period, or after the process was suspended.
+            // Replace the prepared next key if the period has changed or the process was suspended, because that key would then expire too
+            // early.
             if (_next is null || period != _period || Now >= _rotatesAt + period)
             {
                 _next = _next is null ? _current : TicketKey.Generate();

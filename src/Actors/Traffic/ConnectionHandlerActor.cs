@@ -12,7 +12,7 @@ namespace HaActors.Actors.Traffic;
 
 /// <summary>
 /// Monitors the connections of one backend without handling them: counts sessions from the traffic supervisor's readings, waits for a
-/// drain, and kills the sessions that outlast it. Created by the traffic supervisor, one per backend.
+/// drain, and kills the sessions that are still open at the drain timeout. Created by the traffic supervisor, one per backend.
 /// </summary>
 internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
 {
@@ -127,7 +127,8 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         }
     }
 
-    // The reply waits for the next reading, because sessions may have started since the last one.
+    // The reply to the drain request is sent no earlier than the next counter reading, because sessions may have started since the last
+    // reading.
     private void Drain(TrafficMessages.DrainSessions drain)
     {
         _drainRequester = Sender;

@@ -1,8 +1,8 @@
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Throttles the logging of frequent failures, such as those of server connections. The first failure and any new cause pass immediately;
-/// the same cause passes again once a minute.
+/// Throttles the logging of frequent failures, such as those of server connections. The first failure and any failure with a new cause are
+/// logged immediately. A repeated cause is logged once a minute.
 /// </summary>
 internal sealed class FaultLogThrottle(TimeProvider time)
 {
@@ -10,7 +10,7 @@ internal sealed class FaultLogThrottle(TimeProvider time)
 
     private readonly Dictionary<string, (long Count, string Cause, long At)> _reported = [];
 
-    /// <summary>Forgets all other servers.</summary>
+    /// <summary>Keeps the state of the given servers and discards that of all others.</summary>
     public void Retain(IReadOnlySet<string> servers)
     {
         foreach (var server in _reported.Keys.Where(server => !servers.Contains(server)))

@@ -16,7 +16,8 @@ namespace HaActors.Actors.Traffic;
 /// </summary>
 internal sealed class ListenerActor : ReceiveActor, IWithTimers
 {
-    // A port that another process took while the frontend was drained may become free at any time.
+    // The interval between attempts to open the frontend. Another process may have taken the port while the frontend was drained, and may
+    // release it at any time.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -68,7 +69,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         catch (ListenException refused)
         {
             ReportFailure(refused.Message);
-            // Each retry renews the problem, so it expires once the frontend is drained or removed.
+            // Each retry raises the problem again. Once the frontend is drained or removed, the retries stop and the problem expires.
             _problems.Raise(
                 LocalStatus.ListenProblem,
                 _frontend.Name,

@@ -7,8 +7,8 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// The states that operators and agents request for the servers of one backend, independent of checks. As in HAProxy, a tracking server
-/// inherits maintenance, drain and an agent's "down", but not weight or maxconn.
+/// The states that operators and agents request for the servers of one backend, independent of health checks. As in HAProxy, a server that
+/// tracks another server inherits maintenance, drain and an agent's "down", but not weight or maxconn.
 /// </summary>
 internal sealed class ServerAdminStates
 {

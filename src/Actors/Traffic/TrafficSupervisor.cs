@@ -87,7 +87,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        // Must happen before any client can connect.
+        // The client lists must be applied before any client can connect.
         _services.DataPlane.Guard.ApplyLists(_settings.Clients);
         _services.DataPlane.Guard.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
         StartChildren(_settings.Backends);
@@ -245,7 +245,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             listener.Tell(stop);
     }
 
-    // The data plane does not know a frontend that has been drained since the start of the process.
+    // Adds zero counters for frontends that have been drained since the process started. They were never opened, so the data plane has no
+    // counters for them.
     private DataPlaneCounters WithUnopenedFrontends(DataPlaneCounters counters) => counters with
     {
         Frontends = counters.Frontends.AddRange(
@@ -270,7 +271,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
         foreach (var shortage in _resourceWarnings.GetNodeWarnings(counters, timestamp))
             WarnNode(shortage);
-        // Logged only. Any client can cause these, so they stay out of the event history.
+        // HTTP/2 violations are only logged. Any client can cause them, so they are kept out of the event history.
         foreach (var warning in _http2Warnings.GetDueWarnings(counters.Http2Violations, timestamp))
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);

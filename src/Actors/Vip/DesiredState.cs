@@ -5,9 +5,9 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// The priority that this node requests from the redundancy engine for one VIP. It follows the node's rank, is lowered until a move to this
-/// node is prepared, and is raised while the node waits as Master for a handover. Immutable: each method returns the next value, which the
-/// VIP actor applies.
+/// The priority that this node requests from the redundancy engine for one VIP. The priority is derived from the node's position in the
+/// VIP's ranking. It is lowered until a move to this node has been prepared, and raised while the node is Master and waits for a handover.
+/// Immutable: each method returns the next value, which the VIP actor applies.
 /// </summary>
 public sealed record DesiredState
 {
@@ -24,7 +24,9 @@ public sealed record DesiredState
     /// <summary>The progress of the handover with the current owner.</summary>
     public PreparationState Preparation { get; private init; }
 
-    /// <summary>True if this node is Master and gives the VIP up unless a handover happens in time.</summary>
+    /// <summary>
+    /// True if this node is Master and will give the VIP up without a handover unless a handover happens before the timeout.
+    /// </summary>
     public bool IsYieldPending => State == VipState.Master && Preference is { YieldsOnTimeout: true } && !HasYielded;
 
     /// <summary>True if the last preparation did not lead to a move although the VIP has a known owner.</summary>
@@ -67,8 +69,10 @@ public sealed record DesiredState
         }).Recompute();
 
     /// <summary>Handles a transition of the VIP's state machine.</summary>
-    /// <param name="isDelayed">Whether <c>preempt-delay</c> runs from now on.</param>
-    /// <param name="isFailover">True if this node has just replaced a failed owner. <see cref="OnElectionClosed"/> must follow.</param>
+    /// <param name="isDelayed">True if <c>preempt-delay</c> starts with this transition.</param>
+    /// <param name="isFailover">
+    /// True if this node has just replaced a failed owner. The caller must then call <see cref="OnElectionClosed"/> later.
+    /// </param>
     public DesiredState OnStateEntered(VipState state, bool isDelayed, bool isFailover = false)
     {
         var next = this with
@@ -80,7 +84,8 @@ public sealed record DesiredState
             HasBeenMaster = HasBeenMaster || state == VipState.Master,
         };
 
-        // A Master needs no preparation. After losing the interface, the node must prepare again with the owner at that time.
+        // A Master needs no handover preparation. A node that loses its interface must prepare again afterwards, with whichever node owns
+        // the VIP by then.
         return (state == VipState.Backup
             ? next
             : next with
@@ -118,8 +123,8 @@ public sealed record DesiredState
     /// <summary>Releases the VIP permanently. Later preferences are ignored.</summary>
     public DesiredState OnReleased(string cause) => this with { IsReleased = true, Command = new VipCommand(null, cause) };
 
-    // A finished handover preparation is valid only for the owner that it was made with. If preemption is off, it may also have expired
-    // long ago.
+    // A finished handover preparation is valid only for the owner that it was made with. If preemption is off, the owner's agreement may
+    // also have expired long ago.
     private bool IsOutdatedBy(VipMessages.SetPreference next) =>
         Preparation != PreparationState.Requested && (next.Owner, next.IsRelief) != (Preference?.Owner, Preference?.IsRelief);
 
@@ -141,8 +146,8 @@ public sealed record DesiredState
         // IsRelief has no effect on a Master, so a Master keeps the previous value to avoid an engine update.
         var isRelief = isMaster ? Command?.IsRelief == true : preference.IsRelief && !isUnprepared && !HasBeenMaster;
 
-        // A prepared move must happen soon. So the node does not prepare before the state machine runs (start-up delay, no link, failed
-        // track) or during the preempt delay.
+        // Once a move is prepared, it must happen soon. The node therefore does not prepare a move while it cannot take the VIP: during the
+        // preempt delay, or while the state machine is not running (start-up delay, no link, failed track).
         var canTake = State == VipState.Backup && !IsDelayed && !preference.MustWait;
         return this with
         {

@@ -7,18 +7,20 @@ namespace HaActors.Actors.Vip;
 
 /// <summary>The inputs that determine the priority with which this node defends a VIP that it owns.</summary>
 /// <param name="MaxPriority">
-/// An <see cref="OwnerPriority"/>. Decides which side of a partition keeps the VIP when the partition heals.
+/// The highest priority that this node may use as Master; one of the values in <see cref="OwnerPriority"/>. When a partition heals, the
+/// owner with the higher value keeps the VIP.
 /// </param>
 /// <param name="IsHealthy">Every backend that the VIP requires has a usable server, as seen from this node.</param>
 internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
 {
     public bool IsDrained { get; init; }
 
-    /// <summary>Another node sends heartbeats, whether or not it is a member.</summary>
+    /// <summary>True if heartbeats arrive from another node, whether or not that node is a cluster member.</summary>
     public bool HasLivePeer { get; init; }
 
     /// <summary>
-    /// True if this node has clients, and a peer that counts as failed may only be partitioned and return as a second owner.
+    /// True if this node is serving clients while a peer counts as failed. That peer may only be cut off by a partition, and may return as
+    /// a second owner of the VIP.
     /// </summary>
     public bool HasClientsOfLostPeer { get; init; }
 
@@ -28,13 +30,16 @@ internal readonly record struct OwnerCondition(byte MaxPriority, bool IsHealthy)
     public bool HasWeightedSuccessor { get; init; }
 }
 
-/// <summary>Adjusts a preference so that a healthy owner loses its VIP only by a handover. See <see cref="OwnerPriority"/>.</summary>
+/// <summary>
+/// Adjusts this node's election priorities for a VIP so that a healthy owner loses its VIP only by a handover. See
+/// <see cref="OwnerPriority"/>.
+/// </summary>
 internal static class OwnerProtection
 {
     public static VipMessages.SetPreference ApplyToPlanned(VipMessages.SetPreference planned, VipRanking ranking, OwnerCondition condition)
     {
-        // A node that is alone and unfit has a low priority so that third-party routers can take the VIP. Another HaActors node would take
-        // it without a handover, so raise the priority if one may be present.
+        // A node that is alone and unfit has a low priority so that third-party routers can take the VIP. However, another HaActors node
+        // would then take the VIP without a handover, so raise the priority if such a node may be present.
         if (ranking.IsSpared && planned.Priority is not null)
         {
             var isProtected = condition.IsHealthy && (condition.HasLivePeer || condition.HasClientsOfLostPeer);
@@ -59,8 +64,9 @@ internal static class OwnerProtection
             };
 
     /// <summary>
-    /// Lets the other nodes take the VIPs of a node that receives nothing from them. If clients do not reach it either, it yields every
-    /// VIP. Otherwise it defends only the VIPs that the plan gave it, because it may have taken the others from healthy owners.
+    /// Adjusts the priority of a node that receives no packets from its peers, so that the peers can take its VIPs. If no client traffic
+    /// reaches the node either, it gives up every VIP. If clients do reach it, it defends only the VIPs that the plan gave it, because it
+    /// may have taken the other VIPs from healthy owners.
     /// </summary>
     public static VipMessages.SetPreference ForDeafNode(VipMessages.SetPreference preference, bool hasClients, bool isPlannedOwner) =>
         preference.Priority is not { } backupPriority || (hasClients && isPlannedOwner) ? preference

@@ -24,7 +24,10 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
 
     public bool IsGoneOrDead(string address) => Phases.TryGetValue(address, out var phase) && phase is PeerPhase.Gone or PeerPhase.Dead;
 
-    /// <summary>True if the machines of more than half of the members do not respond. The cluster takes seconds to notice that.</summary>
+    /// <summary>
+    /// True if the machines of more than half of the members do not respond. Heartbeats show this sooner than the cluster's failure
+    /// detector, which takes seconds.
+    /// </summary>
     public bool IsCutOff(Membership view) =>
         view.Nodes.Values.Count(node => Phases.TryGetValue(node.Host, out var phase) && phase == PeerPhase.Dead)
         * 2 > view.Nodes.Count;

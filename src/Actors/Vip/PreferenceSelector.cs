@@ -9,10 +9,14 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>Selects this node's preference for a VIP from the plan, or from a fallback ranking. Owned by the VIP supervisor.</summary>
+/// <summary>
+/// Selects this node's election priorities for a VIP from the placement plan or, without a plan, from a fallback ranking. Owned by the VIP
+/// supervisor.
+/// </summary>
 internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClusterState memory, OutsideNodes outside)
 {
-    // The first reading after the peers fell silent may count data that arrived before.
+    // How many counter readings must show new client data to confirm that clients still reach this node after its peers fell silent. One is
+    // not enough, because the first reading may count data that arrived before the silence.
     private const int ReadingsToConfirm = 2;
 
     private readonly ImmutableDictionary<string, ImmutableArray<string>> _derived = FallbackRanking.Compute(settings);
@@ -39,8 +43,9 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
         _ => OwnerPriority.Isolated,
     };
 
-    // True if this node may be unable to receive. The peers of such a node still receive its adverts, so it could hold VIPs that it cannot
-    // serve. A pair is exempt, because silence is the normal state of its survivor.
+    // True if this node may be able to send packets but not receive them. The peers of such a node still receive its adverts, so it could
+    // hold VIPs that it cannot serve. Always false in a two-node cluster, where the survivor of a failure normally receives nothing from
+    // its peer.
     private bool MayBeDeaf =>
         Peers.IsSilent && !ReceivesDespiteSilence && (memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2));
 
@@ -62,7 +67,7 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
         (_snapshot, _foreign) = (snapshot, snapshot.ExternalMasters());
 
         // Find the VIPs that a node of an earlier release may own outside the cluster. Such a node does not raise its priority as owner, so
-        // the priority from a plan would preempt it.
+        // this node would preempt it by using the priority from a plan.
         _possiblyOutside = snapshot.View.IsAlone || outside.ArePresent
             ? [.. Settings.Vips.Select(vip => vip.Name).Except(outside.ArePresent ? snapshot.Owners().Keys : _foreign.Keys)]
             : [];
@@ -71,7 +76,9 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
         memory.HadMajority |= _share is ReachableShare.Majority or ReachableShare.MajorityOfRemaining;
     }
 
-    /// <param name="followsPlan">False while this node is not a settled member.</param>
+    /// <param name="followsPlan">
+    /// False until this node is a cluster member and has the reports of the other members and the latest plan.
+    /// </param>
     public VipMessages.SetPreference Select(VipSettings vip, bool isMaster, bool followsPlan)
     {
         var preference = SelectByRank(vip, isMaster, followsPlan);

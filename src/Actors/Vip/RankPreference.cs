@@ -27,8 +27,8 @@ internal static class RankPreference
                 RankPriority.ForPlannedRank(0, nodes), RankPriority.ForPlannedRank(0, nodes),
                 $"plan {plan.Epoch}: rank 0 of {nodes}, {ranking.Reason}")
             {
-                // Until the handover is prepared, use the second-ranked node's priority, so that neither node preempts the other just after
-                // a takeover.
+                // Until the handover is prepared, use the second-ranked node's priority, so that this node and the second-ranked node do
+                // not preempt each other just after a takeover.
                 UntilPrepared = RankPriority.ForPlannedRank(1, Math.Max(2, nodes)),
                 IsRelief = ranking.IsRelief,
             },

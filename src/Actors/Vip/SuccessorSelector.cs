@@ -9,7 +9,8 @@ namespace HaActors.Actors.Vip;
 /// </summary>
 internal sealed class SuccessorSelector
 {
-    // By node, the version of the last report before its connection closed. A live node reconnects.
+    // The version of each disconnected node's last report before its connection closed. A node that is still alive reconnects and sends a
+    // report with a different version.
     private readonly Dictionary<string, long> _disconnected = [];
 
     /// <summary>Clears the nodes that have reported since they disconnected, or have left.</summary>
@@ -23,7 +24,7 @@ internal sealed class SuccessorSelector
     }
 
     /// <summary>Records that the connection to a node has closed.</summary>
-    /// <returns>The VIPs that this node is next to own, in name order.</returns>
+    /// <returns>The VIPs for which this node is the next owner in the ranking, in name order.</returns>
     public ImmutableArray<string> OnDisconnected(string node, ClusterSnapshot snapshot, string self)
     {
         _disconnected[node] = snapshot.Reports.GetValueOrDefault(node)?.Version ?? 0;

@@ -8,12 +8,12 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Decides whether a node is ready to take a VIP that the plan assigns to it. A node that was cut off can be planned for before its checks
-/// have determined which servers it reaches.
+/// Decides whether a node is ready to take a VIP that the plan assigns to it. The check is needed because a plan can assign a VIP to a node
+/// that was cut off before that node's health checks have determined which servers it can reach.
 /// </summary>
 internal static class TakeoverReadiness
 {
-    /// <summary>Makes the node wait to take a VIP until it can serve it as well as the current owner.</summary>
+    /// <summary>Makes this node postpone taking a VIP until it can serve the VIP as well as the current owner does.</summary>
     public static VipMessages.SetPreference DeferUntilReady(
         VipSettings vip, VipMessages.SetPreference preference, bool isMaster, ServiceSettings settings, ClusterSnapshot? snapshot) =>
         preference.UntilPrepared is not null && !isMaster && snapshot is not null
@@ -21,7 +21,10 @@ internal static class TakeoverReadiness
             ? preference with { MustWait = true, Cause = $"{preference.Cause}; waits until a check of {unready} passes here" }
             : preference;
 
-    /// <summary>Returns a required backend that the VIP's owner can use but this node cannot or has not confirmed, or null.</summary>
+    /// <summary>
+    /// Returns a backend that the VIP requires and that its owner can use, but that this node cannot use or has not yet confirmed as
+    /// usable. Returns null if there is none.
+    /// </summary>
     public static string? FindUnreadyBackend(VipSettings vip, ServiceSettings settings, ClusterSnapshot snapshot)
     {
         var unready = vip.Requires.FirstOrDefault(backend => !Serves(settings.Node.Name, backend));

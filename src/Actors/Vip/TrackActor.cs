@@ -8,7 +8,7 @@ namespace HaActors.Actors.Vip;
 
 /// <summary>
 /// Logs the states of this node's tracks and sends them to its parent, for the node report and for operators. The redundancy engine
-/// receives them directly. One per node, created by the guardian. Stopping it leaves the tracks running.
+/// receives the states directly, not through this actor. One per node, created by the guardian. Stopping it leaves the tracks running.
 /// </summary>
 internal sealed class TrackActor : ReceiveActor
 {

@@ -22,11 +22,11 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     private const int FirstRetryDivisor = 16;
     private const int MaxRetryDoublings = 5;
 
-    // An agreed move takes up to this many advert intervals, which are added to the handover timeout.
+    // A move that the owner has agreed to takes up to this many advert intervals. That time is added to the handover timeout.
     private const int AdvertsPerMove = 3;
 
     // After a failover, the successor keeps its priority low for this long. An old owner that was cut off or stalled lowers its own
-    // priority after a second, and until then it must be able to win the VIP back.
+    // priority after a second, and until then that old owner must be able to win the VIP back.
     private static readonly TimeSpan ElectionTime = TimeSpan.FromSeconds(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -144,10 +144,11 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
         Apply(_desired.OnStateEntered(step.To, isDelayed: StartPreemptDelay(step), isFailover));
     }
 
-    /// <returns>Whether a delay is running.</returns>
+    /// <returns>True if the preempt delay is now running.</returns>
     private bool StartPreemptDelay(VipTransition step)
     {
-        // The delay runs from this node's return to the election. After a reload or a rejoin, that may be before this actor started.
+        // The delay runs from this node's return to the election. After a reload or a rejoin, that moment may be earlier than the start of
+        // this actor.
         var left = step.IsReturn ? _vip.PreemptDelay - _time.GetElapsedTime(step.Timestamp) : TimeSpan.Zero;
         if (left <= TimeSpan.Zero)
         {

@@ -19,9 +19,9 @@ namespace HaActors.Actors.Vip;
 
 /// <summary>
 /// Reports each transition of the redundancy engine's state machines as one log line and one event. Owns a VIP actor per VIP and selects
-/// their source of priorities: the cluster's plan once this node is a settled member, or a fallback ranking if that takes too long. Until
-/// then the engine is left unchanged. The state machines survive a reload, so this node may own VIPs before this actor knows. One per node,
-/// created by the guardian.
+/// where their priorities come from. The cluster's plan is used once this node has joined and has the members' reports; a fallback ranking
+/// is used if joining takes too long. Until one of the two is selected, the engine is left unchanged. The state machines survive a reload,
+/// so this node may own VIPs before this actor learns of them. One per node, created by the guardian.
 /// </summary>
 public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 {
@@ -114,8 +114,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
                 $"vip-{ChildSupervision.EscapeActorName(vip.Name)}"));
         }
 
-        // Subscribes directly, because each actor hop costs milliseconds on busy processors, as when the clients of a failed node
-        // reconnect.
+        // Subscribe to the event stream directly instead of through the guardian. Each actor hop costs milliseconds when the processors are
+        // busy, as they are when the clients of a failed node reconnect.
         Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.ConnectionLost));
         var self = Self;
         _subscription = _services.Redundancy.Subscribe(
@@ -198,7 +198,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         _succession.Update(snapshot);
         _handover.Tell(snapshot);
         _spread.Tell(snapshot);
-        // If other nodes are about to join, the founding node waits for a plan. Otherwise it would take all VIPs and then hand most over.
+        // If other nodes are about to join, the node that has formed the cluster waits for a plan. Otherwise it would take all VIPs and
+        // then hand most over.
         var staysAlone = snapshot.View.IsAlone && !_services.Outside.AreJoining;
         if (_source != RankingSource.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
             UseSource(RankingSource.Plan);
@@ -254,7 +255,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             OnDisconnected(new VipMessages.NodeDisconnected(node.Name, IsSudden: true));
     }
 
-    // Calls the engine directly, because milliseconds matter. This is safe: the engine only probes the Master in response.
+    // Calls the engine directly, because milliseconds matter. This is safe because the engine's only reaction is to probe whether the
+    // Master is alive.
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
         _spread.Tell(gone);

@@ -1,21 +1,24 @@
 namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
-/// Assigns items to bins at minimum cost. In order of priority: items of one group on different bins; balance, a convex cost of the bin
-/// loads; the items' own costs. This is a minimum-cost flow, solved by successive shortest paths. Every item starts on its cheapest bin.
-/// Then the cheapest chain of moves from one bin to another is applied until no chain lowers the cost. A shortest chain never creates a
-/// negative cycle among the bins, so the result is optimal. The number of rounds is about the number of moves.
+/// Assigns items to bins at minimum cost. The first goal is to put the items of one group on different bins. The second is to balance the
+/// bins, measured by a convex cost of their loads. The third is to minimize the items' own costs. This is a minimum-cost flow, solved by
+/// successive shortest paths. Every item starts on its cheapest bin. Then the cheapest chain of moves from one bin to another is applied
+/// until no chain lowers the cost. A shortest chain never creates a negative cycle among the bins, so the result is optimal. The number of
+/// rounds is about the number of moves.
 /// </summary>
 /// <remarks>
 /// All items have the same weight. Callers with several weights call once per weight, heaviest first. Ties go to the first bin.
 /// </remarks>
 internal sealed class AssignmentSolver
 {
-    // A chain's own costs stay below 2^41 and its two loads below 2^43, so the parts of a cost cannot overflow into each other.
+    // The item costs, the load cost and the group penalty are packed into one number at these bit offsets. For a chain of moves, the item
+    // costs stay below 2^41 and the cost of the two changed loads stays below 2^43, so the parts cannot overflow into each other.
     private const int LoadShift = 42;
     private const int GroupShift = 86;
 
-    // Fractions with denominators up to 1000, the largest weight of a node, differ by at least a millionth.
+    // Scales load/weight fractions to integers without losing their order. Node weights are at most 1000, and two different fractions with
+    // such denominators differ by at least a millionth.
     private const long LoadScale = 1_000_000;
 
     private static readonly Int128 Unreached = Int128.MaxValue >> 1;
@@ -56,7 +59,7 @@ internal sealed class AssignmentSolver
         return assignment._binOf;
     }
 
-    // Puts each item on its cheapest bin. For most items that is the current bin, so few rounds follow.
+    // Puts each item on its cheapest bin. For most items that is their current bin, so few optimization rounds are needed afterwards.
     private void PlaceInitially()
     {
         foreach (var group in _grouped.GroupBy(item => _problem.Groups[item]))
@@ -170,8 +173,9 @@ internal sealed class AssignmentSolver
         return relaxed;
     }
 
-    // A group has a cell on every bin. Entering a cell costs the group penalty and leaving refunds it. An item that enters a cell may push
-    // another item of the group on to the next cell.
+    // Relaxes the edges of grouped items. The graph has one vertex, called a cell, for each pair of group and bin. Moving an item into a
+    // cell costs the group penalty, and moving one out refunds the penalty. An item that enters a cell may displace another item of the
+    // same group to another cell.
     private bool RelaxGroups()
     {
         var relaxed = false;
@@ -184,7 +188,8 @@ internal sealed class AssignmentSolver
             {
                 if (b != a && costs[b] != PlacementCost.Forbidden)
                 {
-                    // Relaxes both into the cell and directly to the bin, because only cells with an item to push on have outgoing edges.
+                    // Relax two edges: one to the target cell, and one directly to the target bin. The direct edge is needed because a cell
+                    // has outgoing edges only if it contains an item that can be displaced.
                     relaxed |= Relax(cell, GroupBinIndex(_problem.Groups[item], b), item, costs[b] - costs[a])
                         | Relax(cell, b, item, costs[b] - costs[a] + GroupPenalty(counts[b]));
                 }

@@ -6,7 +6,7 @@ namespace HaActors.Actors.Placement.Solver;
 /// <summary>The fitness of each node for each VIP. VIPs with the same requirements share a row. Built once per planner run.</summary>
 internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
 {
-    /// <summary>Not eligible: worse than every fitness.</summary>
+    /// <summary>Marks a node that is not eligible to own the VIP. It compares as worse than every real fitness value.</summary>
     public const Fitness None = (Fitness)byte.MaxValue;
 
     private readonly Dictionary<(string Requires, string Track, string Eligible, string Idle, string Lacking), Fitness[]> _rows = [];

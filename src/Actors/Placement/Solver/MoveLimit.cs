@@ -1,8 +1,8 @@
 namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
-/// Limits the number of moves in a plan. Of the deferrable moves, it keeps those that improve the balance most. The other VIPs stay on
-/// their current owners until the next plan, and the total number of moves remains minimal.
+/// Limits the number of VIP moves in a plan. Among the moves that can be deferred, it keeps those that improve the balance most. The other
+/// VIPs stay on their current owners until the next plan. Deferring does not increase the total number of moves.
 /// </summary>
 internal static class MoveLimit
 {
@@ -25,7 +25,7 @@ internal static class MoveLimit
     }
 
     // An owner that is drained or has weight 0 must lose all its VIPs in any case, so its moves go first, starting with the least loaded
-    // target. The gain uses the balance measure: load squared, divided by weight.
+    // target. The balance gain is the reduction in the sum of (load squared / weight) over the nodes.
     private static (bool MustLeave, double BalanceGain) RankOf(PlannerState state, VipPlacement placement, int to)
     {
         var (weight, from) = (placement.Vip.Weight, placement.Holder);

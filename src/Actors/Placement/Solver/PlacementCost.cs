@@ -1,15 +1,17 @@
 namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
-/// The cost of placing a VIP on a node, packed into one number. In order of significance: a move, missing the home (these two can be
-/// swapped), and deviating from the last plan. The parts do not overflow into each other when summed over a cluster.
+/// The cost of placing a VIP on a node, packed into one number. From most to least significant, it has a penalty for moving the VIP, a
+/// penalty for not using the VIP's home node, and a penalty for deviating from the last plan. The first two can be swapped. The parts do
+/// not overflow into each other when summed over a cluster.
 /// </summary>
 internal static class PlacementCost
 {
     /// <summary>The node must not own the VIP.</summary>
     public const long Forbidden = long.MaxValue;
 
-    // Enough for the sum over a chain of moves, which has at most as many moves as there are nodes plus grouped VIPs.
+    // The width of each part of the cost. It is large enough for the sum over a chain of moves, whose length is at most the number of nodes
+    // plus the number of VIPs in anti-affinity groups.
     private const int BitsPerPart = 13;
 
     public static long Compute(bool moves, bool missesHome, bool leavesPlan, bool homeFirst = false)

@@ -61,7 +61,8 @@ public static class PlacementPlanner
         }
     }
 
-    // If this owner fails, its VIPs go to their runners-up. They are chosen as if only this owner were gone.
+    // Chooses the second-ranked node for each VIP of one owner. These nodes take over if the owner fails, so they are chosen on the
+    // assumption that this owner is gone and all other nodes remain.
     private static void RankRunnersUp(PlannerState board, int owner, List<VipPlacement> owned)
     {
         var loads = (long[])board.Loads.Clone();

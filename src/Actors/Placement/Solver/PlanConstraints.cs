@@ -4,7 +4,7 @@ using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Placement.Solver;
 
-/// <summary>The part of the operator intent that plans follow.</summary>
+/// <summary>The operator commands that a placement plan must respect: pins and drains.</summary>
 /// <param name="Pins">The pinned node, by VIP.</param>
 /// <param name="Drains">Nodes that should own no VIPs.</param>
 internal sealed record PlanConstraints(ImmutableSortedDictionary<string, string> Pins, ImmutableSortedSet<string> Drains)

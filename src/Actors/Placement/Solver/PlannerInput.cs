@@ -25,8 +25,8 @@ public sealed record PlannerInput(
     public DateTimeOffset Now { get; init; } = DateTimeOffset.UnixEpoch;
 
     /// <summary>
-    /// True if the planning node is the only member; the other nodes are then remembered ones, marked unreachable. The node plans only the
-    /// VIPs that it owns. The others keep their rankings, because another node may be serving them.
+    /// True if the planning node is the only member. The other nodes in the input are then former members, marked as unreachable. The
+    /// planning node plans only the VIPs that it owns. The other VIPs keep their rankings, because another node may be serving them.
     /// </summary>
     public bool IsAlone { get; init; }
 
@@ -47,7 +47,8 @@ public sealed record PlannerInput(
     public ImmutableHashSet<string> FlappingVips { get; init; } = [];
 
     /// <summary>
-    /// The representative VIP of each sync group whose VIPs currently have different owners. Set by <see cref="SyncGroupPlanning"/>.
+    /// The sync groups whose VIPs currently have different owners, each identified by the name of the VIP that represents it. Set by
+    /// <see cref="SyncGroupPlanning"/>.
     /// </summary>
     internal ImmutableHashSet<string> SplitGroups { get; init; } = [];
 
@@ -56,13 +57,13 @@ public sealed record PlannerInput(
 }
 
 /// <summary>The result of a planner run.</summary>
-/// <param name="Plan">The last plan instance if nothing changes.</param>
+/// <param name="Plan">The new plan, or the same instance as the last plan if nothing changes.</param>
 /// <param name="Moves">The moves that count against <see cref="PlannerInput.MaxMoves"/>.</param>
 /// <param name="Deferred">The moves over that limit, left for a later plan.</param>
 public sealed record PlanDecision(Plan Plan, int Moves, int Deferred);
 
 /// <summary>A node as the planner sees it.</summary>
-/// <param name="Weight">0-1000. With 0, the node owns VIPs only if no other good node can.</param>
+/// <param name="Weight">0-1000. With 0, the node owns VIPs only if no other healthy node can.</param>
 /// <param name="Drained">The node owns VIPs only if no other node is left.</param>
 /// <param name="Reachable">False if the node is unreachable but not downed. Its VIPs then keep their rankings.</param>
 /// <param name="FailedBackends">Backends without a usable server, as the node sees them.</param>
@@ -75,16 +76,21 @@ public sealed record PlannerNode(
     /// <summary>The node has failed too often recently. It keeps its VIPs but gets no more while another node can take them.</summary>
     public bool IsFlapping { get; init; }
 
-    /// <summary>Tracks of weight 0 that have failed on the node.</summary>
+    /// <summary>
+    /// The tracks of weight 0 that have failed on the node. Such a failure makes the node unhealthy for the VIPs that use the track.
+    /// </summary>
     public ImmutableHashSet<string> FailedTracks { get; init; } = [];
 
     /// <summary>VIPs that the node cannot take now, because their interface has no link or the kernel rejects their addresses.</summary>
     public ImmutableHashSet<string> UnavailableVips { get; init; } = [];
 
-    /// <summary>VIPs that its configuration does not have.</summary>
+    /// <summary>The VIPs that are missing from the node's configuration.</summary>
     public ImmutableHashSet<string> MissingVips { get; init; } = [];
 
-    /// <summary>By VIP: what other nodes serve on it and this node lacks, as text. See <see cref="CatalogComparison"/>.</summary>
+    /// <summary>
+    /// For each VIP, a description of the addresses, ports and backends that other nodes serve and this node lacks. See
+    /// <see cref="CatalogComparison"/>.
+    /// </summary>
     public ImmutableDictionary<string, string> Gaps { get; init; } = [];
 
     /// <summary>How fit the node is to own a VIP.</summary>

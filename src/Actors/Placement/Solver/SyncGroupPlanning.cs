@@ -5,8 +5,8 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
-/// Plans the VIPs of a sync group (<see cref="VipSettings.Together"/>) as one: the first in name order, with their total weight. The others
-/// get the same ranking. Pure.
+/// Plans the VIPs of a sync group (<see cref="VipSettings.Together"/>) as a single VIP. The first VIP in name order represents the group
+/// and carries the group's total weight. The other VIPs get the same ranking. Pure.
 /// </summary>
 internal static class SyncGroupPlanning
 {
@@ -69,7 +69,8 @@ internal static class SyncGroupPlanning
                     node.UnavailableVips.Overlaps(names) ? node with { UnavailableVips = node.UnavailableVips.Add(first.Name) } : node)],
         };
 
-        // During a move the group's VIPs may have different owners. The first VIP with an entry decides.
+        // During a move the group's VIPs may have different owners. The group takes the value of its first VIP that has an entry in the
+        // dictionary.
         ImmutableDictionary<string, T> CollapseEntries<T>(ImmutableDictionary<string, T> all) =>
             names.Order(StringComparer.Ordinal).FirstOrDefault(all.ContainsKey) is { } found
                 ? all.RemoveRange(names).SetItem(first.Name, all[found])

@@ -2,9 +2,12 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement.Solver;
 
-/// <summary>One VIP in a planner run. Nodes are indices in name order; -1 means no node, or none that may be ranked.</summary>
+/// <summary>
+/// The state of one VIP during a planner run. Nodes are identified by their index in name order. The index -1 means that there is no such
+/// node, or that the node may not be ranked.
+/// </summary>
 /// <param name="index">The VIP's index in name order.</param>
-/// <param name="fitness">By node; shared between VIPs.</param>
+/// <param name="fitness">The fitness of each node for this VIP, by node index. Several VIPs may share the same array.</param>
 internal sealed class VipPlacement(VipSettings vip, int index, Fitness[] fitness)
 {
     public VipSettings Vip => vip;
@@ -48,7 +51,8 @@ internal sealed class VipPlacement(VipSettings vip, int index, Fitness[] fitness
     public bool IsFlapping { get; init; }
 
     /// <summary>
-    /// Whether the VIP stays on its holder while that is among the fittest nodes. An operator's pin overrides flap damping.
+    /// Whether the VIP stays on its current owner for as long as that owner is among the fittest nodes. A flapping VIP normally stays, but
+    /// an operator's pin overrides that.
     /// </summary>
     public bool StaysWithHolder => (!vip.Preempt && !vip.AddressOwner) || ((IsFlapping || vip.IsSlowToMove) && !PinCanServe);
 

@@ -29,7 +29,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     // the few servers known so far, and send a report to every peer.
     private static readonly TimeSpan FirstResultsDelay = TimeSpan.FromMilliseconds(300);
 
-    // A session that begins on a backup stays there, so backups wait this long for the first checks of the active servers.
+    // How long backup servers are held back while the active servers await their first checks. The wait is needed because a session that
+    // begins on a backup server stays there.
     private static readonly TimeSpan BackupWait = TimeSpan.FromSeconds(2);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -183,7 +184,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         ScheduleUpdate();
     }
 
-    // Updates after the messages already in the mailbox, because many servers change together and each update scans all of them.
+    // Schedules one pool update to run after the messages already in the mailbox. Updates are batched because many servers often change
+    // together and each update scans all servers.
     private void ScheduleUpdate()
     {
         if (!_updatePending)
@@ -204,8 +206,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             eligible.RemoveAll(server => server.Settings.Backup);
         var pool = PoolBuilder.Build(_backend, eligible, _node.Address);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
-        // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The same applies while
-        // only a sample server is checked, because that server must not get all the clients.
+        // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The existing pool is also
+        // kept while startup has checked only one sample server, because that server would otherwise get all the clients.
         var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
         if (undecided && _isNew)
             UseOptimisticPool(eligible);
@@ -241,8 +243,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Treats unchecked servers as up, because clients can reach a new node before its first check result. An unchecked server may work,
-    /// whereas a rejection always fails.
+    /// Treats unchecked servers as up, because clients can reach a new node before its first check result. Sending a client to an unchecked
+    /// server may succeed, whereas rejecting the client is a certain failure.
     /// </summary>
     private void UseOptimisticPool(IEnumerable<ServerCandidate> candidates)
     {
@@ -256,7 +258,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         }
         catch (ListenException)
         {
-            // Ignored here: the update after the first check result sets the pool again and logs the error.
+            // The error is ignored here, because the update after the first check result sets the pool again and logs the error then.
         }
     }
 

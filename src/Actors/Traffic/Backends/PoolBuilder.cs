@@ -13,7 +13,7 @@ public static class PoolBuilder
     /// it uses the first usable backup, or all backups if so configured (HAProxy <c>option allbackups</c>). Servers that are usable but not
     /// selected, or draining, still accept their sticky sessions.
     /// </summary>
-    /// <param name="own">This node's address. Servers on it or on a loopback address are local.</param>
+    /// <param name="own">This node's address. A server counts as local if it has this address or a loopback address.</param>
     public static ServerPool Build(BackendSettings backend, IEnumerable<ServerCandidate> servers, IPAddress own)
     {
         var usable = servers.Where(server => server.IsUsable).ToList();
@@ -51,7 +51,8 @@ public sealed record ServerCandidate(ServerSettings Settings, HealthState State,
     public bool IsUsable => State.IsUsable() && Address is not null && Admin != AdminState.Maint;
 
     /// <summary>
-    /// Whether the server accepts non-sticky sessions. As in HAProxy, it does not with weight 0 or if its check reports draining.
+    /// Whether the server accepts non-sticky sessions. As in HAProxy, a server accepts none if its weight is 0 or its check reports
+    /// draining.
     /// </summary>
     public bool AcceptsNewSessions => State.AcceptsNewSessions() && Admin == AdminState.Ready && Weight > 0;
 }

@@ -14,8 +14,8 @@ internal static class UncheckedServers
             : server;
 
     /// <summary>
-    /// Counts a server as up because the alternative is to refuse the client. That does not hold for a server whose sessions must end
-    /// when its check fails: such a check usually selects a role, such as the primary of a database.
+    /// Counts an unchecked server as up, because the alternative is to refuse the client. A server whose sessions must end when its check
+    /// fails is excluded, because such a check usually selects a role, such as the primary of a database.
     /// </summary>
     public static ServerCandidate AssumeUpAsLastResort(ServerCandidate server) =>
         server is { State: HealthState.Starting, Settings.Health: { InitState: InitState.Auto, ShutdownSessions: false } }

@@ -20,7 +20,8 @@ internal sealed class FailureTable(string self, TimeProvider time)
         var (kind, (cause, reason)) = (failures.Kind, failures.Kind.Explain());
         var key = new FailureKey(kind.Frontend, kind.Backend, kind.Server, kind.Status, cause);
         var previous = _groups.GetValueOrDefault((self, key)) is { } known && IsCurrent(known) ? known : null;
-        // The time must not decrease when the clock is set back, because it orders the versions of a group.
+        // Never let the timestamp decrease, even if the clock is set back, because peers use it to decide which version of a failure group
+        // is newer.
         var now = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), previous?.Latest[0].UnixMs ?? 0);
         var group = new FailureGroup(
             self,

@@ -111,7 +111,8 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         return _store?.SaveAsync([.. _registry.All]) ?? Task.FromResult<string?>(null);
     }
 
-    // An acknowledged command must survive a power cut of all nodes. Only bans from limits and peers are saved in batches.
+    // Reply to an operator's command only after the bans are saved, because an acknowledged command must survive a power cut of all nodes.
+    // Only bans from limits and peers are saved in batches.
     private void AcknowledgeWhenSaved(string text) => SaveAsync().PipeTo(
         Sender, Self, failure => new AdminMessages.ChangeResult(true, failure is null ? text : $"{text}\n{failure}"));
 
@@ -130,7 +131,8 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
         }
     }
 
-    // Never shortens a ban: a client can still hit a limit on connections that it opened before an operator banned it for longer.
+    // Never shortens an existing ban. A client that an operator has banned for longer can still exceed a limit, through connections that it
+    // opened before that ban.
     private void BanForLimit(TrafficMessages.BanClient client)
     {
         var ban = _registry.CreateEntry(client.Network, Now, client.Time, _node, client.Cause);

@@ -35,7 +35,10 @@ public sealed class BanRegistry
             cause.Length > Ban.MaxCauseLength ? cause[..Ban.MaxCauseLength] : cause);
     }
 
-    /// <summary>Merges an entry if it is newer, and retains it until all earlier entries have expired on every node.</summary>
+    /// <summary>
+    /// Merges an entry if it is newer than the stored entry for its network. The entry is retained until all entries that it replaces have
+    /// expired on every node.
+    /// </summary>
     /// <returns>False if the entry adds nothing, has expired, or does not fit.</returns>
     public bool TryMerge(Ban ban, BanTable table, DateTimeOffset now)
     {
@@ -67,7 +70,7 @@ public sealed class BanRegistry
         }
     }
 
-    // Every node must reach the same decision.
+    // Equal timestamps are ordered by node name, so that every node chooses the same entry.
     private static bool IsLater(Ban ban, Ban known) => ban.SetUnixMs != known.SetUnixMs
         ? ban.SetUnixMs > known.SetUnixMs
         : string.CompareOrdinal(ban.Node, known.Node) > 0;

@@ -9,12 +9,14 @@ using HaActors.Net.Proxy.Limits;
 namespace HaActors.Actors.Traffic.Limits;
 
 /// <summary>
-/// Replicates the counts of limits, so that a limit applies to all nodes together, and reports and bans the clients that exceed one. The
-/// log names some clients each minute; events, which more people can read, give only their number. One per node.
+/// Replicates the counts of limits, so that a limit applies to all nodes together, and reports and bans the clients that exceed one. Each
+/// minute, the log names some of these clients. Events give only the number of such clients, because more people can read the events. One
+/// per node.
 /// </summary>
 internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 {
-    // Further hits stay queued in the data plane, which continues to reject those clients.
+    // The maximum number of limit violations processed per interval. Further violations stay queued in the data plane, which continues to
+    // reject those clients.
     private const int MaxHitsPerInterval = 1000;
 
     // Clients logged individually per minute.
@@ -27,8 +29,9 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private readonly TimeSpan _interval;
     private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
 
-    // One sample of the discarded counts for each limit that peers have and this node lacks, as happens during a start or reload. When a
-    // sample can be merged, this node has the limit too and asks the peers for all their counts.
+    // During a start or reload, peers may send counts for a limit that this node does not have yet. Those counts are discarded, except for
+    // one sample per limit, which is kept here. Once a sample can be merged, this node has the limit too, and it asks the peers for all
+    // their counts.
     private readonly Dictionary<(string Frontend, string Limit, string Rule), LimitCountBatch> _unmatched = [];
     private long _minuteStart;
     private int _loggedClients;

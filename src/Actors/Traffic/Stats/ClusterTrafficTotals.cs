@@ -20,7 +20,7 @@ public sealed class ClusterTrafficTotals
     public ImmutableDictionary<(string Node, string Backend, string Server), long> Before { get; private set; } =
         ImmutableDictionary<(string Node, string Backend, string Server), long>.Empty;
 
-    /// <summary>The other final counters of the nodes' earlier processes.</summary>
+    /// <summary>Like the final session totals of the nodes' earlier processes, but for the remaining traffic counters.</summary>
     public ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>> CountsBefore { get; private set; } =
         ImmutableDictionary<(string Node, string Backend, string Server), ImmutableArray<long>>.Empty;
 

@@ -84,7 +84,7 @@ internal sealed class TrafficEntries
             Counts = TrafficCounts.From(read, servers),
         };
 
-    // Sums all timers except the last, which is the total time.
+    // Returns the latency as the sum of the timers of the individual phases. The last timer is left out, because it holds the total time.
     private static long LatencyOf(ExchangeCounters read) =>
         read.Times.Take(ExchangeCounters.None.Times.Length - 1).Sum(time => time.Average);
 

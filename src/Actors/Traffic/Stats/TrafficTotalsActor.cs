@@ -40,8 +40,8 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
-    // Returns only this process's own reports. Reports from two processes of one node cannot be ordered, so a relayed old report could
-    // replace a current one.
+    // Returns only this process's own reports. Other reports are not relayed: reports from two processes of one node cannot be ordered, so
+    // a relayed old report could replace a current one.
     protected override IEnumerable<ClusterMessages.TrafficReport> ReadAll() =>
         [.. _totals.Reports.Where(report => report.Node == _context.Node && report.Began == _startedAtUnixMs)];
 

@@ -14,20 +14,21 @@ namespace HaActors.Actors.Traffic.Stick;
 /// </summary>
 internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 {
-    // Further changes stay marked in the tables until the next interval.
+    // The maximum number of changed entries replicated per interval. Further entries stay marked as changed until the next interval.
     private const int MaxChangesPerInterval = 50_000;
 
     private const int EntriesPerRead = 1000;
 
-    // Counting the entries reads every table completely.
+    // Delays the check of the table sizes, which is expensive because counting the entries scans every table.
     private static readonly TimeSpan SizeCheckDelay = TimeSpan.FromSeconds(10);
 
     private readonly IDataPlane _dataPlane;
     private readonly TimeProvider _time;
     private readonly TimeSpan _interval;
 
-    // One sample of the discarded entries for each stick table that a peer has and this node lacks, as happens during a start or reload.
-    // When a sample can be merged, this node has the table too and asks the peers for full copies.
+    // During a start or reload, a peer may send entries for a stick table that this node does not have yet. Those entries are discarded,
+    // except for one sample per table, which is kept here. Once a sample can be merged, this node has the table too, and it asks the peers
+    // for full copies.
     private readonly Dictionary<string, StickEntry> _unmatched = [];
 
     public StickTableActor(ReplicationContext context, IDataPlane dataPlane, TimeSpan interval)
@@ -122,7 +123,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         });
     }
 
-    /// <summary>Compares the tables with their sizes.</summary>
+    /// <summary>Triggers a check of whether any stick table has reached its configured size.</summary>
     internal sealed class CheckSizes : INodeMessage
     {
         public static readonly CheckSizes Instance = new();

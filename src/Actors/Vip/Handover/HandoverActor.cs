@@ -12,8 +12,9 @@ using HaActors.Net.Steering;
 namespace HaActors.Actors.Vip.Handover;
 
 /// <summary>
-/// Performs planned moves with its counterparts on the other nodes, driving one <see cref="HandoverState"/> per VIP. One per node, created
-/// by the VIP supervisor. A new instance resumes its predecessor's moves, except for VIPs that have changed.
+/// Performs planned VIP moves together with the handover actors of the other nodes, driving one <see cref="HandoverState"/> per VIP. One
+/// per node, created by the VIP supervisor. A new instance resumes the moves of the previous instance, except for VIPs whose configuration
+/// has changed.
 /// </summary>
 internal sealed class HandoverActor : ReceiveActor, IWithTimers
 {
@@ -26,7 +27,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     private HandoverExecutor _executor = null!;
     private ShutdownOffers _offers = null!;
 
-    // VIPs to take whose current owner this node does not know yet.
+    // The VIPs that this node should take but whose current owner it does not know yet.
     private readonly HashSet<string> _awaitingOwner = [];
 
     private PeerLiveness _peers = PeerLiveness.Unknown;
@@ -86,7 +87,9 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Whether the handover state in the kernel for one VIP's settings is also valid for the other's.</summary>
+    /// <summary>
+    /// Whether the kernel's handover state that was set up for one version of a VIP's settings is still valid for the other version.
+    /// </summary>
     private static bool HasSameAddresses(VipSettings a, VipSettings b) =>
         a.Id == b.Id && a.Interface == b.Interface && a.AddressOwner == b.AddressOwner && a.Addresses.SequenceEqual(b.Addresses);
 
@@ -109,7 +112,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         {
             if (!snapshot.View.Nodes.TryGetValue(node.Name, out var now) || now.Incarnation != node.Incarnation)
             {
-                // A node that has lost only its cluster connections still serves the connections that it kept.
+                // A node that is unreachable only on the cluster port still serves the client connections that it kept after a move, so
+                // check its heartbeats too.
                 if (!_peers.IsAlive(node.Host))
                     ApplyEventToAll(new HandoverEvent.NodeLost(node.Name));
                 _moves.ClearAnnouncementsOf(node.Name);
@@ -126,7 +130,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         FindOwners();
     }
 
-    /// <summary>The failure of a previous owner outside the cluster shows only in its heartbeats.</summary>
+    /// <summary>If a VIP's previous owner is outside the cluster, its failure can be detected only from its missing heartbeats.</summary>
     private void OnPeersChanged(PeerLiveness peers)
     {
         _peers = peers;
@@ -193,7 +197,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             && taking.Attempt == ready.Attempt)
         {
             // The node that was asked may have owned the VIP only briefly: two nodes took it, and their announcements arrived out of order.
-            // Forget this node's announcement, so that the reports or the other announcement identify the owner.
+            // Discard the announcement of the node that was asked, so that the reports or the other announcement identify the owner.
             if (_moves.AnnouncedOwnerOf(ready.Vip)?.Node == taking.Owner)
                 _moves.ClearAnnouncedOwner(ready.Vip);
 
@@ -208,7 +212,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         ApplyEvent(ready.Vip, ready.IsNotOwner
             ? new HandoverEvent.NotOwner(ready.Attempt)
             : new HandoverEvent.OwnerReplied(ready.Attempt, ValidRouteOrNull(ready.Route)));
-        // Reply only when the redirect rules are installed. Network operations run in order, so a completed connection count proves that.
+        // Reply only when the redirect rules are installed. Network operations run in order, so the rules are in place once a connection
+        // count that is requested now has completed.
         if (ready.Attempt == HandoverMessages.HandOverReady.Unsolicited && _vips.TryGetValue(ready.Vip, out var vip))
             _network.CountConnectionsAsync(vip).PipeTo(Sender, Self, success: _ => new HandoverMessages.OfferTaken(ready.Vip, _self));
     }
@@ -217,8 +222,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         var next = ValidRouteOrNull(taken.Next);
         _moves.SetAnnouncedOwner(taken.Vip, taken.Taker, next);
-        // An owner that was stalled may learn of a temporary takeover while it is still Master. The other node then continues to serve the
-        // connections that it accepted, so the redirect stays.
+        // An owner whose process was stalled may learn, while it is still Master, that another node took the VIP temporarily. That other
+        // node continues to serve the connections that it accepted, so the redirect to it must stay.
         if (!_moves[taken.Vip].IsMaster)
             ApplyEvent(taken.Vip, new HandoverEvent.PreviousOwnerDone(taken.Taker, next));
         FindOwners();
@@ -247,8 +252,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     /// <summary>
     /// True if the event must be postponed because the provider still routes all packets to this node, the previous owner. Until the
-    /// provider has switched, this node keeps the address even without connections, and after a move back it continues to forward the new
-    /// owner's connections.
+    /// provider has switched, this node keeps the address even without connections, and if the VIP moves back here, this node continues to
+    /// forward packets to the node that owned it in between.
     /// </summary>
     private bool MustWaitForProvider(VipSettings vip, HandoverEvent handoverEvent) =>
         vip.Provider is not null
@@ -303,7 +308,9 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             FinishDrain();
     }
 
-    /// <summary>Ends the remaining connections and notifies the peers, then resets the kernel state.</summary>
+    /// <summary>
+    /// Ends the connections that this node still serves for moved VIPs and notifies the peers, then resets the kernel state.
+    /// </summary>
     private void FinishDrain()
     {
         if (!Timers.IsTimerActive(nameof(KeptDrainTimedOut)) && !_moves.IsKeeping)

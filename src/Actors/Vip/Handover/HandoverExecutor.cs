@@ -11,7 +11,7 @@ namespace HaActors.Actors.Vip.Handover;
 /// <summary>
 /// Performs the effects of planned moves: messages to other nodes and changes to the kernel. Owned by the handover actor.
 /// </summary>
-/// <param name="raise">Receives the events that result synchronously.</param>
+/// <param name="raise">A callback for the events that an effect produces synchronously.</param>
 internal sealed class HandoverExecutor(
     IUntypedActorContext context,
     ITimerScheduler timers,
@@ -20,7 +20,8 @@ internal sealed class HandoverExecutor(
     string self,
     Action<string, HandoverEvent> raise)
 {
-    // Added to the owner's own timeout, in case its completion message is lost.
+    // Added to the previous owner's drain timeout to get the lifetime of redirects and kept addresses. They must expire by themselves in
+    // case the message that the drain has completed is lost.
     private static readonly TimeSpan RouteMargin = TimeSpan.FromSeconds(10);
 
     private readonly ILoggingAdapter _log = context.GetLogger();
@@ -93,7 +94,7 @@ internal sealed class HandoverExecutor(
     /// </summary>
     public static TimeSpan DelayUntilNextCount(TimeSpan now, TimeSpan interval) => (interval * Math.Floor((now / interval) + 1.5)) - now;
 
-    /// <summary>Counts the connections that are kept.</summary>
+    /// <summary>Counts the connections that this node still serves after the VIP has moved away.</summary>
     public void CountKeptConnections(CountNow count) => services.Handover.CountConnectionsAsync(count.Vip).PipeTo(
         _actor, success: left => new VipHandoverEvent(count.Vip.Name, new HandoverEvent.Counted(count.Attempt, left)));
 

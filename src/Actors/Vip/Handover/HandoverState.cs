@@ -7,7 +7,7 @@ namespace HaActors.Actors.Vip.Handover;
 /// <param name="Attempts">The number of handover requests that this node has made.</param>
 /// <param name="Taking">The move to this node that is being prepared, if any.</param>
 /// <param name="Keeping">Set while this node continues, or is about to continue, to serve the VIP's existing connections.</param>
-/// <param name="Route">Where this node forwards packets of unknown connections.</param>
+/// <param name="Route">The previous owner to which this node forwards packets of connections that it does not know.</param>
 public sealed record HandoverState(bool IsMaster, long Attempts, PendingTakeover? Taking, OutgoingMove? Keeping, NodeRoute? Route)
 {
     /// <summary>The state before the VIP's state machine first reports.</summary>
@@ -16,8 +16,8 @@ public sealed record HandoverState(bool IsMaster, long Attempts, PendingTakeover
 
 /// <summary>A move to this node that is being prepared.</summary>
 /// <param name="Owner">The current owner.</param>
-/// <param name="IsOffer">The owner is waiting for confirmation that this node is ready.</param>
-/// <param name="PreviousRoute">The route that the preparation replaced.</param>
+/// <param name="IsOffer">True if the owner offered the VIP and is waiting for confirmation that this node is ready.</param>
+/// <param name="PreviousRoute">The forwarding route that was in effect before this preparation replaced it.</param>
 public sealed record PendingTakeover(long Attempt, string Owner, TakeoverStep Step, bool IsOffer, NodeRoute? PreviousRoute);
 
 /// <summary>The progress of a move to this node.</summary>
@@ -36,15 +36,16 @@ public enum TakeoverStep
 /// <summary>A move away from this node.</summary>
 /// <param name="Attempt">The new owner's attempt number.</param>
 /// <param name="Route">
-/// The route to this node, as sent to the new owner. Null until this node is sure that it can continue to receive.
+/// The route to this node, as sent to the new owner. Null until this node has confirmed that it can still receive the VIP's packets after
+/// the move.
 /// </param>
-/// <param name="IsDraining">The VIP has moved and only its connections remain.</param>
+/// <param name="IsDraining">True if the VIP has moved and this node only serves its remaining connections.</param>
 /// <param name="Remaining">The connections at the last count.</param>
 public sealed record OutgoingMove(long Attempt, string NewOwner, NodeRoute? Route, bool IsDraining, int Remaining)
 {
     /// <summary>
-    /// True if this node is the owner again because the new owner fell silent. If that node returns, this node resumes serving its kept
-    /// connections.
+    /// True if this node has become the owner again because the new owner fell silent. If the new owner returns and retakes the VIP, this
+    /// node goes back to serving only its existing connections.
     /// </summary>
     public bool IsStandIn { get; init; }
 }
@@ -57,8 +58,8 @@ public abstract record HandoverEvent
     /// <param name="IsOffer">True if the owner initiated the move.</param>
     public sealed record TakeRequested(string? Owner, bool IsOffer) : HandoverEvent;
 
-    /// <summary>The owner has replied whether it keeps its connections.</summary>
-    /// <param name="Route">Null for a plain move.</param>
+    /// <summary>The owner has replied, stating whether it will keep serving its existing connections after the move.</summary>
+    /// <param name="Route">The route to the owner, or null if the move keeps no connections.</param>
     public sealed record OwnerReplied(long Attempt, NodeRoute? Route) : HandoverEvent;
 
     /// <summary>The node that was asked does not own the VIP.</summary>
@@ -112,14 +113,16 @@ public abstract record HandoverEvent
 /// <summary>An action for the handover actor. Effects are performed in order.</summary>
 public abstract record HandoverEffect
 {
-    /// <summary>Lets the VIP actor proceed, and also the owner if it is waiting.</summary>
+    /// <summary>
+    /// Lets the VIP actor take the VIP. If the owner offered the VIP and is waiting, also notifies the owner that this node is ready.
+    /// </summary>
     /// <param name="IsAgreed">False if no owner has agreed to the move.</param>
     public sealed record AllowTakeover(string? OfferedBy, bool IsAgreed = true) : HandoverEffect;
 
     /// <summary>Asks the owner to keep its connections.</summary>
     public sealed record SendRequest(string Owner, long Attempt) : HandoverEffect;
 
-    /// <summary>Sends the route to this node to the new owner.</summary>
+    /// <summary>Replies to the new owner with the route by which it can forward packets to this node.</summary>
     public sealed record SendReply(string NewOwner, long Attempt, NodeRoute? Route) : HandoverEffect;
 
     /// <summary>
@@ -127,10 +130,12 @@ public abstract record HandoverEffect
     /// </summary>
     public sealed record KeepConnections(long Attempt) : HandoverEffect;
 
-    /// <summary>Stops receiving for the addresses.</summary>
+    /// <summary>Stops accepting packets for the addresses of a VIP that has moved away.</summary>
     public sealed record StopKeepingConnections(bool Abort) : HandoverEffect;
 
-    /// <summary>Redirects unknown connections. Results in <see cref="HandoverEvent.Routed"/>.</summary>
+    /// <summary>
+    /// Forwards packets of connections that this node does not know to a previous owner. Results in <see cref="HandoverEvent.Routed"/>.
+    /// </summary>
     public sealed record Redirect(long Attempt, NodeRoute Route, bool IsOwner) : HandoverEffect;
 
     /// <summary>Stops redirecting packets.</summary>

@@ -59,7 +59,7 @@ internal static class HandoverStateMachine
             [new SendRequest(e.Owner, attempt), new StartTimer(new ReplyOverdue(attempt)), new StartTimer(new TakeoverTimedOut(attempt))]);
     }
 
-    // The request may have been lost, as is every message that arrives while its receiver reloads.
+    // Repeats the request, because it may have been lost: a node drops every message that arrives while it reloads.
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnReplyOverdue(HandoverState s, ReplyOverdue e) =>
         s.Taking is { Step: TakeoverStep.Requested } taking && taking.Attempt == e.Attempt
             ? (s, [new SendRequest(taking.Owner, e.Attempt), new StartTimer(e)])
@@ -131,7 +131,7 @@ internal static class HandoverStateMachine
         if (s.Keeping is { IsDraining: true } keeping && e.OwnerDied)
         {
             // The node that fell silent may only have stalled, and may retake the address shortly. It would then forward this node's
-            // connections here again, so stay ready for them.
+            // connections here again, so this node stays ready to receive them.
             next = next with { Keeping = keeping with { IsDraining = false, IsStandIn = true } };
         }
         else if (s.Keeping is not null)
@@ -172,7 +172,7 @@ internal static class HandoverStateMachine
                 keeping.IsStandIn ? [new KeepConnections(keeping.Attempt), .. effects] : effects);
         }
 
-        // No node forwards packets here, so there is nothing left to redirect.
+        // This node is not the owner and no node forwards packets to it, so it has nothing left to redirect.
         return s.Route is null ? (next, []) : (next with { Route = null }, [new StopRedirect()]);
     }
 
@@ -241,7 +241,8 @@ internal static class HandoverStateMachine
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) EndKeeping(HandoverState s, bool abort, string reason)
     {
-        // A move back to this node is being prepared. The route leads to the current owner's connections, so it must stay.
+        // A move back to this node is being prepared. The redirect then points to the current owner, which will keep its connections, so
+        // the redirect must stay.
         if (s.Taking is { Step: not TakeoverStep.Requested } taking)
         {
             return (s with { Keeping = null, Taking = taking with { PreviousRoute = null } },
@@ -272,7 +273,7 @@ internal static class HandoverStateMachine
 
     private static (HandoverState State, ImmutableArray<HandoverEffect> Effects) OnNodeLost(HandoverState s, NodeLost e)
     {
-        // Bypass the lost node, so that the connections of the owner before it survive.
+        // Forward directly to the owner that preceded the lost node, so that the connections on that earlier owner survive.
         var onward = s.Route?.Node == e.Node && s.Route.Onward?.ToNeighbour() is not null ? s.Route.Onward : null;
         var (next, effects) = OnPreviousOwnerDone(s, new PreviousOwnerDone(e.Node, onward));
         if (next.Taking is { Step: not TakeoverStep.Ready } taking && taking.Owner == e.Node)

@@ -11,7 +11,8 @@ namespace HaActors.Actors.Vip.Handover;
 /// </summary>
 public sealed class PlannedMoves
 {
-    // Two reports are needed, because the first may have been sent before the node's state changed.
+    // The number of a node's reports that must arrive before they are trusted over its handover messages. One is not enough, because the
+    // first may have been sent before the node's state changed.
     private const int ReportsToConfirm = 2;
 
     private readonly Dictionary<string, (VipSettings Vip, HandoverState State)> _moves = [];
@@ -43,9 +44,9 @@ public sealed class PlannedMoves
     }
 
     /// <summary>
-    /// Returns the KeepingEnded messages to send again if <see cref="Snapshot"/> has a new member: each VIP whose kept connections have
-    /// ended here, with the earlier owner that this node was forwarding to. An owner that was outside the cluster at that time missed the
-    /// message and still sends the packets here.
+    /// Returns the KeepingEnded messages to send again if <see cref="Snapshot"/> has a new member. Each entry is a VIP for which this node
+    /// no longer serves old connections, together with the earlier owner that this node was forwarding to. The messages are repeated
+    /// because an owner that was outside the cluster when they were first sent still forwards packets to this node.
     /// </summary>
     /// <param name="before">The members of the previous snapshot.</param>
     public IReadOnlyList<KeyValuePair<string, NodeRoute>> KeepingEndsToResend(IEnumerable<NodeMember> before) =>
@@ -76,7 +77,10 @@ public sealed class PlannedMoves
     public void SetDeadline(string vip, HandoverEvent handoverEvent, long end) =>
         _deadlines[(vip, handoverEvent.GetType())] = (handoverEvent, end);
 
-    /// <summary>The pending and past deadlines. Raising an outdated event has no effect.</summary>
+    /// <summary>
+    /// All recorded deadlines, including those that have passed. Including them is harmless, because raising an outdated event has no
+    /// effect.
+    /// </summary>
     public IEnumerable<(string Vip, HandoverEvent Event, long End)> Deadlines =>
         _deadlines.Select(deadline => (deadline.Key.Vip, deadline.Value.Event, deadline.Value.End));
 
@@ -93,7 +97,10 @@ public sealed class PlannedMoves
 
     public void ClearAnnouncedOwner(string vip) => _announcedOwners.Remove(vip);
 
-    /// <summary>Counts the reports in a new <see cref="Snapshot"/>, and drops an announcement after its node's second report.</summary>
+    /// <summary>
+    /// Counts the node reports in a new <see cref="Snapshot"/>. A node's announcement that it has taken a VIP is dropped once two reports
+    /// from that node have arrived.
+    /// </summary>
     public void CountReports()
     {
         foreach (var (vip, (owner, since)) in _announcedOwners)
@@ -103,8 +110,8 @@ public sealed class PlannedMoves
     }
 
     /// <summary>
-    /// Finds the moves that redirect packets to a node whose reports in <see cref="Snapshot"/> show no kept connections. That node's own
-    /// notification may have been lost, for example while this node was cut off.
+    /// Finds the moves that redirect packets to a node whose reports in <see cref="Snapshot"/> show no kept connections. The message in
+    /// which that node announced the end of its connections may have been lost, for example while this node was cut off.
     /// </summary>
     public IReadOnlyList<(string Vip, string Keeper)> FindIdlePreviousOwners()
     {
@@ -140,7 +147,9 @@ public sealed class PlannedMoves
     private long ReportVersionOf(string node) => Snapshot?.Reports.GetValueOrDefault(node)?.Version ?? 0;
 
     /// <summary>Counts the reports that a node has sent since its last handover message.</summary>
-    /// <param name="Version">The version of the last report. The size of a version increase has no meaning.</param>
+    /// <param name="Version">
+    /// The version of the last report. Versions do not increase in steps of one, so the number of reports cannot be derived from them.
+    /// </param>
     private sealed record ReportCounter(string Node, long Version, int Reports)
     {
         public ReportCounter Next(long version) => version == Version ? this : new ReportCounter(Node, version, Reports + 1);

@@ -22,7 +22,8 @@ internal sealed class ShutdownOffers(
 
     private bool IsTimerRunning => timers.IsTimerActive(nameof(OffersTimedOut));
 
-    // A VIP that this node accepted before it began to stop is about to arrive and must be passed on.
+    // True if this node accepted a VIP before it began to stop and is about to become its owner. That VIP must then be offered to another
+    // node.
     private bool IsAboutToOwn =>
         moves.All.Any(move => move.State is { IsMaster: false, Taking: { IsOffer: true, Step: TakeoverStep.Ready } });
 

@@ -10,7 +10,8 @@ public enum PeerSyncState
     OnCurrentTable,
 
     /// <summary>
-    /// The peer still uses the previous slot table. It therefore knows where to forward the connections of slots that it has never held.
+    /// The peer still uses the previous slot table. For a slot that the peer has never held, that table tells it which node has the slot's
+    /// existing connections.
     /// </summary>
     OnPreviousTable,
 
@@ -27,21 +28,24 @@ public enum PeerSyncState
 /// <summary>
 /// One node's forwarding decisions for a spread VIP, whose connections are hashed into slots that are each held by one node. A node serves
 /// a newly assigned slot immediately. It forwards packets of unknown connections to the slot's previous holder, which forwards them to the
-/// holder before that. Other nodes keep sending to the old holder until the new holder knows its assignment. If the old holder fails, a new
-/// holder that has never held the slot replaces it immediately, because it would forward to the failed node in any case. Immutable. Arrays
-/// hold a node name per slot; empty means none.
+/// holder before that. Other nodes keep sending to the old holder until the new holder knows its assignment. If the old holder fails,
+/// packets go to the new holder immediately, provided that it has never held the slot. That is safe because such a holder forwards unknown
+/// connections only to the failed node, where they would have gone anyway. Immutable. Arrays hold a node name per slot; empty means none.
 /// </summary>
 /// <param name="Self">This node.</param>
-/// <param name="Targets">The node that this node currently forwards packets to.</param>
-/// <param name="Fallbacks">The node that gets packets of connections unknown to this node.</param>
-/// <param name="Holders">The distinct holders of each slot, the current one first. Identical on all nodes that were present.</param>
+/// <param name="Targets">For each slot, the node to which this node currently forwards the slot's packets.</param>
+/// <param name="Fallbacks">For each slot, the node to which this node forwards packets of connections that it does not know.</param>
+/// <param name="Holders">
+/// The distinct holders of each slot, the current one first. The lists are identical on all nodes that were present for the same
+/// reassignments.
+/// </param>
 public sealed record SlotAssignment(
     string Self, ImmutableArray<string> Targets, ImmutableArray<string> Fallbacks, ImmutableArray<ImmutableArray<string>> Holders)
 {
     private static readonly ImmutableArray<string> Unassigned = [.. Enumerable.Repeat("", SlotRouting.Count)];
 
     /// <summary>Creates the assignment of a node that has just joined.</summary>
-    /// <param name="tables">The peers' tables, the current one last.</param>
+    /// <param name="tables">The slot tables that the peers have used so far, with the current one last.</param>
     /// <param name="hasRules">Whether a node has installed its rules, so that it forwards unknown connections.</param>
     public static SlotAssignment Create(string self, ImmutableArray<ImmutableArray<string>> tables, Func<string, bool> hasRules)
     {
@@ -57,7 +61,7 @@ public sealed record SlotAssignment(
 
     /// <summary>
     /// Counts how often this node has received slots from live nodes; see <see cref="SlotRouting.Generation"/>. Slots from a dead node do
-    /// not count, because it has no connections that could be mistaken for local ones.
+    /// not count, because a dead node has no connections that could be mistaken for local ones.
     /// </summary>
     public int Generation { get; init; }
 
@@ -106,7 +110,7 @@ public sealed record SlotAssignment(
     /// Returns, by slot, the node to forward to immediately if the node in <see cref="Targets"/> falls silent. If the entry is that node
     /// itself, the slot is not switched until the next assignment.
     /// </summary>
-    /// <param name="next">The node that would get each slot without its holder.</param>
+    /// <param name="next">For each slot, the node that would get the slot if its current holder were gone.</param>
     /// <param name="informed">The nodes that use the current table.</param>
     public ImmutableArray<string> FailoverTargets(ImmutableArray<string> next, IReadOnlySet<string> informed) =>
     [
@@ -128,7 +132,8 @@ public sealed record SlotAssignment(
     }
 
     /// <summary>
-    /// Returns the node for unknown connections: the holder before this node, or the current holder if this node never held the slot.
+    /// Returns the node to which this node forwards a slot's unknown connections: the node that held the slot before this node, or the
+    /// current holder if this node never held the slot.
     /// </summary>
     private string FallbackOf(ImmutableArray<string> history) =>
         history.IndexOf(Self) + 1 is var next && next < history.Length ? history[next] : "";

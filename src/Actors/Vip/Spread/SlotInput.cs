@@ -14,10 +14,13 @@ internal sealed record SlotInput(
     /// <summary>A monotonic time.</summary>
     public required TimeSpan Now { get; init; }
 
-    /// <summary>Identifies the suspicions that this step raises. This node must never have used it, even before a restart.</summary>
+    /// <summary>
+    /// The ID to give to any suspicion that a peer is dead which this step raises. This node must never have used the ID, even before a
+    /// restart.
+    /// </summary>
     public required long SuspicionId { get; init; }
 
-    /// <summary>How long a silent peer is still sent the packets of its connections.</summary>
+    /// <summary>How long packets of a peer's existing connections are still forwarded to it after its heartbeats have stopped.</summary>
     public required TimeSpan SuspicionGrace { get; init; }
 
     /// <summary>The peers that receive packets for the VIP, with their reports.</summary>

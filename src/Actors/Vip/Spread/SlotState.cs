@@ -7,7 +7,8 @@ namespace HaActors.Actors.Vip.Spread;
 /// <summary>The state of <see cref="SlotStateMachine"/> for one spread VIP. Immutable.</summary>
 internal sealed record SlotState
 {
-    // Limits the history when nodes join and leave within a drain timeout. The tables of the oldest connections are dropped first.
+    // Limits the number of slot tables that are remembered when many nodes join and leave within one drain timeout. The oldest tables are
+    // dropped first.
     private const int MaxTables = 16;
 
     public static readonly SlotState Initial = new();
@@ -23,16 +24,16 @@ internal sealed record SlotState
     /// </summary>
     public ImmutableArray<ImmutableDictionary<string, int>> Tables { get; init; } = [];
 
-    /// <summary>The stamp of the table that <see cref="Assignment"/> follows.</summary>
+    /// <summary>The hash that identifies the slot table that <see cref="Assignment"/> follows.</summary>
     public long AssignedStamp { get; init; }
 
-    /// <summary>The stamp before <see cref="AssignedStamp"/>.</summary>
+    /// <summary>The hash of the slot table that was in use before the one identified by <see cref="AssignedStamp"/>.</summary>
     public long PreviousStamp { get; init; }
 
     /// <summary>The inputs of <see cref="Assignment"/> as a key, to detect changes.</summary>
     public string? InputKey { get; init; }
 
-    /// <summary>The peers that use the table <see cref="AssignedStamp"/>.</summary>
+    /// <summary>The peers that use the slot table identified by <see cref="AssignedStamp"/>.</summary>
     public ImmutableHashSet<string> Informed { get; init; } = [];
 
     /// <summary>When each silent peer fell silent; see <see cref="SlotInput.Now"/>.</summary>

@@ -5,10 +5,15 @@ using HaActors.Actors.Placement;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>The next state, and the work that it requires of the spread actor.</summary>
-/// <param name="NewlySilent">The peers whose suspicion grace starts now.</param>
+/// <param name="NewlySilent">
+/// The peers whose heartbeats have just stopped. The grace period during which they still receive their packets starts now.
+/// </param>
 internal sealed record SlotStep(SlotState State, ImmutableArray<string> NewlySilent)
 {
-    /// <summary>The shares to report. Null if the input is unchanged, so that no rules need to be installed.</summary>
+    /// <summary>
+    /// Each node's share of the slots, for the spread actor to report. Null if the input is unchanged, in which case no rules need to be
+    /// installed.
+    /// </summary>
     public ImmutableArray<SpreadMessages.SlotShare>? Shares { get; init; }
 
     /// <summary>True if slots have changed holders, which restarts the settle and drain timers.</summary>
@@ -41,7 +46,9 @@ internal static class SlotStateMachine
         };
     }
 
-    /// <summary>Learns the peers' addresses, suspects the silent ones, and forgets former members that are gone.</summary>
+    /// <summary>
+    /// Records the peers' addresses, marks peers without heartbeats as suspected dead, and forgets former members that are gone.
+    /// </summary>
     private static SlotState TrackPeers(SlotState state, SlotInput input)
     {
         foreach (var (name, report) in input.Peers)
@@ -83,14 +90,15 @@ internal static class SlotStateMachine
     private static (SlotState State, bool HasMoved) Assign(
         SlotState state, SlotInput input, ImmutableDictionary<string, int> weights, List<string> suspected)
     {
-        // After a rejoin the assignment starts again, because other nodes have served this node's slots meanwhile. The exception is the
-        // VIP's owner, which received all packets throughout.
+        // After this node rejoins the cluster, its assignment is rebuilt from scratch, because other nodes have served this node's slots
+        // meanwhile. The VIP's owner keeps its assignment, because it received all packets throughout.
         var incarnation = input.Snapshot.View.Nodes[input.Self].Incarnation;
         var isNew = state.Assignment is null
             || (state.Incarnation != incarnation && input.Snapshot.Owners().GetValueOrDefault(input.Vip.Name) != input.Self);
 
-        // A peer that wrongly suspected a node of being dead may have sent new connections in that node's slots elsewhere. Record those
-        // other nodes as brief holders of the slots. A node that has just joined skips this, because its initial tables include them.
+        // A peer that wrongly suspected a node of being dead may have sent new connections in that node's slots to other nodes. Record
+        // those other nodes as having briefly held the slots. A node that has just joined skips this step, because the tables that it
+        // starts with already list those holders.
         if (isNew)
             state = Initialize(state, input);
         foreach (var node in suspected.Where(node => !isNew && weights.ContainsKey(node)))
@@ -116,8 +124,8 @@ internal static class SlotStateMachine
     }
 
     /// <summary>
-    /// Returns the VIP's tables so far, as its owner reports them. Without an owner, the planned owner is assumed to serve alone until the
-    /// others know their slots.
+    /// Returns the history of the VIP's slot tables, as the VIP's owner reports it. If the VIP has no owner, the planned owner is assumed
+    /// to serve all slots until the other nodes know their slots.
     /// </summary>
     private static ImmutableArray<ImmutableDictionary<string, int>> TablesOfOwner(SlotInput input)
     {

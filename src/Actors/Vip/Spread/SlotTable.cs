@@ -17,7 +17,9 @@ internal static class SlotTable
     /// <param name="weights">By node name; 0 counts as 1.</param>
     public static ImmutableArray<string> Assign(IReadOnlyDictionary<string, int> weights) => [.. Rank(weights).Select(slot => slot.First)];
 
-    /// <summary>Returns the node that would get each slot without its holder; empty if there is no other node.</summary>
+    /// <summary>
+    /// Returns, for each slot, the node that would get the slot if its holder were gone. The entry is empty if there is no other node.
+    /// </summary>
     /// <param name="weights">By node name.</param>
     public static ImmutableArray<string> Successors(IReadOnlyDictionary<string, int> weights) =>
         [.. Rank(weights).Select(slot => slot.Second)];

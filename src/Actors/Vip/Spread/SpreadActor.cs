@@ -16,13 +16,15 @@ using HaActors.Net.Wire;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>
-/// Serves this node's share of the spread VIPs, and distributes the other shares when it owns them. Every node computes the same slots from
-/// the cluster's reports. One per node that has spread VIPs, created by the VIP supervisor. Stopping it changes nothing; a new instance
-/// resumes from the <see cref="SpreadState"/>.
+/// Serves this node's share of the connections to spread VIPs. For a VIP that this node owns, it also has the remaining connections
+/// forwarded to the other nodes. Every node computes the same slot assignment from the cluster's reports. One per node that has spread
+/// VIPs, created by the VIP supervisor. Stopping the actor leaves the kernel rules unchanged; a new instance resumes from the
+/// <see cref="SpreadState"/>.
 /// </summary>
 internal sealed class SpreadActor : ReceiveActor, IWithTimers
 {
-    // The kernel stops accepting forwarded packets after this time, in case neither this process nor its crash guard can turn that off.
+    // The kernel stops accepting forwarded packets after this time, as a safeguard for the case that neither this process nor its crash
+    // guard can disable the acceptance.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -88,7 +90,9 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _watch?.Dispose();
 
-    /// <summary>Whether the kernel state for one VIP's settings is also valid for the other's.</summary>
+    /// <summary>
+    /// Whether the kernel state that was set up for one version of a VIP's settings is still valid for the other version.
+    /// </summary>
     private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
         (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
@@ -142,7 +146,8 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             : null;
         if (member is null)
         {
-            // This node cannot receive forwarded packets yet, so it has no rules to wait for.
+            // This node cannot receive forwarded packets yet and so will install no slot rules. Mark the VIP as ready now, instead of
+            // waiting for those rules.
             MarkReady(joined.Vip);
             Timers.StartSingleTimer(nameof(OnReceiveEnabled), EnableReceive.Instance, _timings.SpreadRetryInterval);
         }
@@ -317,7 +322,9 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         MarkReady(installed.Vip);
     }
 
-    /// <summary>Prepares this node to own the VIP. All packets will then arrive here, so its rules must be installed first.</summary>
+    /// <summary>
+    /// Prepares this node to own the VIP. All packets for the VIP will then arrive here, so the forwarding rules must be installed first.
+    /// </summary>
     private void PrepareTakeover(string vip)
     {
         _awaited.Add(vip);

@@ -6,8 +6,9 @@ using HaActors.Net.Steering;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>
-/// Tracks whether other nodes still have their connections and can accept new ones. Heartbeats decide, because they come from the process
-/// and do not need the cluster. A silent process whose cluster connection is open has stalled; one whose connection has closed has ended.
+/// Tracks whether other nodes still have their connections and can accept new ones. The decision is based on heartbeats, because they come
+/// from the peer's process and do not depend on the cluster. If the heartbeats stop while the cluster connection is open, the process has
+/// stalled. If the connection has closed too, the process has ended.
 /// </summary>
 internal sealed class SpreadLiveness(TimeProvider time, TimeSpan stallTimeout)
 {

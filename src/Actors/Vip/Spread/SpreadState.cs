@@ -13,7 +13,7 @@ public sealed class SpreadState
 {
     private volatile MemberList _members = new([]);
 
-    /// <summary>Where this node receives forwarded packets, one entry per VIP.</summary>
+    /// <summary>The addresses at which this node receives forwarded packets, with one entry per VIP.</summary>
     public ImmutableArray<ClusterMessages.SpreadMember> Members
     {
         get => _members.All;
@@ -34,7 +34,7 @@ public sealed class SpreadState
         /// <summary>The rules last passed to the kernel.</summary>
         public SlotRouting? Rules { get; set; }
 
-        /// <summary>The stamp of the table that the kernel uses; 0 if there is none yet.</summary>
+        /// <summary>The hash of the slot table that the kernel uses, or 0 if no table is installed yet.</summary>
         public long InstalledStamp { get; set; }
     }
 }

@@ -4,8 +4,9 @@ using HaActors.Actors.Messages;
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>
-/// Tracks which nodes have been suspected dead by others, for one VIP. A suspected node may be alive while others have accepted connections
-/// in its slots. It gets the slots back once its report acknowledges the suspicion. Immutable.
+/// Tracks which nodes have been suspected dead by others, for one VIP. A suspected node may in fact be alive, while other nodes have
+/// accepted connections in its hash slots. The suspected node gets its slots back once its report confirms that it knows of the suspicion.
+/// Immutable.
 /// </summary>
 internal sealed record Suspicions
 {
@@ -14,7 +15,9 @@ internal sealed record Suspicions
     /// <summary>The ID of this node's last suspicion of each peer.</summary>
     public ImmutableDictionary<string, long> Own { get; private init; } = ImmutableDictionary<string, long>.Empty;
 
-    /// <summary>By peer, the ID of that peer's last suspicion of this node that this node has received.</summary>
+    /// <summary>
+    /// For each peer that has suspected this node of being dead, the ID of the latest such suspicion that this node has received.
+    /// </summary>
     public ImmutableDictionary<string, long> Received { get; private init; } = ImmutableDictionary<string, long>.Empty;
 
     /// <param name="number">An ID that this node has never used, even before a restart.</param>
