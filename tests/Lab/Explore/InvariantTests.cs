@@ -139,13 +139,13 @@ public sealed class InvariantTests
     [InlineData(20, true)]
     public void Status_must_become_healthy_and_stay_healthy_after_the_faults_end(double goodFrom, bool isViolated) =>
         Expect(isViolated, new Recovery(), Empty with
-    {
-        Status =
-        [
-            .. Status("h1", 0, 20, true), .. Status("h2", 0, 14, true), .. Status("h2", 14, goodFrom, false),
-            .. Status("h2", goodFrom, 20, true),
-        ],
-    });
+        {
+            Status =
+            [
+                .. Status("h1", 0, 20, true), .. Status("h2", 0, 14, true), .. Status("h2", 14, goodFrom, false),
+                .. Status("h2", goodFrom, 20, true),
+            ],
+        });
 
     [Fact]
     public void Healthy_status_from_before_the_fault_ended_does_not_count_as_recovery() =>

@@ -65,8 +65,7 @@ public sealed class ScheduleTests
     }
 
     [Fact]
-    public void One_in_four_generated_schedules_has_a_configuration_change_in_every_round() =>
-        Assert.All(Schedules.Index(), seed => Assert.All(
+    public void One_in_four_schedules_has_a_configuration_change_in_every_round() => Assert.All(Schedules.Index(), seed => Assert.All(
         seed.Item.Rounds,
         round => Assert.Equal(seed.Index % 4 == 1, round.Steps.Any(step => step.Fault is OperatorCommand { Setting: AppliedConfig }))));
 
