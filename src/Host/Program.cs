@@ -7,7 +7,7 @@ internal static class Program
     private static int Main(string[] args)
     {
         var status = HostCommands.Run(args, Console.Out, Console.Error);
-        // Returning from Main would wait for library threads that a forced stop has left running.
+        // Exit explicitly, because returning from Main would wait for library threads that a forced stop has left running.
         Environment.Exit(status);
         return status;
     }

@@ -48,7 +48,9 @@ internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, 
         }
     }
 
-    /// <summary>Runs a program from a tls.acme block. Returns null on success, otherwise the reason for the failure.</summary>
+    /// <summary>
+    /// Runs an external program that is configured in a tls.acme block. Returns null on success, otherwise the reason for the failure.
+    /// </summary>
     public async Task<string?> RunAsync(AcmeSettings settings, string[] command, string[] environment, CancellationToken cancel)
     {
         var call = new ProgramCall(command[0], command[1..], environment, settings.ProgramTimeout, KillAfter: TimeSpan.FromSeconds(1));

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Acme;
 
 /// <summary>
-/// Applies the ACME table on this node: installs certificates and challenge responses in the proxy, and shows the progress of orders in the
-/// status.
+/// Applies the replicated ACME table (accounts, orders and certificates) on this node: installs certificates and challenge responses in the
+/// proxy, and shows the progress of orders in the status.
 /// </summary>
 internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificates live)
 {

@@ -35,7 +35,7 @@ internal sealed record AcmeResponse(string Body, string? Location, TimeSpan? Ret
         (T?)JsonSerializer.Deserialize(Body, typeof(T), AcmeJson.Default) ?? throw new JsonException("The body is null.");
 }
 
-/// <summary>An attempt has failed. The message is for the operator.</summary>
+/// <summary>An attempt to obtain a certificate has failed. The message is written for the operator.</summary>
 internal sealed class AcmeException(string message) : Exception(message)
 {
     /// <summary>The last part of the CA's error type, such as <c>badNonce</c>; otherwise empty.</summary>

@@ -6,7 +6,9 @@ using HaActors.Net.Native;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Writes issued certificates as PEM files for other services, and runs the notify program until it has succeeded.</summary>
+/// <summary>
+/// Writes issued certificates as PEM files for other services, and then runs the notify program, retrying until it succeeds.
+/// </summary>
 internal sealed class CertificateExporter(AcmeContext context)
 {
     private const string ProblemKind = "acme-export";

@@ -123,7 +123,7 @@ internal sealed partial class OrderAttempt(
 
     private (AcmeResources.OfferedChallenge, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string type)
     {
-        // The name and the token are passed to programs and used in responses, so the CA's values are validated first.
+        // Validate the name and the token from the CA first, because they are passed to external programs and used in challenge responses.
         var name = authorization.Identifier.Value;
         if (!settings.Names.Contains(name) && !settings.Names.Contains($"*.{name}"))
             throw new AcmeException($"the CA requires a proof for {name}, which was not ordered");

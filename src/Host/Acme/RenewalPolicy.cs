@@ -11,7 +11,7 @@ internal static class RenewalPolicy
 
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromHours(1);
 
-    /// <summary>The time of the next attempt.</summary>
+    /// <summary>Returns the time at which the next attempt to order the certificate is due.</summary>
     public static DateTimeOffset GetDueTime(AcmeCertificate? current, AcmeRenewal renewal, DateTimeOffset now)
     {
         // Ignore the retry time if the failure is dated far in the future. A node whose clock is far ahead must not postpone the renewal
@@ -28,7 +28,7 @@ internal static class RenewalPolicy
         return new[] { planned, earliest, retryAt }.Max();
     }
 
-    /// <param name="failures">Consecutive failures, from 1.</param>
+    /// <param name="failures">The number of consecutive failures, at least 1.</param>
     public static TimeSpan GetBackoff(AcmeCertificate? current, int failures) =>
         TimeSpan.FromSeconds(Math.Min(FirstBackoffSeconds * Math.Pow(4, failures - 1), MaxBackoffSeconds(current)));
 

@@ -20,7 +20,10 @@ internal sealed class CertificateService : IDisposable
     private readonly ITimer _timer;
     private bool _usesAcme;
 
-    /// <summary>Installs the stored certificates before it returns, so create it before the frontends open.</summary>
+    /// <summary>
+    /// Installs the stored certificates before returning. Create this service before the frontends open, so that they start with their
+    /// certificates.
+    /// </summary>
     public CertificateService(Func<ServiceSettings> settings, NodeServices services)
     {
         _settings = settings;

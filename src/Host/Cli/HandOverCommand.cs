@@ -23,7 +23,7 @@ internal static class HandOverCommand
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
 
-    // Added to the drain timeout, because the other nodes' timeouts start slightly later.
+    // Extra time that is added to the drain timeout, because the corresponding timeouts on the other nodes start slightly later.
     private static readonly TimeSpan LifetimeMargin = TimeSpan.FromSeconds(10);
 
     /// <param name="stop">The program that stops the node, with its arguments. It must exit when the node has stopped.</param>

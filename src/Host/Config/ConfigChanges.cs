@@ -9,7 +9,7 @@ namespace HaActors.Host.Config;
 /// </param>
 internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 {
-    // A running node cannot change its identity, its cluster or its actor system.
+    // The paths that cannot change while the node runs: its identity, its cluster settings and its actor system settings.
     private static readonly string[] FixedAtStart =
     [
         "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster",

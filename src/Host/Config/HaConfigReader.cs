@@ -28,7 +28,7 @@ public sealed record ConfigResult(
     /// <inheritdoc cref="ConfigReadContext.Files"/>
     internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
 
-    /// <summary>Statements of the text that are valid but probably not intended.</summary>
+    /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 }
 
@@ -42,7 +42,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     internal ConfigOverlay? Overlay { get; init; }
 
     /// <summary>Reads a file with everything that it includes.</summary>
-    /// <param name="revision">Counts configurations since the process started, from 1.</param>
+    /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
     public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file), revision, file);
 
     /// <summary>Reads a text without includes.</summary>

@@ -114,7 +114,10 @@ public enum PbmLevel
 /// <param name="Certificate">Null for plain HTTP.</param>
 public sealed record StatusPageSettings(IPEndPoint Endpoint, ImmutableArray<string> Logins, TlsCertificate? Certificate)
 {
-    /// <summary><c>USER:PASSWORD</c> of read-only users. If no users of either kind are configured, viewing needs no login.</summary>
+    /// <summary>
+    /// <c>USER:PASSWORD</c> of read-only users. If there are neither read-only users nor users with full access, the pages can be viewed
+    /// without a login.
+    /// </summary>
     public ImmutableArray<string> Viewers { get; init; } = [];
 
     /// <summary>
@@ -133,7 +136,7 @@ public sealed record StatusPageSettings(IPEndPoint Endpoint, ImmutableArray<stri
 /// <summary>A host, by address or name, with a port, 1-65535.</summary>
 public readonly record struct HostPort(string Host, int Port)
 {
-    /// <summary>The host as URIs and Akka's addresses spell it.</summary>
+    /// <summary>The host as it is written in URIs and Akka addresses, with brackets around an IPv6 address.</summary>
     public string UriHost => HostText.WithBrackets(Host);
 
     public override string ToString() => $"{UriHost}:{Port}";

@@ -68,12 +68,17 @@ internal static partial class Secrets
     private static bool IsSecretOption(string argument, bool onlyKnownSecrets) =>
         argument.StartsWith('-') && (IsSecretName(argument) || (argument == "-p" && !onlyKnownSecrets));
 
-    /// <summary>The path of a file that holds a secret is not itself secret.</summary>
+    /// <summary>
+    /// Whether the name indicates a secret. Names that refer to a file are excluded, because the path of a file that holds a secret is not
+    /// itself secret.
+    /// </summary>
     private static bool IsSecretName(string name) =>
         !name.EndsWith("-file", StringComparison.Ordinal)
         && (SecretNamePattern().IsMatch(name) || Names.FindMostSimilar(name.ToLowerInvariant(), ["password"]) is not null);
 
-    /// <summary>Returns X[3] for X[2], or empty if the path is not a list item.</summary>
+    /// <summary>
+    /// Returns the path of the next list item, such as X[3] for X[2]. Returns an empty string if the path is not a list item.
+    /// </summary>
     private static string NextItemPath(string path) =>
         path.LastIndexOf('[') is >= 0 and var at && int.TryParse(path.AsSpan(at + 1, path.Length - at - 2), out var index)
             ? $"{path[..at]}[{index + 1}]"

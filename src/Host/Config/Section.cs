@@ -159,7 +159,8 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     {
         foreach (var (key, value) in block.Fields.Where(f => !_read.Contains(f.Key)))
         {
-            // A key with a space is most likely a key and its value, which may be a secret, with the '=' in the wrong place.
+            // Report only the first word. A key that contains a space is most likely a key followed by its value, with the '=' in the wrong
+            // place, and that value may be a secret.
             if (key.Split([' ', '\t'], 2) is [var first, _])
                 reading.Fail($"{PathOf(first)} ...", null, "unknown key; a key has no spaces: write '=' before the value", value.Source);
             else

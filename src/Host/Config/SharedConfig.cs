@@ -16,7 +16,8 @@ internal static partial class SharedConfig
     // under their common prefix.
     private const int MaxPathLength = 250;
 
-    // 16 bits are enough to detect a different secret, but too few to confirm a guessed one.
+    // Only 16 bits of a secret's hash are shared with peers. That is enough to detect that two nodes have different secrets, but too few to
+    // confirm a guessed secret.
     private const long SecretDigestMask = 0xffff;
 
     /// <summary>The configuration blocks that are specific to one machine.</summary>

@@ -11,7 +11,7 @@ namespace HaActors.Host.Credentials;
 /// </summary>
 public sealed class ClusterKey
 {
-    /// <summary>The first characters of a key file. They keep other content from being mistaken for a key.</summary>
+    /// <summary>The fixed prefix of a key file's content. It prevents an unrelated file from being mistaken for a key.</summary>
     private const string Prefix = "haactors-cluster-key-1:";
 
     private const int SecretBytes = 32;

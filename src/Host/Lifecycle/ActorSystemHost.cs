@@ -198,7 +198,7 @@ internal sealed class ActorSystemHost
 
     /// <summary>
     /// Releases the VIPs, stops accepting and drains. Returns false if that takes longer than <paramref name="drainTimeout"/> plus the
-    /// guardian's margin.
+    /// extra time that the guardian allows itself for stopping.
     /// </summary>
     public async Task<bool> StopServingAsync(TimeSpan drainTimeout, TimeSpan timeout)
     {

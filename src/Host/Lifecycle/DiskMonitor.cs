@@ -2,7 +2,9 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Raises a problem while a disk that the node writes to is full, and when lines of the session log are lost.</summary>
+/// <summary>
+/// Reports a problem in the node's status while a disk that the node writes to is full, and when lines of the session log are lost.
+/// </summary>
 /// <param name="folders">The folders that the node writes to. Enumerated for each check.</param>
 /// <param name="lostSessionLines">Reads the number of lines lost since the process started.</param>
 /// <param name="freeBytes">Returns the free space of a folder's file system, or null if unknown.</param>

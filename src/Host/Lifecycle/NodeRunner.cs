@@ -45,7 +45,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     /// <param name="errors">Receives the error message if the start fails.</param>
     public async Task<int> RunAsync(TextWriter errors)
     {
-        // Binds the admin listeners first, so that a node that cannot bind them never contacts the cluster.
+        // Bind the admin listeners first, so that a node that fails to bind them exits before it ever contacts the cluster.
         await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs);
         if (admin.Configure(Settings.Admin) is { } unavailable)
         {

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// Runs <see cref="StartupRevision"/> over a temporary actor system, because starting the node's own actor system also starts its VIPs.
+/// Runs <see cref="StartupRevision"/> over a temporary actor system. The node's own actor system cannot be used, because starting it would
+/// also start the VIPs before the configuration is up to date.
 /// </summary>
 internal static partial class StartupCatchUp
 {

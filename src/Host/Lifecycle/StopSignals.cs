@@ -22,7 +22,7 @@ internal sealed partial class StopSignals : IDisposable
     {
         _logger = logger;
 
-        // nohup starts a program with SIGHUP ignored, and the runtime installs no handler for an ignored signal.
+        // Stop ignoring SIGHUP. nohup starts a program with SIGHUP ignored, and the runtime installs no handler for an ignored signal.
         SignalDisposition.StopIgnoring(SignalDisposition.Hangup);
         _registrations =
         [

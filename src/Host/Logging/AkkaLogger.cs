@@ -27,7 +27,8 @@ public sealed partial class AkkaLogger : ReceiveActor
             return;
         var level = ToLogLevel(logged.LogLevel());
         var source = FormatSource(logged);
-        // Akka.Remote logs its connections (associations) whenever a peer restarts. The cluster's own events cover the relevant changes.
+        // Akka.Remote logs its connections (associations) whenever a peer restarts. These messages are dropped, because the cluster's own
+        // events already report the relevant changes.
         if (level <= LogLevel.Information
             && (source.StartsWith("remoting", StringComparison.Ordinal)
                 || logged.LogClass?.Namespace?.StartsWith("Akka.Remote", StringComparison.Ordinal) == true))

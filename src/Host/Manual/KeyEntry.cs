@@ -8,7 +8,7 @@ namespace HaActors.Host.Manual;
 /// <param name="Default">As written in reference.conf; null for a block and for a key without a default.</param>
 internal sealed record KeyEntry(string Path, string Description, string? Default = null, bool IsRequired = false)
 {
-    /// <summary>The type, the default, and whether a reload applies a change.</summary>
+    /// <summary>Describes the key's type, its default, and whether a change takes effect on a reload.</summary>
     public string Properties =>
         (Default is not null ? $"Type: {TypeOf(Default)}. Default: `{Default}`. " : IsRequired ? "Required. " : "")
         + (new ConfigChanges([Path]).NeedRestart.Any() ? "A change needs a restart." : "A reload applies a change.");

@@ -11,8 +11,8 @@ internal static class PeerFrame
     private const int LengthBytes = 4;
 
     /// <summary>
-    /// AkkaProtocolMessage.instruction.commandType = DISASSOCIATE in Akka's WireFormats.proto. The variants with a reason have other
-    /// numbers.
+    /// The encoded Akka protocol message with instruction.commandType = DISASSOCIATE (see Akka's WireFormats.proto). The DISASSOCIATE
+    /// variants that carry a reason have other command type numbers.
     /// </summary>
     private static readonly ByteString Disassociate = ByteString.CopyFrom(0x12, 2, 0x08, 2);
 

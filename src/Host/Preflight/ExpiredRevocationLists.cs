@@ -35,7 +35,7 @@ internal static class ExpiredRevocationLists
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or AsnContentException)
         {
-            // The configuration reader reports files that cannot be used.
+            // No warning is needed here, because the configuration reader already reports files that cannot be used.
             return [];
         }
     }

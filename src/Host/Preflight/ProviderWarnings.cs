@@ -4,7 +4,10 @@ using HaActors.Net.Providers;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Finds unusable or exposed credentials, timeouts that would cut a planned move short, and tight call limits.</summary>
+/// <summary>
+/// Warns about the providers of routed VIPs: unusable or exposed credentials, timeouts that would cut a planned VIP move short, and API
+/// call limits that are too low.
+/// </summary>
 internal static class ProviderWarnings
 {
     // The part of the shutdown timeout that is reserved for leaving the cluster.

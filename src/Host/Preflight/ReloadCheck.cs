@@ -15,7 +15,7 @@ internal static class ReloadCheck
         foreach (var path in changes.NeedRestart)
             yield return $"{path}: changing it requires a restart";
 
-        // The redundancy engine listens on the interfaces that it had at start.
+        // The redundancy engine listens only on the interfaces that had VIPs when the node started.
         var known = before.Services.Vips.Select(vip => vip.Interface).ToHashSet();
         foreach (var vip in after.Services.Vips.Where(vip => !known.Contains(vip.Interface)))
         {

@@ -5,7 +5,10 @@ using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Detects reasons why a node cannot start before anything is changed, so that they can be reported clearly.</summary>
+/// <summary>
+/// Detects the reasons why a node cannot start. Runs before the node changes anything on the machine, so that the reasons can be reported
+/// clearly.
+/// </summary>
 internal static class StartCheck
 {
     /// <summary>Returns one message per reason.</summary>

@@ -53,7 +53,8 @@ internal static class UnreachableFrontends
         from server in backend.Servers
         select (backend.Name, server);
 
-    // In kernel mode the frontend has no listener, so the server may be a local program on the same port.
+    // Whether the server's address is that of the frontend itself. In mode kernel the frontend has no listening socket, so a server on the
+    // same port may legitimately be a local program.
     private static bool PointsToFrontend(FrontendSettings frontend, ServerSettings server, ImmutableHashSet<IPAddress> clusterAddresses) =>
         frontend.Kernel is null && IPAddress.TryParse(server.Host, out var address) && IsClusterAddress(address, clusterAddresses)
         && frontend.Binds.Any(bind => bind.Overlaps(new IPEndPoint(address, server.Port)));

@@ -18,7 +18,8 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
     private const int Format = 1;
     private const string Source = "state";
 
-    // How long the status reports an unreadable file. Long enough for an operator to see it after a restart at night.
+    // How long the status keeps reporting an unreadable file. It is long enough for an operator to notice in the morning if the node
+    // restarted at night.
     private static readonly TimeSpan UnreadableNotice = TimeSpan.FromHours(12);
 
     private readonly ILogger _logger = logger ?? NullLogger.Instance;

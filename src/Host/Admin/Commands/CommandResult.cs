@@ -5,13 +5,16 @@ namespace HaActors.Host.Admin.Commands;
 public sealed record CommandResult(bool Ok, string Text)
 {
     /// <summary>
-    /// False if there was nothing to do, which some commands report as a failure. If null, success implies that something changed.
+    /// False if there was nothing to do, which some commands report as a failure. Null if the command does not report this, in which case
+    /// success is taken to mean that something changed.
     /// </summary>
     public bool? Changed { get; init; }
 
     /// <summary>True for a failure that may not recur, because the node was busy or rejoining its cluster.</summary>
     public bool IsTransient { get; init; }
 
-    /// <summary>A warning about a successful result, or null. It is separate from the text, which may be JSON.</summary>
+    /// <summary>
+    /// A warning about a successful result, or null. It is not appended to the result text, because that text may be JSON.
+    /// </summary>
     public string? Warning { get; init; }
 }

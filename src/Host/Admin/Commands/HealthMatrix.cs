@@ -7,7 +7,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>Renders each node's check result for each server: one row per server, one column per node.</summary>
 internal static class HealthMatrix
 {
-    /// <summary>Renders aligned columns. The JSON form instead lists all details of each node's result.</summary>
+    /// <summary>Renders the matrix as aligned columns. Unlike the JSON output, it omits some details of each node's result.</summary>
     public static string ToTable(IReadOnlyCollection<AdminMessages.HealthRow> rows)
     {
         var nodes = rows.Select(row => row.Node).Distinct().Order(StringComparer.Ordinal).ToArray();

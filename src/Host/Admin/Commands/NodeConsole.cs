@@ -112,7 +112,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows,
         (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows);
 
-    /// <summary>The settings that the actors use, including discovered and added servers.</summary>
+    /// <summary>The settings that the actors use, including the servers that were discovered or added at run time.</summary>
     public ServiceSettings Settings => reloader.Active.Effective;
 
     /// <summary>Returns the status of the discovery sources, which supply servers that are not listed in the configuration.</summary>
@@ -135,7 +135,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Sets a server's admin state or weight on all nodes. An empty server name selects all servers of the backend.</summary>
     /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>
-    /// <param name="weight">0-256 or configured; empty leaves it unchanged.</param>
+    /// <param name="weight">0-256, or the word "configured" for the weight in the configuration; empty leaves it unchanged.</param>
     public Task<CommandResult> SetServerAsync(string backend, string server, string state, string weight)
     {
         var admin = AdminStates.Parse(state);
@@ -173,7 +173,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Bans a client network on all nodes.</summary>
     /// <param name="time">The duration of the ban.</param>
-    /// <param name="reason">Shown with the ban; defaults to "an operator" if empty.</param>
+    /// <param name="reason">Shown with the ban; if empty, the text "an operator" is shown.</param>
     public Task<CommandResult> AddBanAsync(string network, string time, string reason)
     {
         if (Networks.Parse(network) is not { } parsed)
@@ -328,7 +328,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             }
         });
 
-    /// <summary>Reads the events after the cursor. Tolerates a cluster rejoin, after which the event log restarts its numbering.</summary>
+    /// <summary>
+    /// Reads the events after the cursor. Also works after this node has rejoined the cluster, which restarts the numbering of its event
+    /// log.
+    /// </summary>
     private async Task<EventMessages.EventTable> GetNextEventsAsync(string subject, long cursor)
     {
         try

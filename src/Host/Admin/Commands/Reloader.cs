@@ -67,7 +67,10 @@ internal sealed partial class Reloader
     /// <summary>Reconfigures the admin listeners. Returns null on success, otherwise an error message.</summary>
     public Func<AdminSettings, string?> ConfigureAdmin { private get; set; } = _ => null;
 
-    /// <summary>Clears the callback of a terminated actor system, unless a newer one has replaced it.</summary>
+    /// <summary>
+    /// Clears the callback that sends settings to a terminated actor system, unless a newer actor system has already replaced that
+    /// callback.
+    /// </summary>
     public void ClearApplyCallback(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
 
     /// <summary>Shows the values set explicitly in the active configuration, with secrets hidden.</summary>
@@ -122,7 +125,9 @@ internal sealed partial class Reloader
         }
     }
 
-    /// <summary>Creates a configuration reader for this machine that keeps the overlay from <c>config apply</c>.</summary>
+    /// <summary>
+    /// Creates a configuration reader for this machine that continues to use the settings distributed by <c>config apply</c>.
+    /// </summary>
     public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { Overlay = _loaded.Overlay };
 
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>

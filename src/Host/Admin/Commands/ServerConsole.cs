@@ -12,8 +12,8 @@ internal sealed class ServerConsole(NodeConsole console)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    // A server counts as drained after this many polls without sessions. Session counts are read and replicated once a second, so a single
-    // zero may be stale.
+    // A server counts as drained after this many consecutive polls without sessions. Session counts are read and replicated once a second,
+    // so a single zero may be stale.
     private const int IdlePolls = 6;
 
     /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>
@@ -36,7 +36,7 @@ internal sealed class ServerConsole(NodeConsole console)
         }
     }
 
-    /// <param name="address">HOST:PORT or configured.</param>
+    /// <param name="address">HOST:PORT, or the word "configured" to return to the address in the configuration.</param>
     public async Task<CommandResult> SetAddressAsync(string backend, string server, string address)
     {
         try
@@ -55,7 +55,7 @@ internal sealed class ServerConsole(NodeConsole console)
         console.ApplyChangeAsync($"{backend}/{server}", new ServerMessages.RemoveServer(backend, server));
 
     /// <summary>Drains a server, waits until it has no sessions on any node, and removes it.</summary>
-    /// <param name="wait">yes, or no to skip the drain.</param>
+    /// <param name="wait">"yes" to drain first, or "no" to remove the server at once.</param>
     public Task<CommandResult> DrainAndRemoveAsync(
         string backend, string server, string wait, string timeout, Action<string> progress, CancellationToken stop) =>
         console.ExecuteAsync(async () =>

@@ -44,8 +44,8 @@ internal static class StatusSummary
     ];
 
     /// <summary>
-    /// Clears the frontend states of nodes that have left the cluster. A node closes its frontends when it stops, and its last report
-    /// stays in the traffic table.
+    /// Clears the frontend states of nodes that have left the cluster. Such a node closed its frontends when it stopped, and its last
+    /// report would otherwise keep showing them as closed.
     /// </summary>
     public static IEnumerable<AdminMessages.TrafficRow> WithoutStaleStates(
         IEnumerable<AdminMessages.TrafficRow> traffic, IEnumerable<AdminMessages.NodeRow> nodes)

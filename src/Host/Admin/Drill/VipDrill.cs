@@ -21,7 +21,7 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 
     private readonly FrontendVerifier _verifier = new(console);
 
-    /// <param name="only">A VIP, or empty for all.</param>
+    /// <param name="only">The name of the VIP to test, or empty to test all VIPs.</param>
     /// <param name="stop">Ends the drill after the current VIP has moved back.</param>
     public static Task<CommandResult> RunAsync(
         NodeConsole console, string only, string output, Action<string> progress, CancellationToken stop) =>

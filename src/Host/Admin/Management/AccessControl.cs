@@ -7,7 +7,9 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>Determines the access level of a pbm client from the account that the kernel reports for its connection.</summary>
 internal sealed class AccessControl(PbmSettings settings)
 {
-    /// <summary>The effective user id. proc_pid_status(5) lists real, effective, saved and file system ids.</summary>
+    /// <summary>
+    /// The effective user id of this process. The Uid line of proc_pid_status(5) lists the real, effective, saved and file system ids.
+    /// </summary>
     private static readonly uint OwnUser = uint.Parse(
         File.ReadLines("/proc/self/status").First(line => line.StartsWith("Uid:", StringComparison.Ordinal)).Split('\t')[2],
         CultureInfo.InvariantCulture);

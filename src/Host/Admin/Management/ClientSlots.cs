@@ -1,9 +1,11 @@
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>Limits the connections of one listener. When it is full, the longest-idle client is evicted. Thread-safe.</summary>
+/// <summary>
+/// Limits the connections of one listener. When the limit is reached, the client that has been idle longest is evicted. Thread-safe.
+/// </summary>
 internal sealed class ClientSlots
 {
-    /// <summary>Enough for the people and scripts of one site.</summary>
+    /// <summary>The limit is enough for all operators and scripts of a typical installation.</summary>
     public const int MaxClients = 32;
 
     /// <summary>
@@ -16,8 +18,8 @@ internal sealed class ClientSlots
     private readonly List<PbmConnection> _clients = [];
 
     /// <summary>
-    /// Adds a client, evicting an idle one if necessary. An unprivileged client (guest) can evict only other guests. Returns false if every
-    /// slot that the client may use is running a command.
+    /// Adds a client, evicting an idle one if necessary. An unprivileged client (guest) can evict only other guests. Returns false if there
+    /// is no room and every client that could be evicted is running a command.
     /// </summary>
     public bool TryAdd(PbmConnection client)
     {

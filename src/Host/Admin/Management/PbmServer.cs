@@ -118,7 +118,8 @@ internal sealed partial class PbmServer : IDisposable
     }
 
     /// <summary>
-    /// A failure is not fatal, because several nodes on one machine have the same default socket path and only one can use it.
+    /// Opens the socket file if possible. A failure is not fatal, because several nodes on one machine have the same default socket path
+    /// and only one of them can use it.
     /// </summary>
     private void TryOpenUnixSocket(string path)
     {

@@ -15,13 +15,13 @@ internal interface IRolloutNetwork
     Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request);
 }
 
-/// <summary>What a rollout needs from this node's actors.</summary>
+/// <summary>The operations that a rollout needs from this node's actors.</summary>
 internal interface IRolloutNode
 {
     /// <summary>The names of all nodes that belong to the cluster, including those that are down.</summary>
     Task<IReadOnlyList<string>> GetKnownNodesAsync();
 
-    /// <summary>The addresses of the seeds that are neither members nor listed as down.</summary>
+    /// <summary>Returns the addresses of the seed nodes that are stopped: they are neither cluster members nor listed as down.</summary>
     Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings);
 
     /// <summary>Returns the state of each VIP, frontend and backend, keyed by a name such as "backend app".</summary>
@@ -34,7 +34,9 @@ internal interface IRolloutNode
     void RecordEvent(string text);
 }
 
-/// <summary>Whether clients are served, from best to worst. The numbers are sent to other nodes.</summary>
+/// <summary>
+/// Whether a VIP, frontend or backend is serving clients, from best to worst. The numeric values are part of the wire format.
+/// </summary>
 internal enum ServiceState
 {
     Served = 0,

@@ -31,7 +31,9 @@ internal sealed class RolloutAgent(
     private readonly SemaphoreSlim _changeLock = new(1, 1);
     private volatile PendingRollout? _trial;
 
-    /// <summary>Configuration bundles that this node has built as a rollout's coordinator and that no node has stored yet, by id.</summary>
+    /// <summary>
+    /// Configuration bundles that this node has built as a rollout's coordinator and that no node has stored yet, keyed by bundle id.
+    /// </summary>
     public ConcurrentDictionary<string, byte[]> Offers { get; } = [];
 
     public bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
@@ -230,10 +232,12 @@ internal sealed class RolloutAgent(
 
         public string Differences { get; set; } = "";
 
-        /// <summary>The services that worked before any node was changed.</summary>
+        /// <summary>The names of the VIPs, frontends and backends that were working before the rollout changed any node.</summary>
         public HashSet<string> Served { get; set; } = [];
 
-        /// <summary>The configuration that was active before the trial; null until the trial is activated.</summary>
+        /// <summary>
+        /// The configuration that was active before this rollout's configuration was activated. Null until that activation.
+        /// </summary>
         public ConfigResult? Before { get; set; }
     }
 }

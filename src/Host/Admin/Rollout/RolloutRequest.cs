@@ -18,7 +18,8 @@ namespace HaActors.Host.Admin.Rollout;
 internal abstract record RolloutRequest
 {
     /// <summary>
-    /// Quickly detects a node that does not support rollout requests, without waiting for the long timeout of the other requests.
+    /// A request with a short timeout. It detects a node that does not support rollout requests, without the long wait that the other
+    /// requests would need.
     /// </summary>
     public sealed record Ping : RolloutRequest;
 
@@ -30,14 +31,14 @@ internal abstract record RolloutRequest
     /// </summary>
     public sealed record GetHistory(Revision Known) : RolloutRequest;
 
-    /// <summary>Returns a part of a bundle. An empty part marks the end.</summary>
+    /// <summary>Requests one chunk of a configuration bundle. An empty chunk marks the end.</summary>
     public sealed record GetChunk(string Bundle, long Offset) : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
     public sealed record Prepare(Guid Rollout, RolloutPeer Coordinator, Revision Base, string Bundle) : RolloutRequest;
 
-    /// <summary>Extends the reservation.</summary>
+    /// <summary>Extends the node's reservation for the rollout.</summary>
     public sealed record Renew(Guid Rollout) : RolloutRequest;
 
     /// <summary>Makes the node run the prepared configuration bundle for as long as its reservation for the rollout lasts.</summary>

@@ -22,7 +22,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
     public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
-    /// <summary>Has every node validate the change and reports the differences. Returns whether there are any.</summary>
+    /// <summary>Has every node validate the change and reports the differences. Returns true if there are any differences.</summary>
     public async Task<bool> ValidateAsync(RolloutRequest request)
     {
         progress($"Validating on {string.Join(", ", nodes.Select(node => node.Name))}");
@@ -67,8 +67,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     {
         await RequireAsync(nodes, new Renew(Id));
         progress("Committing");
-        // The coordinator commits last. If it were the only node to store the revision and then crashed, the change would unexpectedly take
-        // effect when it returned.
+        // The coordinator commits last. If it stored the revision first and then crashed, the change would appear to have failed but would
+        // take effect when that node restarted.
         var commit = new Commit(Id, history);
         var results = await SendAsync(nodes.Where(node => node != self), commit);
         if (results.Length == 0 || results.Any(each => each.Response.Error is null))

@@ -5,7 +5,10 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Rollout;
 
-/// <summary>Connects the agent and the coordinator of this process to its current actor system, and keeps the agent up to date.</summary>
+/// <summary>
+/// Connects this process's rollout agent and rollout coordinator to the current actor system, and periodically has the agent fetch newer
+/// revisions.
+/// </summary>
 internal sealed class RolloutService
 {
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);

@@ -31,7 +31,10 @@ internal static class StartupRevision
         }
     }
 
-    /// <summary>A damaged store counts as empty, so that a peer's copy repairs it.</summary>
+    /// <summary>
+    /// Returns the latest stored revision. A damaged store is treated as empty, so that the node downloads a peer's copy and thereby
+    /// repairs it.
+    /// </summary>
     private static Revision GetIntactHeadRevision(RevisionStore store)
     {
         try

@@ -30,7 +30,7 @@ internal sealed class StatsSocketContext(string node)
     /// <exception cref="StatsSocketCommandException">The node is not in service yet.</exception>
     public NodeConsole RequiredConsole => _console ?? throw new StatsSocketCommandException("This node is not in service yet.");
 
-    /// <summary>Reads the statistics, with counters relative to the last <see cref="ClearCountersAsync"/>.</summary>
+    /// <summary>Reads the statistics. Counters show the increase since the last call of <see cref="ClearCountersAsync"/>.</summary>
     public async Task<AdminMessages.TrafficCsv> ReadStatsAsync()
     {
         var read = await ReadRawStatsAsync();

@@ -11,7 +11,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// </summary>
 internal sealed class StatsSocketServer : IDisposable
 {
-    /// <summary>The limit on concurrent connections. Each tool normally needs only one.</summary>
+    /// <summary>The limit on concurrent connections. A tool that uses this socket normally needs only one connection.</summary>
     public const int MaxClients = 32;
 
     /// <summary>Delay before the next accept after running out of file descriptors.</summary>

@@ -12,7 +12,7 @@ namespace HaActors.Host.Admin.Web;
 /// </summary>
 internal sealed class PageConnectionLimiter(EventTally tally)
 {
-    /// <summary>A browser uses 6 connections and a monitor 1 or 2.</summary>
+    /// <summary>The limit per client address. For comparison, a browser uses 6 connections and a monitoring system uses 1 or 2.</summary>
     public const int MaxPerAddress = 32;
 
     public const int MaxTotal = 256;

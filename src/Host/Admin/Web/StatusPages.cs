@@ -27,7 +27,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
 {
     private const string AlivePath = "/alive";
 
-    /// <summary>Measured from the first byte of a request.</summary>
+    /// <summary>The timeout for receiving the request headers, measured from the first byte of the request.</summary>
     private static readonly TimeSpan RequestHeadersTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -76,7 +76,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         _server = Task.Run(() => ServeAsync(settings, port, history));
     }
 
-    /// <summary>Executes the requests. Null while the node is not in service.</summary>
+    /// <summary>The console through which requests are executed. Null while the node is not in service.</summary>
     public NodeConsole? Console
     {
         set => _console = value;
@@ -85,7 +85,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
     /// <summary>The base URL with the bound port, or null if the pages are off.</summary>
     public Uri? Address { get; }
 
-    /// <summary>Applies new logins and tokens. Returns false if the settings need another listener.</summary>
+    /// <summary>Applies new logins and tokens. Returns false if the settings cannot be applied without replacing the listener.</summary>
     public bool TryReconfigure(StatusPageSettings next)
     {
         if (!ListenerOf(next).Equals(ListenerOf(_bound)))
@@ -179,7 +179,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
         app.MapGet(AlivePath, () => Results.Text("alive\n"));
         app.MapGet("/tables", ServePageAsync);
         MapLivePage(app, history);
-        // The statistics at HAProxy's usual CSV URLs. /haproxy without the CSV query redirects to the live page.
+        // Serve the statistics at HAProxy's usual CSV URLs. A request for /haproxy that does not ask for CSV is redirected to the live
+        // page.
         app.MapGet("/;csv", ServeCsvAsync);
         app.MapGet("/stats;csv", ServeCsvAsync);
         app.MapGet(

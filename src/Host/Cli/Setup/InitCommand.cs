@@ -130,7 +130,7 @@ internal sealed class InitCommand(Interfaces interfaces, TextReader input, TextW
     private ImmutableArray<ConfigError> FindErrors(string interfaceName, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
         interfaceName = SelectInterface(interfaceName, nodes, switches);
-        // Uses a placeholder if the address is not known yet, because a later answer in the dialog may still identify the interface.
+        // Use a placeholder if the node's address is not known yet, because a later answer in the dialog may still identify its interface.
         var own = FindLocalAddress(interfaceName, prefersV6: nodes.Any(Endpoints.IsV6)) ?? "127.0.0.1";
         // Append the node's own settings after the shared ones, in the same order as in the generated files.
         var whole = WriteClusterConfig(own, nodes, switches)

@@ -207,7 +207,8 @@ internal static partial class ProbeReader
     [GeneratedRegex(@"^\P{Cc}{0,200}\z")]
     private static partial Regex ServiceNamePattern();
 
-    // A line break in a name or password would allow command injection.
+    // Rejects control characters, because a line break in a name or password would allow command injection into the checked server's
+    // protocol.
     [GeneratedRegex(@"^\P{Cc}*\z")]
     private static partial Regex PrintablePattern();
 }

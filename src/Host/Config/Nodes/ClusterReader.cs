@@ -12,7 +12,8 @@ internal static class ClusterReader
             section.Reading.Fail(name, Names.ClusterRule);
         var port = section.GetInt("port", 1, 65535);
         var seeds = section.GetList("seeds");
-        // A node accepts only messages addressed to its IP address, so a host name would never work.
+        // Seeds must be IP addresses. A node accepts only Akka messages that are addressed to its IP address, so a host name would never
+        // work.
         foreach (var seed in seeds.Where(s => !Endpoints.TryParseAddressPort(s.Text, out _)))
             section.Reading.Fail(seed, "must be \"ADDRESS:PORT\", in quotes: the address (IPv6 in brackets) and cluster port of a node");
         var tls = ClusterTlsReader.Read(section.GetSection("tls"));

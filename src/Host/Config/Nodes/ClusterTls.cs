@@ -51,7 +51,8 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(caCertificates);
-        // Intermediates in the certificate file are not sent to peers, so they are not used here either.
+        // Build the chain without the intermediate certificates from the certificate file. Those are not sent to peers, so peers cannot use
+        // them either.
         if (!chain.Build(certificate))
             return $"must come from an authority in {caFile}: {string.Join(", ", chain.ChainStatus.Select(s => s.Status).Distinct())}";
         var usages = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()

@@ -24,7 +24,7 @@ internal static class LogReader
         ["json"] = ProcessLogFormat.Json,
     };
 
-    // RFC 3164 section 4.1.1; 12 to 15 have no common names.
+    // The syslog facilities of RFC 3164 section 4.1.1. Codes 12 to 15 are omitted because they have no common names.
     private static readonly Dictionary<string, int> Facilities = new[]
         {
             "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp",

@@ -12,7 +12,7 @@ internal static class NetworkListReader
     /// <summary>Describes the input that <see cref="Networks.Parse"/> accepts.</summary>
     public const string SyntaxMessage = "must be an address or a network such as 10.0.0.0/8, with no host bits set";
 
-    // Avoids one error per line when the wrong file is given.
+    // Limits the errors reported per file, so that specifying the wrong file does not produce one error per line.
     private const int MaxErrorsPerFile = 10;
 
     public static ClientLists Read(Section section)

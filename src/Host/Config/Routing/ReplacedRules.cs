@@ -11,7 +11,9 @@ namespace HaActors.Host.Config.Routing;
 /// </summary>
 internal static partial class ReplacedRules
 {
-    /// <summary>Returns one message for each assignment whose rules a later assignment of the same key drops.</summary>
+    /// <summary>
+    /// Returns one warning for each <c>rules</c> assignment that loses rules because a later assignment of the same key replaces it.
+    /// </summary>
     public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root) =>
         from statement in text.Statements()
         where statement.Key.Path is ["ha", .., "rules" or "connection-rules" or "response-rules"]
@@ -91,7 +93,7 @@ internal static partial class ReplacedRules
     [GeneratedRegex(@"(?:basic|forward)[-_]auth\b")]
     private static partial Regex AuthKeywordPattern();
 
-    // Comments and strings are matched only to skip them.
+    // Matches HOCON substitutions. Comments and quoted strings are matched too, but only so that their content is skipped.
     [GeneratedRegex(""""(?:#|//).*|"""(?s:.*?)"""|"(?:\\.|[^"\\])*"|\$\{\??(?<path>[^}]*)\}"""")]
     private static partial Regex SubstitutionPattern();
 }

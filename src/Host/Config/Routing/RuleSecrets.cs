@@ -5,8 +5,8 @@ using HaActors.Net.Proxy.Rules;
 namespace HaActors.Host.Config.Routing;
 
 /// <summary>
-/// Hides the credentials in acls and rules. Any request header can carry one, so header values are hidden unless the header is known
-/// to be public. Names, flags, list files and conditions stay visible.
+/// Hides the credentials in acls and rules. Any request header can carry one, so header values are hidden unless the header is known not to
+/// contain secrets. Names, flags, list files and conditions stay visible.
 /// </summary>
 internal static partial class RuleSecrets
 {

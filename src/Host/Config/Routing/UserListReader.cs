@@ -49,7 +49,7 @@ internal static class UserListReader
     /// <returns>The error, or null.</returns>
     private static string? AddUser(Dictionary<string, string> hashes, string entry)
     {
-        // nginx allows a comment as a third field.
+        // Ignore any further fields, because nginx allows a comment as a third field.
         if (entry.Split(':') is not [{ Length: > 0 and <= 255 } name, var hash, ..] || name.Any(char.IsControl) || name != name.Trim())
             return "must be NAME:HASH";
         if (!PasswordHash.IsSupported(hash))

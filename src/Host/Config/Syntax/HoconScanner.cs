@@ -36,7 +36,9 @@ internal sealed class HoconScanner
 
     private const string Include = "include";
 
-    /// <summary>The forbidden characters of the HOCON specification that have no other meaning inside a value.</summary>
+    /// <summary>
+    /// The characters that the HOCON specification forbids in unquoted values, except those that have another syntactic meaning there.
+    /// </summary>
     private const string Reserved = ":=`^?!@*&\\";
 
     private readonly string _text;

@@ -118,7 +118,8 @@ internal static class CertificateFiles
         return Array.Find(candidates, File.Exists) is { } found ? chain with { Text = found } : null;
     }
 
-    // All of certbot's chain files have the same name, so they are identified by their folder.
+    // Returns a name that distinguishes a certificate file from others. certbot gives all its chain files the same file name, so those are
+    // identified by their folder.
     private static string DistinctName(string file) =>
         Path.GetFileName(Path.GetFileName(file) == CertbotChain ? Path.GetDirectoryName(file)! : file);
 }

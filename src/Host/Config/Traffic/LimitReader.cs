@@ -61,7 +61,7 @@ internal static class LimitReader
         return section.Find("if") is null ? limit : limit with { When = ReadCondition(section, acls, limit) };
     }
 
-    // The same size as the rate tables of rules.
+    // The default size of a limit's table, which is the same as the size of the tables that rate conditions in rules use.
     private static int DefaultTableSize =>
         new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
 

@@ -33,7 +33,8 @@ internal sealed class BindValidator(ConfigValidationContext context)
     }
 
     /// <summary>
-    /// Kernel forwarding on a wildcard bind would intercept the traffic of a socket on a specific address with the same port.
+    /// Rejects a wildcard bind in mode kernel if another listener uses the same port on a specific address, because kernel forwarding would
+    /// intercept that listener's traffic.
     /// </summary>
     private void ValidateKernelBinds()
     {

@@ -32,7 +32,9 @@ internal static class Subnets
         ? !address.IsIPv6Multicast && ToUInt128(address) >> 32 != 0 && ToUInt128(address) >> 32 != 0xffff
         : address.GetAddressBytes()[0] is > 0 and < 224 and not 127;
 
-    /// <summary>A link-local address needs a zone, which differs between machines, so it cannot identify a node.</summary>
+    /// <summary>
+    /// Whether the address can identify a node. A link-local address cannot, because it needs a zone, which differs between machines.
+    /// </summary>
     public static bool IsNodeAddress(IPAddress address) => IsHostAddress(address) && !address.IsIPv6LinkLocal;
 
     /// <summary>True for /32, or /128 in IPv6.</summary>

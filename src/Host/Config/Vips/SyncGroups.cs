@@ -4,7 +4,8 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Host.Config.Vips;
 
 /// <summary>
-/// Groups of VIPs that must be on the same node (<c>together</c>). The requirements of each VIP apply to its whole group.
+/// Groups of VIPs that must be on the same node (<c>together</c>). The placement requirements of each VIP, such as its eligible nodes,
+/// apply to its whole group.
 /// </summary>
 internal static class SyncGroups
 {
@@ -20,7 +21,7 @@ internal static class SyncGroups
         group.Select(vip => vip.Eligible).Where(nodes => !nodes.IsEmpty).Aggregate(
             (ImmutableArray<string>?)null, (common, nodes) => common is { } some ? [.. some.Intersect(nodes)] : nodes) ?? [];
 
-    /// <summary>Returns the VIPs with the merged settings of their groups.</summary>
+    /// <summary>Returns the VIPs, each with the merged settings of its group.</summary>
     public static ImmutableArray<VipSettings> MergeSettings(ImmutableArray<VipSettings> vips)
     {
         var groups = GroupsOf(vips).ToDictionary(group => group[0].Together!);

@@ -61,7 +61,7 @@ internal static class HaproxyMetrics
                     text, $"haproxy_{owner}_{metric}", $"Column {column} of HAProxy's statistics.", GetColumnSamples(own, column, unit));
             }
 
-            // A frontend has only the states up and down. Servers and their checks have more states.
+            // Export only the states up and down for a frontend. Servers and their checks have more states.
             text.AddGauge(
                 $"haproxy_{owner}_status",
                 "1 for the current state.",

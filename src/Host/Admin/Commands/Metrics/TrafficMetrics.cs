@@ -7,7 +7,8 @@ using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 namespace HaActors.Host.Admin.Commands.Metrics;
 
 /// <summary>
-/// Exports frontend and backend traffic of every node. Servers are left to <see cref="HaproxyMetrics"/>, because there may be thousands.
+/// Exports frontend and backend traffic of every node. Per-server metrics are exported only by <see cref="HaproxyMetrics"/>, because there
+/// may be thousands.
 /// </summary>
 internal static class TrafficMetrics
 {

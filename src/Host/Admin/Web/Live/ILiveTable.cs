@@ -8,7 +8,7 @@ internal interface ILiveTable
     string Name { get; }
 
     /// <summary>Writes the changes as a JSON property, or nothing if there are none.</summary>
-    /// <param name="before">The version that the viewers have, or null if they have none.</param>
+    /// <param name="before">The version of the table that the viewers last received, or null if they have not received it yet.</param>
     /// <returns>Whether anything was written.</returns>
     bool Write(Utf8JsonWriter json, ILiveTable? before);
 }

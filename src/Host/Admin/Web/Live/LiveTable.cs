@@ -55,7 +55,7 @@ internal sealed class LiveTable<T>(string name, IEnumerable<T> rows, Func<T, str
         foreach (var (column, property) in Columns)
         {
             var value = property.GetValue(row);
-            // The page treats omitted columns of a new row as empty.
+            // Omit unchanged columns. For a new row, omit empty columns instead, because the page treats missing columns as empty.
             if (old is null ? value is null or "" or 0 or 0L or 0d or false : Equals(value, property.GetValue(old)))
                 continue;
             json.WritePropertyName(column);

@@ -48,7 +48,7 @@ internal static class PageFiles
             ".css" => "text/css; charset=utf-8",
             _ => "text/javascript; charset=utf-8",
         };
-        // The files change with each version of the program.
+        // Make browsers revalidate the files, because they change with each version of the program.
         context.Response.Headers.CacheControl = "no-cache";
         context.Response.Headers.ContentSecurityPolicy = Policy;
         context.Response.Headers.XContentTypeOptions = "nosniff";

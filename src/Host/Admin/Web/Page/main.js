@@ -67,7 +67,8 @@ function showVerdict(findings) {
   $('link[rel=icon]').href = `data:image/svg+xml,${encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colours[level]}"/></svg>`)}`;
 }
 
-// Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects shows the problems view.
+// Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects toggles the filter that
+// shows only problems.
 function findingText({ kind, subjects = '', text }) {
   if (!subjects) return text;
   return subjects.includes(' ') ? subject('problems', '', text) : subject(kind, subjects, text);
