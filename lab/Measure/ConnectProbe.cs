@@ -84,7 +84,7 @@ public sealed class ConnectProbe
         {
             NoDelay = true,
             Blocking = false,
-            LingerState = new LingerOption(true, 0),    // no TIME_WAIT: thousands of connections to one endpoint
+            LingerState = new LingerOption(true, 0),    // avoids TIME_WAIT, which would use up the local ports
         };
         try
         {

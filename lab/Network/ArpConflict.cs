@@ -2,10 +2,10 @@ namespace HaActors.Lab.Network;
 
 /// <summary>
 /// A period in which two connected hosts both replied to ARP for one address. <para>The protocol bounds its duration. The lower-ranked host
-/// yields when the first advert of the other reaches it (RFC 9568 section 6.4.3; CARP is the same), and the other sends at least one per
-/// interval. The conflict may therefore last while those adverts are lost, plus one interval and the network delay. Master_Down_Interval
-/// (three intervals plus Skew_Time, which is less than one) covers that interval and the time that the hosts need to wake up, send and
-/// remove the address.</para>
+/// yields when the first advert of the higher-ranked host reaches it (RFC 9568 section 6.4.3; CARP is the same), and that host sends at
+/// least one advert per interval. The conflict may therefore last while those adverts are lost, plus one interval and the network delay.
+/// Master_Down_Interval (three intervals plus Skew_Time, which is less than one interval) covers that extra interval and the time that the
+/// hosts need to wake up, send and remove the address.</para>
 /// </summary>
 /// <param name="Address">The address.</param>
 /// <param name="Hosts">The two hosts.</param>

@@ -252,7 +252,7 @@ public sealed class LabSite : IDisposable
         var arp = ArpConflictProbe.Start(Watcher, WatcherAddress, Addresses);
         try
         {
-            Thread.Sleep(TimeSpan.FromMilliseconds(300));    // undisturbed service first, so that a gap has a start
+            Thread.Sleep(TimeSpan.FromMilliseconds(300));    // a gap is measured from a success, so let the probes succeed first
             action();
             Thread.Sleep(TimeSpan.FromMilliseconds(700));
         }

@@ -1,5 +1,5 @@
-// The floor of the proxy benchmark: a TCP relay with one thread that parses nothing, counts nothing and has no timeouts. A small request
-// costs it two reads, two writes and a share of epoll_wait.
+// The lower bound for the proxy benchmark: a single-threaded TCP relay that parses nothing, counts nothing and has no timeouts. A small
+// request costs it two reads, two writes and a share of epoll_wait.
 // usage: relay PORT SERVER_ADDRESS SERVER_PORT
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -90,7 +90,7 @@ int main(int count, char **arguments)
             int client = accept4(listener, NULL, NULL, SOCK_NONBLOCK);
             if (client < 0)
                 continue;
-            // Descriptors are assigned in ascending order, so the check of this one also covers the client's.
+            // Descriptors are assigned in ascending order, so if this one is in range, the client's descriptor is too.
             int server = open_socket();
             connect(server, (struct sockaddr *)&remote, sizeof remote);
             watch(epoll, client, server);

@@ -23,7 +23,7 @@ internal sealed partial class KeepalivedPreprocessor
     private const int MaxExpandedCharacters = 1_000_000;
     private const int MaxIncludedCharacters = 50_000_000;
     private const int CostOfFile = 1000;
-    private const int CostOfStep = 20;      // added per name, line and iteration, so that short ones also count
+    private const int CostOfStep = 20;      // characters charged per name, line and iteration, so that short ones count too
 
     private readonly ImportWarnings _warnings;
     private readonly Dictionary<string, string> _values = [];

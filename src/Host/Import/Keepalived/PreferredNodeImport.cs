@@ -45,8 +45,8 @@ internal static class PreferredNodeImport
     }
 
     /// <summary>
-    /// Returns the local node's name, which in HaActors defaults to the host name. A router_id that contains an underscore cannot be a host
-    /// name and is not used.
+    /// Returns the local node's name: the router_id if it can be a host name (it has no underscore), otherwise this machine's host name. In
+    /// HaActors, a node's name defaults to its host name.
     /// </summary>
     private static string GetLocalNodeName(KeepalivedGlobals global) =>
         Names.IsNodeName(global.RouterId) && !global.RouterId.Contains('_') ? global.RouterId : Environment.MachineName;

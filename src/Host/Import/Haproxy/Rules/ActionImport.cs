@@ -48,8 +48,8 @@ internal static class ActionImport
     private static readonly string[] CosmeticActions =
         ["set-log-level", "do-log", "capture", "set-nice", "strict-mode", "wait-for-handshake", "early-hint", "send-spoe-group"];
 
-    // The name prefixes of actions that never deny access. Any other unsupported action might deny access, so it is imported as a denial
-    // (fail closed).
+    // The name prefixes of actions that never deny access. Any other unsupported action might deny access, so the import treats it as
+    // access control and fails closed.
     private static readonly string[] ModifyingPrefixes =
     [
         "set-", "add-", "replace-", "unset-var", "del-map", "del-acl", "cache-", "wait-for-body", "disable-l7-retry", "do-resolve", "pause",

@@ -39,7 +39,7 @@ internal static class BasicAuthImport
         }).ParseIfOrUnless(condition, line);
     }
 
-    // True if the user's password hash can be verified. crypt(3) accepts at most 511 bytes.
+    // True if the user's password can be verified. A plain-text password is limited to the 511 bytes that crypt(3) accepts.
     private static bool CanVerify(ImportedUser user) =>
         user.Password is { } text ? Encoding.UTF8.GetByteCount(text) < 512 && !text.Contains('\0') : PasswordHash.IsSupported(user.Hash);
 }

@@ -137,8 +137,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
     }
 
     /// <summary>
-    /// Decodes one escape sequence. An incomplete <c>\x</c> becomes a null character, which is invalid in any text and so is rejected
-    /// later.
+    /// Decodes one escape sequence. An incomplete <c>\x</c> becomes a null character, which HaActors does not allow in any text.
     /// </summary>
     private static char Decode(Match escape) => escape.Groups["hex"] is { Success: true } hex
         ? (char)Convert.ToByte(hex.Value, 16)

@@ -12,7 +12,8 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 /// </summary>
 internal sealed class LimitImport(HaproxySection section, RateImport rates)
 {
-    // The default tarpit duration. In HAProxy, timeout tarpit defaults to timeout connect (HAProxy manual, timeout tarpit).
+    // The tarpit duration if the section has no usable timeout. In HAProxy, timeout tarpit defaults to timeout connect (HAProxy manual,
+    // timeout tarpit).
     private const string DefaultTarpit = "5s";
 
     private static readonly TimeSpan MinTarpit = TimeSpan.FromMilliseconds(100);

@@ -7,7 +7,8 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>Writes a <c>backend</c> and its servers, or the backend part of a <c>listen</c> section.</summary>
 internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
 {
-    // A connection limit that is never reached in practice. With it, balance first sends all connections to the first usable server.
+    // The connection limit for servers that have none, which is never reached in practice. balance first fills each server up to its limit,
+    // so it then sends all connections to the first usable server.
     private const string UnlimitedConnections = "1000000";
 
     private readonly ImportWarnings _warnings = file.Warnings;

@@ -58,7 +58,7 @@ internal static class HttpCheckImport
 
     private static void WriteHeader(HoconBlock check, string name, string value, Statement line)
     {
-        // Skip Content-Length and similar framing headers, which the HaActors check sets itself.
+        // Connection and Content-Length are skipped below, because the HaActors check sets these framing headers itself.
         if (name.Equals("host", StringComparison.OrdinalIgnoreCase))
             check.SetQuoted("host", value, line);
         else if (name.ToLowerInvariant() is not ("connection" or "content-length"))
