@@ -27,7 +27,8 @@ public sealed class SlotStateMachineTests
     [InlineData(PeerCondition.Dead, 0.9, true)]
     [InlineData(PeerCondition.Dead, 1, false)]
     [InlineData(PeerCondition.Stalled, 60, true)]
-    internal void Silent_peer_gets_packets_while_it_may_have_connections(PeerCondition peer, double seconds, bool getsPackets)
+    internal void Packets_are_forwarded_to_an_unresponsive_peer_as_long_as_it_may_still_have_connections(
+        PeerCondition peer, double seconds, bool getsPackets)
     {
         var first = Step(Shared, peer);
         Assert.True(first is { HasMoved: true, NewlySilent: ["h2"] });
