@@ -31,8 +31,8 @@ public sealed class CommandLineTests : CommandTest
                 "ha.backends.app.check.inter = 2: must be a duration with a unit, 10ms-1h",
                 "ha.backends.app.servers.s1.adress: unknown key; did you mean address?",
                 "ha.frontends.www.backend = nowhere: must be the name of a backend",
-                "ha.vips.mail.addresses = 10.78.0.102/24: must be in a subnet of eth0, which has 10.77.0.11/24; or be 10.78.0.102/32, "
-                + "if it is routed here",
+                "ha.vips.mail.addresses = 10.78.0.102/24: must be in a subnet of eth0, which has 10.77.0.11/24; "
+                + "or write it as 10.78.0.102/32 if it is routed to this machine",
                 "ha.vips.web.id = 300: must be a whole number, 1-255",
             ],
             lines.Select(l => l[..l.LastIndexOf(" (", StringComparison.Ordinal)]).Order(StringComparer.Ordinal));

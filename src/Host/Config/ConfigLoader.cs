@@ -36,7 +36,7 @@ internal sealed class ConfigLoader
         var loader = new ConfigLoader();
         content = content.TrimStart('\uFEFF').ReplaceLineEndings("\n");
         foreach (var include in HoconScanner.FindIncludes(content))
-            loader.Fail("only a file can have includes", $"{name}:{LineAt(content, include.Start)}");
+            loader.Fail("include is allowed only when the configuration is loaded from a file", $"{name}:{LineAt(content, include.Start)}");
         loader.AppendText(name, content, 0, content.Length);
         return new ConfigText(loader._text.ToString(), loader._lines.ToImmutable(), loader._errors.ToImmutable());
     }

@@ -49,7 +49,7 @@ internal static class ConfigWarnings
         from certificate in new CertificateSelection(frontend.Tls!.Certificates).Unused
         where certificate.Acme is null
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
-            + "with the same key type have all its names. Remove it or list it first.";
+            + "with the same key type already cover all of its host names. Remove it or list it first.";
 
     private static IEnumerable<string> FindBlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
         from cause in ForwardingInspection.Run(

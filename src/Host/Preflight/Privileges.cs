@@ -55,7 +55,7 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
     public IEnumerable<string> FindRestrictions(HostSettings settings)
     {
         if (!Has(NetAdmin))
-            yield return "The process lacks CAP_NET_ADMIN, so VIPs, mode kernel and bans in the kernel are unavailable.";
+            yield return "The process lacks CAP_NET_ADMIN, so VIPs, frontends with mode = kernel and kernel-level bans are unavailable.";
         if (Has(SetUser) && !Has(Kill) && ConfiguredProgram.FindAll(settings.Services).Any())
             yield return "The process lacks CAP_KILL, so it cannot end a hanging program that runs as another user.";
 
@@ -63,8 +63,8 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
             .Select(vip => vip.Interface).Distinct().SelectMany(ArpSettings.FindReadOnly).ToList();
         if (sysctls.Count > 0)
         {
-            yield return "/proc/sys is read-only, so planned moves lose their connections and spread is unavailable. "
-                + $"Run this on the host: sysctl {string.Join(' ', sysctls)}";
+            yield return "/proc/sys is read-only, so connections are lost during planned moves of a VIP and the spread "
+                + $"setting is unavailable. Run this on the host: sysctl {string.Join(' ', sysctls)}";
         }
     }
 

@@ -19,7 +19,10 @@ internal static class ProviderWarnings
         {
             var path = $"ha.providers.{provider.Name}";
             if (settings.ShutdownTimeout - StopOverhead <= provider.Timings.ClaimDelay + provider.Timings.SwitchTime)
-                yield return $"{path}.switch-time: a stopping node exits before the provider has switched. Raise ha.node.shutdown-timeout.";
+            {
+                yield return $"{path}.switch-time: a node that shuts down would exit before the provider has moved the address to "
+                    + $"another node. Raise ha.node.shutdown-timeout.";
+            }
             var addresses = settings.Services.Vips.Where(vip => vip.Provider == provider).Sum(vip => vip.Addresses.Length);
             var neededCalls = Math.Ceiling(2 * addresses * (TimeSpan.FromHours(1) / provider.Timings.Interval));
             if (neededCalls > provider.Timings.CallsPerHour)

@@ -54,7 +54,7 @@ internal static class StartCheck
             var reason = e.SocketErrorCode switch
             {
                 SocketError.AddressAlreadyInUse => "another process listens there",
-                SocketError.AddressNotAvailable => "the address is not on this machine",
+                SocketError.AddressNotAvailable => "the address is not assigned to a local interface",
                 SocketError.AccessDenied => "missing capability CAP_NET_BIND_SERVICE",
                 _ => e.Message,
             };

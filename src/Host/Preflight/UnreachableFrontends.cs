@@ -19,8 +19,8 @@ internal static class UnreachableFrontends
             foreach (var bind in frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
                 .Where(bind => isThisMachine && !IsClusterAddress(bind.Address, clusterAddresses)))
             {
-                yield return $"ha.frontends.{frontend.Name}.bind = {bind}: is neither a VIP nor an address of this machine or of a seed, "
-                    + "so clients cannot reach it";
+                yield return $"ha.frontends.{frontend.Name}.bind = {bind}: is neither a VIP nor an address of this machine or of a "
+                    + $"node in ha.cluster.seeds, so clients cannot reach it";
             }
 
             foreach (var (backend, server) in ServersOf(frontend, settings.Services)

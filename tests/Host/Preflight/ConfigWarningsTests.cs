@@ -44,7 +44,8 @@ public sealed class ConfigWarningsTests
     [Theory]
     [InlineData(
         "10.77.0.110:25",
-        "ha.frontends.smtp.bind = 10.77.0.110:25: is neither a VIP nor an address of this machine or of a seed, "
+        "ha.frontends.smtp.bind = 10.77.0.110:25: is neither a VIP nor an address of this machine "
+        + "or of a node in ha.cluster.seeds, "
         + "so clients cannot reach it")]
     [InlineData("10.77.0.101:25", null)]
     [InlineData("192.168.5.1:25", null)]

@@ -26,7 +26,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [SkippableTheory]
-    [InlineData(true, "its certificate must come from an authority in")]
+    [InlineData(true, "its certificate must be issued by a CA in")]
     [InlineData(false, "it speaks no TLS")]
     public void Node_without_a_trusted_certificate_is_rejected(bool hasCertificate, string cause)
     {
@@ -90,7 +90,7 @@ public sealed class TlsTests : IDisposable
         try
         {
             Await(
-                () => File.ReadAllText(cluster.Nodes[1].Log).Contains($"its certificate must bear {address}", StringComparison.Ordinal),
+                () => File.ReadAllText(cluster.Nodes[1].Log).Contains($"its certificate must list {address}", StringComparison.Ordinal),
                 "it is turned away");
         }
         finally

@@ -20,7 +20,7 @@ internal static class RoleReader
             return null;
 
         if (check.GetScalar("probed-by") is { Text: not "0" } probedBy)
-            check.Reading.Fail(probedBy, "must be 0 with role or max-lag, so that no node relies on another node's outdated result");
+            check.Reading.Fail(probedBy, "must be 0 when role or max-lag is set, so that no node relies on another node's outdated result");
         if (role is { Required: DatabaseRole.Primary, MaxLag.Ticks: > 0 } && check.FindOwn("max-lag") is { } maxLag)
             check.Reading.Fail(maxLag, "requires role = replica or any, because a primary has no lag");
         return role.Required == DatabaseRole.Primary ? role with { MaxLag = TimeSpan.Zero } : role;

@@ -30,7 +30,7 @@ internal static class ApplyReader
         {
             reading.Fail(
                 reading.EffectiveValue("ha.admin.apply.enabled")!,
-                "needs ha.cluster.key or ha.cluster.tls, because a configuration can run programs as root");
+                "needs ha.cluster.key or ha.cluster.tls, because an applied configuration can run programs as root");
         }
     }
 }

@@ -30,7 +30,7 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
         caCertificates.ImportFromPemFile(Authorities);
         return new PeerIdentity(Load(), (presented, address) => Validate(presented, caCertificates, Authorities)
             ?? (VerifyAddress && (address is null || !presented.MatchesHostname(address.ToString()))
-                ? $"must bear {address} (subjectAltName IP) with verify-address"
+                ? $"must list {address} as an IP subjectAltName when verify-address = true"
                 : null));
     }
 
@@ -54,14 +54,14 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
         // Build the chain without the intermediate certificates from the certificate file. Those are not sent to peers, so peers cannot use
         // them either.
         if (!chain.Build(certificate))
-            return $"must come from an authority in {caFile}: {string.Join(", ", chain.ChainStatus.Select(s => s.Status).Distinct())}";
+            return $"must be issued by a CA in {caFile}: {string.Join(", ", chain.ChainStatus.Select(s => s.Status).Distinct())}";
         var usages = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
             .SelectMany(e => e.EnhancedKeyUsages.Cast<Oid>())
             .Select(o => o.Value)
             .ToArray();
         return usages.Length == 0 || (usages.Contains(TlsServer) && usages.Contains(TlsClient))
             ? null
-            : "must be good for TLS servers and TLS clients (extendedKeyUsage serverAuth, clientAuth): every node is both";
+            : "must be valid for TLS servers and TLS clients (extendedKeyUsage serverAuth, clientAuth): every node is both";
     }
 
     public bool KeyMatchesCertificate()

@@ -20,7 +20,10 @@ internal static class StatusPageReader
         var logins = section.GetList("auth");
         var viewers = section.GetList("viewers");
         foreach (var login in logins.Concat(viewers).Where(login => !IsLogin(login.Text)))
-            section.Reading.Fail(login.Path, null, "must be \"USER:PASSWORD\", both given, without control characters", login.Source);
+        {
+            section.Reading.Fail(login.Path, null,
+                "must be \"USER:PASSWORD\", with neither part empty and no control characters", login.Source);
+        }
         var chain = section.GetScalar("certificate") is { Text.Length: > 0 } file
             ? CertificateFiles.Expand(section.Reading, file).FirstOrDefault()
             : null;

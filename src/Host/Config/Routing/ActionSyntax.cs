@@ -22,7 +22,7 @@ internal sealed record ActionSyntax(string[] Words, RuleKind Kind, IReadOnlyDict
         !HttpNames.IsToken(name) ? throw new FormatException($"{name}: must be the name of a header")
         : HttpNames.IsFramingHeader(name) ? throw new FormatException($"{name}: the proxy manages this header, so it cannot be changed")
         : !allowsHost && name.Equals("Host", StringComparison.OrdinalIgnoreCase)
-            ? throw new FormatException($"{name}: a request has exactly one host; change it with set-header")
+            ? throw new FormatException($"{name}: a request must have exactly one Host header; change it with set-header")
         : name;
 
     public static string ValidatePrintable(string text) =>

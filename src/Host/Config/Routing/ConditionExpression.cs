@@ -25,7 +25,7 @@ internal sealed partial class ConditionExpression
         var expression = new ConditionExpression(acls);
         expression.Tokenize(RuleTokenizer.Scan(text), onFile);
         var condition = expression.ParseOr(0);
-        return expression.Next is null ? condition : throw new FormatException("): no parenthesis is open");
+        return expression.Next is null ? condition : throw new FormatException("): there is no matching opening parenthesis");
     }
 
     private void Tokenize(Match[] words, Action<string> onFile)

@@ -45,7 +45,7 @@ internal static partial class ReplacedRules
                 yield return new ConfigError(
                     $"{block.Path}.rules",
                     null,
-                    $"replaces the rules at {text.Lines[line]} and would drop their authentication; "
+                    $"replaces the rules at {text.Lines[line]} and would drop their authentication rule; "
                     + "append with +=, repeat that rule here, or remove it there",
                     (rules ?? block).Source);
             }

@@ -31,7 +31,11 @@ internal static class RuleReader
         if (condition is HttpCondition.FirstBytes && kind != RuleKind.Connection)
             throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
         if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)
-            throw new FormatException("the condition needs a request, but connection rules and limits come before the first request");
+        {
+            throw new FormatException(
+                "this condition uses HTTP request data, but the checks for connection rules and limits come before the "
+                + "first request is received");
+        }
         if (needsRequest && kind == RuleKind.Response)
             throw new FormatException("response-rules cannot read the request; store the value with set-var in rules and test var(NAME)");
     }

@@ -67,13 +67,22 @@ internal static partial class AcmeReader
         {
             var name = value.Text.ToLowerInvariant();
             if (!IsDnsName(name))
-                section.Reading.Fail(value, "must be a DNS name or \"*.DOMAIN\", not an IP address; write international names as xn--");
+            {
+                section.Reading.Fail(value,
+                    "must be a DNS name or \"*.DOMAIN\", not an IP address; write international names in Punycode (xn--...)");
+            }
             else if (name[0] == '*' && !allowsWildcards)
+            {
                 section.Reading.Fail(value, "needs dns-program, because a CA validates a wildcard only through DNS");
+            }
             else if (names.Contains(name))
+            {
                 section.Reading.Fail(value, "is listed twice");
+            }
             else
+            {
                 names.Add(name);
+            }
         }
 
         if (names.Count > MaxNames)

@@ -47,7 +47,11 @@ internal static class CertificateFiles
             return Fail(file, $"is truncated after certificate {chain.Count}");
         key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : FindAdjacentKeyFile(file);
         if (key is null)
-            return Fail(file, $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; name its file with key");
+        {
+            return Fail(file,
+                $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; set key to the path "
+                + $"of the private key file");
+        }
         if (PemFile.ReadText(reading, key) is not { } keyText)
             return null;
         if (PemFile.ValidateKey(keyText) is { } error)

@@ -40,7 +40,10 @@ internal static class TlsAlgorithmReader
         foreach (var (item, name) in unknown)
             section.Reading.Fail(item, $"{name}: this machine's OpenSSL does not recognize it as {kind}");
         if (unknown.Length == 0 && !IsSupported(key, list))
-            section.Reading.Fail(items[0], "OpenSSL rejects this list; it must leave at least one entry and name no group twice");
+        {
+            section.Reading.Fail(items[0],
+                "OpenSSL rejects this list; it must select at least one algorithm and must not name a group twice");
+        }
         return list;
     }
 }

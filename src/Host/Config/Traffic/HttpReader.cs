@@ -64,7 +64,10 @@ internal static class HttpReader
             ResponseCaptures = CaptureReader.Read(section, "capture-response-headers"),
         });
         if (!settings.RulesSeeChanges && settings.Rules.Concat(settings.ResponseRules).Any(rule => rule.Action is HttpAction.SetVariable))
-            section.Reading.Fail(section.Find("rules")!, "set-var needs rules-see-changes = true, or no rule would see it");
+        {
+            section.Reading.Fail(section.Find("rules")!,
+                "set-var needs rules-see-changes = true, otherwise later rules cannot read the variable");
+        }
         return isHttp ? settings : null;
     }
 

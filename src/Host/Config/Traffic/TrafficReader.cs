@@ -160,7 +160,7 @@ internal static class TrafficReader
         if (delay > TimeSpan.Zero && clientSpeaksFirst)
         {
             section.Reading.Fail(section.GetScalar("greeting-delay")!,
-                "needs mode = tcp without tls: it is for protocols in which the server sends first");
+                "needs mode = tcp without tls: this setting is for protocols in which the server sends data first");
         }
 
         return delay;

@@ -49,11 +49,15 @@ internal sealed class AcmeValidator(ConfigValidationContext context)
     private void ValidateNoConflict(string path, AcmeSettings acme, string otherPath, AcmeSettings other)
     {
         if (acme.Id == other.Id && (HowToOrder(acme) != HowToOrder(other) || !acme.DnsProgram.SequenceEqual(other.DnsProgram)))
-            context.Fail($"{path}.names", acme.Names[0], $"shares a certificate with {otherPath}, but not its account or challenge");
+        {
+            context.Fail($"{path}.names", acme.Names[0],
+                $"shares a certificate with {otherPath}, but uses a different account or challenge");
+        }
         if (acme.ExportFolder.Length > 0 && acme.ExportFolder == other.ExportFolder
             && (acme.Id != other.Id || !acme.Notify.SequenceEqual(other.Notify)))
         {
-            context.Fail($"{path}.export", acme.ExportFolder, $"is also used by {otherPath}, with another certificate or program");
+            context.Fail($"{path}.export", acme.ExportFolder,
+                $"is also used by {otherPath}, which has a different certificate or notify program");
         }
 
         static (string, string, string, TimeSpan) HowToOrder(AcmeSettings each) =>

@@ -121,7 +121,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         }
 
         if (backend is { Tls: not null, Check.Probe: HttpProbeSettings { Tls: null } })
-            context.Fail(PathOf(backend, "check.type"), "http", "must be https: with tls.enabled the servers use TLS");
+            context.Fail(PathOf(backend, "check.type"), "http", "must be https: the servers use TLS because tls.enabled = true");
         foreach (var frontend in backend is { Http.UsesHttp2: false } && backend.Tls?.Protocols.Contains("h2") == true
             ? HttpFrontendsOf(backend)
             : [])

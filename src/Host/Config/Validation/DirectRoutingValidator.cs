@@ -28,11 +28,17 @@ internal sealed class DirectRoutingValidator(ConfigValidationContext context)
     {
         var binds = frontend.Binds.AddRange(frontend.Kernel!.UdpBinds);
         if (binds.FirstOrDefault(bind => bind.IsOnAllAddresses() || IsNode(bind.Address)) is { } unsuitable)
-            context.Fail(path, $"{unsuitable}", "must name a VIP with direct-routing, because the servers have the same address");
+        {
+            context.Fail(path, $"{unsuitable}",
+                "must name a VIP when direct-routing = true, because the servers must also be configured with this address");
+        }
         foreach (var other in All.Where(other => other is { Disabled: false, Kernel.IsDirect: false } && !frontend.Disabled))
         {
             if ((FindCovered(frontend.Binds, other.Binds) ?? FindCovered(frontend.Kernel.UdpBinds, other.Kernel!.UdpBinds)) is { } bind)
-                context.Fail(path, $"{bind}", $"port {bind.Port} is also used by frontend {other.Name}; bind that one to an address");
+            {
+                context.Fail(path, $"{bind}",
+                    $"port {bind.Port} is also used by frontend {other.Name}; bind that frontend to a specific address");
+            }
         }
 
         static IPEndPoint? FindCovered(ImmutableArray<IPEndPoint> own, ImmutableArray<IPEndPoint> others) =>
@@ -51,7 +57,7 @@ internal sealed class DirectRoutingValidator(ConfigValidationContext context)
 
         var users = All.Where(other => other.Serves(backend.Name)).ToArray();
         if (hasStick && users.FirstOrDefault(other => other.Kernel is { IsDirect: false }) is { } nat)
-            context.Fail($"{path}.stick", context.TextOf($"{path}.stick"), $"cannot be shared: {reason}, and frontend {nat.Name} has NAT");
+            context.Fail($"{path}.stick", context.TextOf($"{path}.stick"), $"cannot be shared: {reason}, and frontend {nat.Name} uses NAT");
         if (!backend.Balancing.SourceClient && users.All(other => other.Kernel is { IsDirect: true }))
             context.RejectIfSet($"{path}.source-client", $"must not be false: {reason}, so servers always see the client's address");
         foreach (var server in backend.Servers.Where(server => !server.IsUnixSocket))
@@ -65,13 +71,13 @@ internal sealed class DirectRoutingValidator(ConfigValidationContext context)
     {
         // Skip the port check for port 0: a server that is discovered through an SRV record has no port yet.
         if (server.Port > 0 && !users.Any(frontend => frontend.Kernel is { IsDirect: true } && frontend.HasPort(server.Port)))
-            return "must have a port of the frontend, because ports are not translated";
+            return "must use a port that the frontend binds, because ports are not translated";
         // Loopback addresses are skipped here because KernelModeValidator rejects them. Whether a server is behind a gateway is not checked
         // here either, because routes can change; ForwardingInspection reports that at run time.
         if (!IPAddress.TryParse(server.Host, out var address) || IPAddress.IsLoopback(address))
             return null;
         var isLocal = context.Interfaces.ByName.Values.SelectMany(prefixes => prefixes).Any(own => own.Address.Equals(address));
-        return isLocal || IsNode(address) ? "must not be a node of the cluster, which needs mode = tcp" : null;
+        return isLocal || IsNode(address) ? "must not be a node of the cluster (a server on a node needs mode = tcp)" : null;
     }
 
     private bool IsNode(IPAddress address) =>

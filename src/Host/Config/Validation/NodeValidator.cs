@@ -26,7 +26,7 @@ internal sealed class NodeValidator(ConfigValidationContext context)
             && context.IsValid(Certificate)
             && !tls.MatchesAddress(node.Address))
         {
-            context.Fail(Certificate, tls.Certificate, $"must bear {node.Address} (subjectAltName IP) with verify-address");
+            context.Fail(Certificate, tls.Certificate, $"must list {node.Address} as an IP subjectAltName when verify-address = true");
         }
     }
 }

@@ -9,7 +9,10 @@ internal sealed class ProviderValidator(ConfigValidationContext context)
     public void Validate(VipSettings vip)
     {
         if (vip.HandoverInterface is { } link && vip.Spread != VipSpread.None)
-            Fail(vip, "handover-interface", link, "must be empty with spread, which forwards packets on the VIP's interface");
+        {
+            Fail(vip, "handover-interface", link,
+                "must be empty when spread is enabled, because spreading forwards packets on the VIP's interface");
+        }
         if (vip.Provider is not { } provider)
             return;
 
@@ -17,7 +20,7 @@ internal sealed class ProviderValidator(ConfigValidationContext context)
         if (provider.Server.Length == 0 && context.IsValid($"{path}.type") && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node)))
             Fail(vip, "provider", provider.Name, $"needs {path}.servers.{node}, the provider's identifier of this node");
         if (vip.Spread != VipSpread.None || vip.AddressOwner || vip.VirtualMac is not null)
-            Fail(vip, "provider", provider.Name, "must be empty with spread, address-owner or virtual-mac");
+            Fail(vip, "provider", provider.Name, "must be empty when spread, address-owner or virtual-mac is enabled");
 
         var moveTime = provider.Timings.ClaimDelay + provider.Timings.SwitchTime;
         if (vip.DrainTimeout < moveTime)
@@ -29,9 +32,9 @@ internal sealed class ProviderValidator(ConfigValidationContext context)
         foreach (var prefix in vip.Addresses)
         {
             if (prefix.Address.IsIPv6LinkLocal)
-                Fail(vip, "addresses", $"{prefix}", "must not be link-local with a provider");
+                Fail(vip, "addresses", $"{prefix}", "must not be link-local when the VIP has a provider");
             else if (provider.Type == ProviderType.HetznerDedicated && Subnets.IsV6(prefix.Address))
-                Fail(vip, "addresses", $"{prefix}", "must be IPv4 with type hetzner-dedicated; use type program for IPv6");
+                Fail(vip, "addresses", $"{prefix}", "must be IPv4 when the provider has type hetzner-dedicated; use type program for IPv6");
         }
     }
 

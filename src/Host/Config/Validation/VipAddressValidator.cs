@@ -60,7 +60,7 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
                     path,
                     address.ToString(),
                     $"must be in a subnet of {vip.Interface}, which has {Subnets.FormatList(networks, address.Address)}; "
-                    + $"or be {Subnets.ToHostPrefix(address.Address)}, if it is routed here");
+                    + $"or write it as {Subnets.ToHostPrefix(address.Address)} if it is routed to this machine");
             }
         }
     }

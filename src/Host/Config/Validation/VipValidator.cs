@@ -47,7 +47,7 @@ internal sealed class VipValidator(ConfigValidationContext context)
         if (vip is { AddressOwner: true, Home: null })
             context.Fail(PathOf(vip, "address-owner"), "true", "needs home, the node on which the addresses are permanently configured");
         if (vip is { AddressOwner: true, Protocol: RedundancyProtocol.Carp })
-            context.Fail(PathOf(vip, "address-owner"), "true", "must be false with protocol carp, which has no address owners");
+            context.Fail(PathOf(vip, "address-owner"), "true", "must be false when protocol = carp, because CARP has no address owners");
         foreach (var name in vip.Eligible.GroupBy(n => n).Where(g => g.Count() > 1))
             context.Fail(PathOf(vip, "eligible"), name.Key, "must name each node once");
     }
@@ -59,7 +59,7 @@ internal sealed class VipValidator(ConfigValidationContext context)
             if (vip.AddressOwner)
             {
                 context.Fail(PathOf(vip, "together"), vip.Together!,
-                    "must not be given with address-owner = true: the addresses cannot be moved off their owner");
+                    "must not be set when address-owner = true: the addresses cannot be moved off their owner");
             }
 
             if (group.FirstOrDefault(other => other != vip && other.Apart is not null && vip.Apart is not null) is { } other)
@@ -85,13 +85,13 @@ internal sealed class VipValidator(ConfigValidationContext context)
         if (vip.AddressOwner)
         {
             context.Fail(PathOf(vip, "virtual-mac"), "true",
-                "must be false with address-owner = true: an address owner uses its own MAC address");
+                "must be false when address-owner = true: an address owner uses its own MAC address");
         }
 
         if (!vip.UnicastPeers.IsEmpty && !virtualMac.FromOwnMac)
         {
             context.Fail(PathOf(vip, "virtual-mac-xmit-base"), "false",
-                "must be true with unicast-peers: unicast adverts are routed normally and use the node's own MAC address");
+                "must be true when unicast-peers is set: unicast adverts are routed normally and use the node's own MAC address");
         }
 
         var isTaken = context.Interfaces.Has(virtualMac.Link) && !context.Interfaces.OwnLinks.Contains(virtualMac.Link);
@@ -108,20 +108,23 @@ internal sealed class VipValidator(ConfigValidationContext context)
             return;
         var (path, word) = (PathOf(vip, "spread"), vip.Spread.ToString().ToLowerInvariant());
         if (vip.VirtualMac is not null)
-            context.Fail(path, word, "must be none with virtual-mac = true: spreading uses the interface's own MAC address");
+        {
+            context.Fail(path, word,
+                "must be \"none\" when virtual-mac = true: spreading traffic across nodes requires the interface's own MAC address");
+        }
         if (!vip.Accept)
-            context.Fail(path, word, "must be none with accept = false, which drops all packets to the addresses");
+            context.Fail(path, word, "must be \"none\" when accept = false, which drops all packets sent to the VIP's addresses");
         if (vip.AddressOwner)
-            context.Fail(path, word, "must be none with address-owner = true: the addresses belong to a single node");
+            context.Fail(path, word, "must be \"none\" when address-owner = true: the addresses belong to a single node");
         if (vip.Addresses.All(address => address.Address.IsIPv6LinkLocal))
-            context.Fail(path, word, "must be none if all addresses are link-local, because they are bound to one node's interface");
+            context.Fail(path, word, "must be \"none\" if all addresses are link-local, because they are bound to one node's interface");
     }
 
     private void ValidatePassword(VipSettings vip)
     {
         var path = PathOf(vip, "password");
         if (vip is { Protocol: RedundancyProtocol.Carp, Password: null })
-            context.Fail(path, "", "must be given with protocol carp");
+            context.Fail(path, "", "is required when protocol = carp");
         if (vip is { Protocol: RedundancyProtocol.Vrrp2, Password.Text.Length: > Vrrp2Advert.AuthenticationSize })
         {
             context.Fail(
@@ -131,7 +134,10 @@ internal sealed class VipValidator(ConfigValidationContext context)
         }
 
         if (vip is { Protocol: RedundancyProtocol.Vrrp3, Password: not null })
-            context.Fail(path, Secrets.Hidden, "must be empty with protocol vrrp3, which has no authentication (RFC 9568 section 9)");
+        {
+            context.Fail(path, Secrets.Hidden,
+                "must be empty when protocol = vrrp3, because VRRPv3 has no authentication (RFC 9568 section 9)");
+        }
     }
 
     private void ValidateTracks(VipSettings vip)

@@ -24,15 +24,15 @@ internal static class AdvertIntervals
         TimeSpan.FromMilliseconds(10),
         TimeSpan.FromMilliseconds(40950),
         TimeSpan.FromMilliseconds(50),
-        "vrrp3 adverts carry it in centiseconds");
+        "vrrp3 adverts encode the interval in centiseconds");
 
     /// <summary>RFC 3768 section 5.3.7: Adver Int is a byte of seconds.</summary>
     private static readonly IntervalRange Vrrp2 = new(
-        TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(255), TimeSpan.FromSeconds(1), "vrrp2 adverts carry it in seconds");
+        TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(255), TimeSpan.FromSeconds(1), "vrrp2 adverts encode the interval in seconds");
 
     /// <summary>FreeBSD netinet/ip_carp.h: advbase is one byte of seconds and not 0. 255 means that the Master resigns.</summary>
     private static readonly IntervalRange Carp = new(
-        TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(254), TimeSpan.FromSeconds(1), "carp adverts carry it in seconds");
+        TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(254), TimeSpan.FromSeconds(1), "carp adverts encode the interval in seconds");
 
     /// <summary>Reads the key from a section or its fallbacks.</summary>
     public static TimeSpan Read(Section section, RedundancyProtocol protocol)

@@ -124,7 +124,7 @@ internal static partial class ProviderReader
                 ProviderType.HetznerCloud when !NumericIdPattern().IsMatch(text) => "must be the numeric ID of the server",
                 ProviderType.HetznerDedicated when !Endpoints.TryParseIPv4(text, out _) => "must be the main IPv4 address of the server",
                 _ when !PrintableWordPattern().IsMatch(text) => "must be 1-60 printable ASCII characters without spaces",
-                _ => seen.Add(text) ? null : "must differ from the servers of the other nodes",
+                _ => seen.Add(text) ? null : "must be unique: another node has the same server identifier",
             };
             if (rule is not null)
                 section.Reading.Fail(value, rule);

@@ -69,7 +69,7 @@ internal static class TrackReader
             ReadTarget(section, "command", type, TrackType.Script, text => text.StartsWith('/'), "must be the absolute path of a program");
         var process = ReadTarget(
             section, "process", type, TrackType.Process, text => text.Length is > 0 and <= MaxProcessNameLength && !text.Contains('/'),
-            $"must be the name of a process without its folder, 1-{MaxProcessNameLength} characters (proc(5), comm)");
+            $"must be a process name without a directory path, 1-{MaxProcessNameLength} characters (proc(5), comm)");
         var file = ReadTarget(section, "file", type, TrackType.File, text => text.StartsWith('/'), "must be the absolute path of a file");
         if (count.QuorumMax < count.Quorum && section.GetScalar("quorum-max") is { } scalar)
             section.Reading.Fail(scalar, $"must not be below quorum, {count.Quorum}");

@@ -125,7 +125,7 @@ public sealed class ClusterTlsTests : IDisposable
             Files(untrusted.Certificate, untrusted.Key),
             "certificate",
             untrusted.Certificate,
-            $"must come from an authority in {_ca.CaFile}");
+            $"must be issued by a CA in {_ca.CaFile}");
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class ClusterTlsTests : IDisposable
             Files(serverOnlyCertificate.Certificate, serverOnlyCertificate.Key),
             "certificate",
             serverOnlyCertificate.Certificate,
-            "must be good for TLS servers and TLS clients");
+            "must be valid for TLS servers and TLS clients");
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class ClusterTlsTests : IDisposable
     {
         var moved = _ca.Issue("h9", "10.77.0.99");
         var errors = Errors(Block(moved.Certificate, moved.Key, _ca.CaFile, "verify-address = true"));
-        Assert.Contains("must bear 10.77.0.11", Assert.Single(errors).Rule);
+        Assert.Contains("must list 10.77.0.11", Assert.Single(errors).Rule);
     }
 
     [Fact]

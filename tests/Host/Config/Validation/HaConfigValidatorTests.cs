@@ -24,7 +24,7 @@ public sealed class HaConfigValidatorTests
         {
             "a { id = 1, addresses = [\"203.0.113.7/32\", \"2001:db8:99::7/128\"] }",
             "a { id = 1, addresses = [\"203.0.113.7/24\"] }",
-            "ha.vips.a.addresses", "or be 203.0.113.7/32, if it is routed here"
+            "ha.vips.a.addresses", "or write it as 203.0.113.7/32 if it is routed to this machine"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"] }",
@@ -48,7 +48,7 @@ public sealed class HaConfigValidatorTests
             + "together = gw }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], together = gw }, b { id = 2, addresses = [\"10.77.0.11/24\"], together = gw, "
             + "home = h1, address-owner = true }",
-            "ha.vips.b.together", "must not be given with address-owner = true"
+            "ha.vips.b.together", "must not be set when address-owner = true"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], home = h2, address-owner = true }",
@@ -58,7 +58,7 @@ public sealed class HaConfigValidatorTests
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], home = h2, address-owner = true, protocol = vrrp2 }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], home = h2, address-owner = true, protocol = carp, password = x }",
-            "ha.vips.a.address-owner", "must be false with protocol carp, which has no address owners"
+            "ha.vips.a.address-owner", "must be false when protocol = carp, because CARP has no address owners"
         },
         {
             "a { id = 1, interface = eth9, addresses = [\"10.99.0.101/24\"] }",
@@ -83,7 +83,7 @@ public sealed class HaConfigValidatorTests
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = carp, password = x }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = carp }",
-            "ha.vips.a.password", "must be given with protocol carp"
+            "ha.vips.a.password", "is required when protocol = carp"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2, password = eightchr }",
@@ -93,7 +93,7 @@ public sealed class HaConfigValidatorTests
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp3 }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp3, password = x }",
-            "ha.vips.a.password", "must be empty with protocol vrrp3"
+            "ha.vips.a.password", "must be empty when protocol = vrrp3"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"] }, b { id = 1, addresses = [\"2001:db8:77::101/64\"] }",
@@ -138,22 +138,22 @@ public sealed class HaConfigValidatorTests
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], spread = clients }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], spread = clients, virtual-mac = on }",
-            "ha.vips.a.spread", "must be none with virtual-mac = true"
+            "ha.vips.a.spread", "must be \"none\" when virtual-mac = true"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], spread = connections, unicast-peers = [\"10.77.0.12\"] }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], spread = connections, accept = false }",
-            "ha.vips.a.spread", "must be none with accept = false"
+            "ha.vips.a.spread", "must be \"none\" when accept = false"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], address-owner = true, home = h2 }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], spread = clients, address-owner = true, home = h2 }",
-            "ha.vips.a.spread", "must be none with address-owner = true"
+            "ha.vips.a.spread", "must be \"none\" when address-owner = true"
         },
         {
             "a { id = 1, addresses = [\"fe80::101/64\", \"2001:db8:77::101/64\"], spread = clients }",
             "a { id = 1, addresses = [\"fe80::101/64\"], spread = clients }",
-            "ha.vips.a.spread", "must be none if all addresses are link-local"
+            "ha.vips.a.spread", "must be \"none\" if all addresses are link-local"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, virtual-mac-interface = vm }",
@@ -169,12 +169,12 @@ public sealed class HaConfigValidatorTests
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, virtual-mac-xmit-base = on, "
             + "unicast-peers = [\"10.77.0.12\"] }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, unicast-peers = [\"10.77.0.12\"] }",
-            "ha.vips.a.virtual-mac-xmit-base", "must be true with unicast-peers"
+            "ha.vips.a.virtual-mac-xmit-base", "must be true when unicast-peers is set"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, home = h2 }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, home = h2, address-owner = true }",
-            "ha.vips.a.virtual-mac", "must be false with address-owner = true"
+            "ha.vips.a.virtual-mac", "must be false when address-owner = true"
         },
         {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], virtual-mac = on, virtual-mac-interface = eth0.1 }",
@@ -334,7 +334,7 @@ public sealed class HaConfigValidatorTests
               c { id = 3, addresses = ["10.77.0.103/24"] }
             }
             """);
-        Assert.StartsWith("ha.vip-defaults.password = (hidden): must be empty with protocol vrrp3", error.Text);
+        Assert.StartsWith("ha.vip-defaults.password = (hidden): must be empty when protocol = vrrp3", error.Text);
         Assert.EndsWith(" (inherited by ha.vips.b.password)", error.Text);
         Assert.EndsWith("node.conf:3", error.Source);
     }

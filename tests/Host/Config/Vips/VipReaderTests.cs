@@ -165,10 +165,10 @@ public sealed class VipReaderTests
     [Theory]
     [InlineData("carp", "50ms", "1s-254s with protocol carp")]
     [InlineData("carp", "255s", "1s-254s with protocol carp")]
-    [InlineData("carp", "1500ms", "multiple of 1s: carp adverts carry it in seconds")]
+    [InlineData("carp", "1500ms", "multiple of 1s: carp adverts encode the interval in seconds")]
     [InlineData("vrrp2", "50ms", "1s-255s with protocol vrrp2")]
     [InlineData("vrrp2", "256s", "1s-255s with protocol vrrp2")]
-    [InlineData("vrrp2", "1500ms", "multiple of 1s: vrrp2 adverts carry it in seconds")]
+    [InlineData("vrrp2", "1500ms", "multiple of 1s: vrrp2 adverts encode the interval in seconds")]
     public void Rejects_intervals_that_the_protocol_cannot_encode(string protocol, string interval, string rule)
     {
         var error = TestConfig.ReadSingleError(
