@@ -55,7 +55,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
     public int Run()
     {
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("the hosts are network namespaces: run it as root");
+            throw new BenchException("this benchmark creates network namespaces and must run as root");
         Tools.EnsureInstalled("keepalived", "keepalived");
         Tools.EnsureInstalled("ucarp", "ucarp");
         List<Trial> results = [];

@@ -124,7 +124,8 @@ internal sealed class HttpParsers
             if (Run(bytes, _fragmented, size) is var fragmented
                 && (fragmented != whole || !_fragmented.AsSpan(0, fragmented.Length).SequenceEqual(_whole.AsSpan(0, whole.Length))))
             {
-                throw new InvalidOperationException($"in one piece {whole}, in pieces of {size} {fragmented}");
+                throw new InvalidOperationException($"the output depends on fragmentation: {whole} for the whole body, "
+                    + $"but fragments of {size} bytes give {fragmented}");
             }
         }
 

@@ -141,7 +141,10 @@ internal static class WireParsers
     {
         var state = ProxyProtocol.Read(bytes, out var length, out var source, out _);
         if (state == PrefaceState.Complete && length > bytes.Length)
-            throw new InvalidOperationException($"a header of {length} bytes in {bytes.Length}");
+        {
+            throw new InvalidOperationException($"the parser reported a PROXY header of {length} bytes in an input of only "
+                + $"{bytes.Length} bytes");
+        }
         return ((int)state * 1000) + (source.Family * 10) + (length == 0 ? 0 : 1);
     }
 
@@ -233,7 +236,10 @@ internal static class WireParsers
         public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
         {
             if (!HpackEncoder.TryWrite(name, value, _written, out _))
-                throw new InvalidOperationException($"a field of {name.Length} and {value.Length} bytes");
+            {
+                throw new InvalidOperationException($"cannot encode a header field with a name of {name.Length} bytes and a value of "
+                    + $"{value.Length} bytes");
+            }
             MaxFieldLength = Math.Max(MaxFieldLength, name.Length + value.Length);
             return ++Count < 500;
         }

@@ -25,7 +25,7 @@ internal static class GrowthBench
         if (names.Except(Subjects.Select(subject => subject.Name)).FirstOrDefault() is { } unknown)
             throw new BenchException($"{unknown}: must be one of {string.Join(", ", Subjects.Select(subject => subject.Name))}");
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("the nodes are network namespaces: run it as root");
+            throw new BenchException("this benchmark creates network namespaces and must run as root");
         LabNetwork.Name = "habenchgrowth";
         LabNetwork.Remove();
         foreach (var (name, measure) in Subjects.Where(subject => names.Length == 0 || names.Contains(subject.Name)))

@@ -16,7 +16,7 @@ internal sealed class LoopbackNamespace : IDisposable
     {
         _name = name;
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("it runs in a network namespace: run it as root");
+            throw new BenchException("this benchmark creates a network namespace and must run as root");
         Shell.Try("ip", "netns", "del", _name);
         Shell.Run("ip", "netns", "add", _name);
         Shell.Run("ip", "-n", _name, "link", "set", "lo", "up");

@@ -25,7 +25,7 @@ internal sealed class IdleBench(string programs, string commit)
     public int Run()
     {
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("the nodes are network namespaces: run it as root");
+            throw new BenchException("this benchmark creates network namespaces and must run as root");
         Compare("vrrp3", "");
         Compare("vrrp2", "protocol = vrrp2");
         Compare("carp", "protocol = carp, password = bench");

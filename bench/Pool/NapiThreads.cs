@@ -21,7 +21,7 @@ internal sealed class NapiThreads
         var made = FindThreads().ExceptBy(before.Keys, thread => thread.Key).ToDictionary();
         _threads = [.. made.Where(thread => thread.Value.StartsWith("napi/eth0-", StringComparison.Ordinal)).Select(thread => thread.Key)];
         if (_threads.Length == 0)
-            throw new BenchException($"{host}: the kernel did not create a thread for its packets");
+            throw new BenchException($"{host}: the kernel did not create a NAPI thread for eth0");
         // Like the interrupts that they replace, these threads take priority over all programs.
         Shell.Run("renice", ["-n", "-20", "-p", .. made.Keys.Select(thread => $"{thread}")]);
     }

@@ -21,7 +21,7 @@ internal sealed class PoolBench(string programs)
     public int Run()
     {
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("the nodes are network namespaces: run it as root");
+            throw new BenchException("this benchmark creates network namespaces and must run as root");
         Tools.EnsureInstalled("wrk", "wrk");
         Tools.EnsureInstalled("haproxy", "haproxy");
         Tools.EnsureInstalled("ethtool", "ethtool");

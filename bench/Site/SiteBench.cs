@@ -24,7 +24,7 @@ internal sealed class SiteBench(string programs)
     public int Run()
     {
         if (!Environment.IsPrivilegedProcess)
-            throw new BenchException("the nodes are network namespaces: run it as root");
+            throw new BenchException("this benchmark creates network namespaces and must run as root");
         LabNetwork.Name = "habenchsite";
         LabNetwork.Remove();
         try

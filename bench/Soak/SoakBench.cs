@@ -34,7 +34,7 @@ internal sealed class SoakBench(string programs, int seconds, int seed)
             else if (options[i] == "--seed")
                 seed = number;
             else
-                throw new BenchException($"soak: unknown option {options[i]}, or {number} is not 1-86400");
+                throw new BenchException($"soak: unknown option {options[i]}, or the value {number} is outside the range 1-86400");
         }
 
         return new SoakBench(programs, seconds, seed);
@@ -47,7 +47,7 @@ internal sealed class SoakBench(string programs, int seconds, int seed)
     {
         if (!Environment.IsPrivilegedProcess)
         {
-            Console.WriteLine("crowd: skipped, because it creates network namespaces: run it as root");
+            Console.WriteLine("crowd: skipped, because this test creates network namespaces and must run as root");
             return 0;
         }
 

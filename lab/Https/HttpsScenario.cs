@@ -38,7 +38,7 @@ internal sealed class HttpsScenario
     {
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromSeconds(150));
         scenario.ObtainFirstCertificate();
-        scenario.ReplaceUnderLoad("The certificate is renewed while clients run", () => { });
+        scenario.ReplaceUnderLoad("The certificate is renewed under client load", () => { });
         scenario.KillOrderingNode();
         scenario.RenewDuringPartition();
         scenario.StopAll();
@@ -49,7 +49,7 @@ internal sealed class HttpsScenario
     {
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromDays(6));
         scenario.ObtainFirstCertificate();
-        scenario.ReplaceUnderLoad("A name is added while clients run", () =>
+        scenario.ReplaceUnderLoad("A domain name is added under client load", () =>
         {
             scenario.Configure($"{Name}, lab.test, shop.lab.test");
             foreach (var node in site.Nodes.Reverse())
@@ -75,7 +75,7 @@ internal sealed class HttpsScenario
         AwaitNewCertificate(_site.Nodes);
         _reporter.Check((_ca.Accounts, _ca.Certificates) == (1, 1), $"accounts: {_ca.Accounts}, certificates: {_ca.Certificates}");
         CheckOrders(max: 2);
-        _reporter.Require(WaitTimeout, "every node shows it as valid, with its next renewal", () => _site.Nodes.All(node =>
+        _reporter.Require(WaitTimeout, "every node shows the certificate as valid, with its next renewal", () => _site.Nodes.All(node =>
             node.ShowTable("certificate") is [var row] && row["state"] == "valid" && row["renews"].Length > 0));
         _reporter.Require(
             WaitTimeout, "the servers are up", () => _site.Nodes.All(node => node.ShowTable("lb").Any(row => row["state"] == "up")));
@@ -107,7 +107,7 @@ internal sealed class HttpsScenario
         File.Delete(Path.Combine(LabNetwork.StateFolder, $"{orderer.Name}.state", "acme.json"));
         orderer.Start();
         AwaitOneCluster();
-        AwaitSameCertificate($"{orderer.Name} returns with an empty disk and fetches it");
+        AwaitSameCertificate($"{orderer.Name} returns with an empty disk and fetches the certificate");
         CheckOrders(max: 2);
 
         static int OrdersBegun(LabNode node) => File.ReadLines(node.Log).Count(line => line.Contains("Ordering a certificate"));
@@ -120,7 +120,7 @@ internal sealed class HttpsScenario
         LabSite.BlockClusterPort(alone, others);
         AwaitNewCertificate(others);
         LabSite.UnblockClusterPort(alone);
-        AwaitSameCertificate("h1 rejoins and serves it too");
+        AwaitSameCertificate("h1 rejoins and serves the new certificate too");
         CheckOrders(max: 2);
     }
 

@@ -28,7 +28,7 @@ public sealed class LabRouter : IDisposable
     {
         LabNative.Signal(_process.Id, LabNative.SigTerm);
         if (!_process.WaitForExit(StopTimeout))
-            throw new LabException($"it did not end within {StopTimeout.TotalSeconds:0} s of SIGTERM; its log: {_log}");
+            throw new LabException($"the router process did not exit within {StopTimeout.TotalSeconds:0} s of SIGTERM; its log: {_log}");
     }
 
     /// <summary>Sends SIGKILL to the program and its children. No peer is notified, and the address stays configured.</summary>

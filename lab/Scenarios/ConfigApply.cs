@@ -52,7 +52,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         ExpectCommandResult(0, "Applied cluster revision 1", Coordinator, "apply", Path.GetRelativePath(".", file));
         RequireWeight(site.Nodes, _weight);
 
-        reporter.Step("A change that h3 cannot run, because its web server has the port");
+        reporter.Step("A change that h3 cannot run, because its web server already listens on the port");
         var taken = $"{site.Nodes[2].Address}:{ClusterConfig.FirstServerPort}";
         ExpectCommandResult(
             1, "h3: ", Coordinator, "apply", "-file", WriteChange($"ha.frontends.clash {{ bind = [\"{taken}\"], backend = app }}"));

@@ -56,7 +56,7 @@ internal static class CrashDuringMove
         reporter.Await(
             TimeSpan.FromSeconds(5),
             $"{victim.Name}, the {(victim == owner ? "old" : "new")} owner, killed after {delay.TotalMilliseconds:0} ms: "
-            + "the others have every address",
+            + "the remaining nodes hold every address",
             () =>
                 site.VipsOn(victim).Count == 0 && site.ReadHolders().Count == site.Addresses.Count);
         reporter.Await(WaitTimeout, "v1 is served", () => LabSite.Fetch(site.Addresses[0]) is not null);

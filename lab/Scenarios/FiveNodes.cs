@@ -66,7 +66,7 @@ internal static class FiveNodes
             // for a new placement plan.
             reporter.Require(
                 TimeSpan.FromSeconds(5),
-                "the others hold every address",
+                "the remaining nodes hold every address",
                 () => site.ReadHolders().Count == site.Addresses.Count && site.VipsOn(victim).Count == 0);
             reporter.Check(site.IsBalanced(living), $"balanced immediately: {site.DescribeDistribution(living)}");
             reporter.Await(

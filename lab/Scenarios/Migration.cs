@@ -103,7 +103,7 @@ internal static class Migration
         using var owner = backup!;
         reporter.Check(HoldsVip(site, second), $"{second.Name} has the address");
 
-        reporter.Step($"{second.Name} is drained and stopped, and goes back, too");
+        reporter.Step($"{second.Name} is drained, stopped and rolled back too");
         RunAndCheckGap(reporter, site, legacy, MaxHandoverGap, () =>
         {
             RunNodeCommand(reporter, second, "drain");

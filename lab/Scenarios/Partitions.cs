@@ -36,7 +36,7 @@ internal static class Partitions
         LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: true);
         LabNetwork.SetPartitioned(cut, apart: true, SecondInterface);
         AwaitBothSides(reporter, site, minority, majority);
-        reporter.Await(WaitTimeout, "the three are a cluster of their own", () => LabSite.IsOneCluster(majority));
+        reporter.Await(WaitTimeout, "the three majority nodes form their own cluster", () => LabSite.IsOneCluster(majority));
         reporter.Await(WaitTimeout, "the addresses are evenly distributed", () => site.IsBalancedAmong(majority));
         reporter.Log(
             $"spread {site.DescribeDistributionAmong(majority)} and, without a plan of its own, "
@@ -52,13 +52,13 @@ internal static class Partitions
         LabNetwork.SetPartitioned([.. cut, LabSite.Watcher], apart: false);
         AwaitHealed(reporter, site, handoverState);
 
-        reporter.Step("Only the cluster's port is blocked, two nodes from three");
+        reporter.Step("Only the cluster's port is blocked, separating two nodes from the other three");
         RunAndCheckGap(reporter, site, () =>
         {
             LabSite.BlockClusterPort(minority, majority);
             reporter.Await(
                 WaitTimeout,
-                "the three are a cluster of their own, and serve",
+                "the three majority nodes form their own cluster and serve clients",
                 () => LabSite.IsOneCluster(majority) && site.ReadHolders().Count == site.Addresses.Count);
             LabSite.UnblockClusterPort(minority);
             AwaitHealed(reporter, site, handoverState);

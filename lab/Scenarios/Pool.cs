@@ -96,7 +96,7 @@ internal static class Pool
         reporter.RecordMeasurement(
             $"{lost} of {Connections} connections lost, {node.Name} had {own}; "
             + $"new clients waited for {wait.TotalMilliseconds:0} ms at most");
-        reporter.Check(lost <= own, $"{lost} connections were lost, of {own} that {node.Name} had");
+        reporter.Check(lost <= own, $"{lost} connections were lost; {own} were open on {node.Name}");
         recover(node);
         AwaitAllServing(reporter, site);
     }

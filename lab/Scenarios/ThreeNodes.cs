@@ -73,7 +73,7 @@ internal static class ThreeNodes
         // down, so that the failed requests are not blamed on the node's return.
         reporter.Await(
             StartTimeout,
-            $"the servers of {lost.Name} are out of use",
+            $"the servers of {lost.Name} no longer receive traffic",
             () => others.All(node => node.ShowTable("lb").Count(row => row["state"] == "down") == ServersPerNode));
         // Wait for a placement plan that excludes the lost node. If that node returned just as the cluster removed it, it could take an
         // address under its old plan and cause an extra move.
@@ -141,10 +141,10 @@ internal static class ThreeNodes
         var observation = site.Observe(() =>
         {
             loss();
-            reporter.Await(TimeSpan.FromSeconds(10), "the others hold every address", () => site.IsBalanced(others));
+            reporter.Await(TimeSpan.FromSeconds(10), "the remaining nodes hold every address", () => site.IsBalanced(others));
         });
         var moved = before.Where(pair => pair.Value != lost.Name && site.ReadHolders().GetValueOrDefault(pair.Key) != pair.Value).ToList();
-        reporter.Check(moved.Count == 0, "no address of the others moved");
+        reporter.Check(moved.Count == 0, "no address moved away from the remaining nodes");
         reporter.Log($"spread {site.DescribeDistribution(others)} on {string.Join(" and ", others.Select(node => node.Name))}");
         ReportGaps(reporter, observation);
         reporter.Check(observation.WorstPing.Longest <= MaxGap, $"longest ping gap at most {MaxGap.TotalMilliseconds:0} ms");

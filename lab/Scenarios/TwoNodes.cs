@@ -62,7 +62,7 @@ internal static class TwoNodes
 
     private static void CutClusterPort(ScenarioReporter reporter, LabSite site)
     {
-        reporter.Step("Only the cluster's port is cut, and heals");
+        reporter.Step("Only the cluster port is blocked, then unblocked");
         var owners = site.ReadHolders();
         AssertConnectionsSurvive(reporter, "through every address", site.Addresses, () =>
         {

@@ -22,7 +22,7 @@ internal sealed class UpgradeCommands(ScenarioReporter reporter, LabSite site, s
 
     public void SetBeforeUpgrade()
     {
-        reporter.Step("Commands on the earlier version");
+        reporter.Step("Admin commands are run on the earlier version");
         var via = site.Nodes[0];
         _staysDrained = site.GetNode("h3");
         Run(via, new Drain(_staysDrained.Name), "yes");

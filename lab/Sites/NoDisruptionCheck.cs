@@ -21,7 +21,7 @@ internal static class NoDisruptionCheck
         var result = load.Stop();
         var takeovers = ReadTakeovers(site).Where(line => !before.Contains(line)).ToList();
         var planned = takeovers.Count(line => line.Contains(": plan ", StringComparison.Ordinal));
-        reporter.Check(planned == moves, $"{planned} moves, {moves} are the fewest possible");
+        reporter.Check(planned == moves, $"{planned} moves were made; the minimum is {moves}");
         reporter.Check(takeovers.Count == planned,
             $"{takeovers.Count - planned} addresses were taken over because their owner's adverts timed out");
         reporter.Check(

@@ -13,5 +13,5 @@ internal static class Typography
     public static bool IsNoBreakSpace(char character) => character is '\u00A0' or '\u2007' or '\u202F';
 
     public static void WarnAboutSpace(Statement at, ImportWarnings warnings) =>
-        warnings.AddNeedsAction(at, "no-break space", "read as an ordinary space. Check that this file is the one in service.");
+        warnings.AddNeedsAction(at, "no-break space", "read as an ordinary space. Check that this is the file used in production.");
 }

@@ -79,11 +79,12 @@ public sealed class HaproxyServerTlsTests : IDisposable
     [InlineData("ssl verify required", "server s1 … ssl: the certificate must now match the server's address or tls.sni.")]
     [InlineData(
         "ssl verify required sni str(a.test) verifyhost b.test",
-        "server s1 … sni a.test: the certificate must match this name, not b.test.")]
-    [InlineData("ssl verify none\n    server s2 10.0.10.5:443", "server s2: it now uses TLS, like s1. Give it its own backend.")]
+        "server s1 … sni a.test: the server's certificate must match this SNI name, not b.test.")]
+    [InlineData("ssl verify none\n    server s2 10.0.10.5:443",
+        "server s2: this server now uses TLS, like s1. Move it to a separate backend.")]
     [InlineData(
         "ssl verify none\n    server s2 10.0.10.5:443 ssl verify required verifyhost s2.test",
-        "server s1: it now uses the TLS settings of s2. Give it its own backend.")]
+        "server s1: this server now uses the TLS settings of s2. Move it to a separate backend.")]
     public void Difference_from_haproxy_produces_a_warning(string options, string warning)
     {
         var import = ImportRun.Of(haproxy: $"""

@@ -66,7 +66,7 @@ public sealed class HighFrequencyMonitorImportTests
         Assert.Contains("\"--q\"", import.Text);
         Assert.Equal(
             [
-                "hfm.conf:8: [needs action] –q: the long dash is read as --.",
+                "hfm.conf:8: [needs action] –q: a typographic dash was read as two hyphens (--).",
                 "hfm.conf:9: [needs action] typographic quotes: read as straight quotes.",
             ], import.Warnings.AsEnumerable());
     }

@@ -26,7 +26,7 @@ internal static partial class HaproxyDifferences
             if (section.FindLast("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
             {
                 warnings.AddDifference(
-                    section.Head, "without balance, round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
+                    section.Head, "no balance algorithm is set, so round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
             }
         }
 
@@ -86,15 +86,23 @@ internal static partial class HaproxyDifferences
     {
         var options = global.Where(line => line.Keyword == "ssl-default-bind-options").Append(bind).SelectMany(line => line.Words);
         if (!options.Any(word => word is "ssl-min-ver" or "no-tlsv11" or "force-tlsv12" or "force-tlsv13"))
-            warnings.AddDifference(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. Check that none is older.");
+        {
+            warnings.AddDifference(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. "
+                + "Check that no client uses an older version.");
+        }
 
         var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
             ? bind[at + 1]
             : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];
         if (ciphers is null)
+        {
             warnings.AddDifference(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
+        }
         else if (DheCipherPattern().IsMatch(ciphers))
-            warnings.AddDifference(bind, "DHE ciphers are not offered. Check that all clients support another cipher of the list.");
+        {
+            warnings.AddDifference(bind, "DHE ciphers are not offered. "
+                + "Check that all clients support one of the other configured ciphers.");
+        }
 
         if (section.IsHttp && !bind.Words.Any(word => word is "alpn" or "no-alpn"))
             warnings.AddDifference(bind, "HTTP/2 is offered, as in HAProxy since 2.8. Set tls.alpn = [] to turn it off.");
@@ -109,7 +117,8 @@ internal static partial class HaproxyDifferences
         if (long.TryParse(global?[1], out var total) && total > 0 && limits.Sum() > total)
         {
             warnings.AddDifference(
-                global!, "the global maxconn does not limit the sum of all frontends. Lower the maxconn of each if it must.");
+                global!, "the global maxconn does not limit the sum of all frontends. To limit the total, "
+                    + "lower the maxconn of each frontend.");
         }
     }
 

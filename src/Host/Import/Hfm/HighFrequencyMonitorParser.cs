@@ -169,7 +169,7 @@ internal sealed partial class HighFrequencyMonitorParser
     {
         if (text is not ['\u2013' or '\u2014', ..])
             return text;
-        _warnings.AddNeedsAction(new Statement(_file, line, [text]), "the long dash is read as --.");
+        _warnings.AddNeedsAction(new Statement(_file, line, [text]), "a typographic dash was read as two hyphens (--).");
         return "--" + text[1..];
     }
 

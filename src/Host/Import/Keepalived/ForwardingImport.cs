@@ -63,7 +63,8 @@ internal sealed class ForwardingImport
         if (Persistence is not null)
         {
             warnings.AddChanged(_server.FindLast("persistence_timeout")!.Head,
-                "the timeout runs from a client's last new connection, even while that is open. Raise stick-table.expire if connections "
+                "the timeout runs from a client's last new connection, even while that connection is open. "
+                + "Raise stick-table.expire if connections "
                 + "last long. Nodes do not share the table, so clients can get another server when the VIP moves.");
         }
 

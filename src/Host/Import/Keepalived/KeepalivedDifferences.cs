@@ -18,7 +18,7 @@ internal static class KeepalivedDifferences
             var isDefinition = block.Keyword is "vrrp_instance" or "vrrp_sync_group" or "vrrp_script" or "virtual_server" or "real_server";
             var protocol = block.FindLast("protocol")?.Head[1].ToUpperInvariant() ?? "TCP";
             if (isDefinition && !seen.Add($"{string.Join(' ', block.Head.Words)} {protocol}"))
-                warnings.AddChanged(block.ConsumeAll(), "not imported: it is already defined. Keep only one of the definitions.");
+                warnings.AddChanged(block.ConsumeAll(), "not imported: this block is already defined. Keep only one of the definitions.");
             else
                 kept.Add(block.Keyword == "virtual_server" ? block with { Inner = WithoutDuplicates(block.Inner, warnings) } : block);
         }
@@ -65,7 +65,7 @@ internal static class KeepalivedDifferences
 
     private static void ReportProgram(Statement line, ImportWarnings warnings)
     {
-        warnings.AddDifference(line, "notify programs are stopped after notify-timeout. Raise it for those that take longer.");
+        warnings.AddDifference(line, "notify programs are stopped after notify-timeout. Raise that timeout if a program needs more time.");
         if (line.Keyword == "notify")
             warnings.AddDifference(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
         if (ReplacedPrograms.Find(line[1], "") is { } program)

@@ -79,7 +79,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
             return;
         block.SetQuoted("script-user", DefaultScriptUser, at);
         warnings.AddDifference(
-            at, $"programs keep keepalived's default account, {DefaultScriptUser}. Remove script-user where they need no privileges.");
+            at, $"programs keep keepalived's default account, {DefaultScriptUser}. "
+                + $"Remove script-user for programs that need no privileges.");
     }
 
     public void Read(KeepalivedBlock block, HoconBlock ha)

@@ -18,7 +18,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
             if (check is not null)
             {
                 warnings.AddChanged(inner.ConsumeAll(),
-                    "not imported: a server has only one check. Combine them in a check of type program.");
+                    "not imported: a server has only one check. Combine the checks in one check of type program.");
             }
             else
             {

@@ -30,7 +30,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     public void ReportUnused()
     {
         foreach (var block in _definitions.Values.Where(block => !block.Head.IsConsumed(0)))
-            warnings.AddCosmetic(block.ConsumeAll(), "not imported: no instance tracks it.");
+            warnings.AddCosmetic(block.ConsumeAll(), "not imported: no VRRP instance tracks this block.");
     }
 
     /// <summary>Records a track definition and ignores other blocks.</summary>
@@ -150,7 +150,8 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         if (size > Math.Abs(weight.Weight))
         {
             warnings.AddDifference(
-                at, $"track weights are raised to {MinWeight}, so one failure moves the VIP. Lower those that must not.");
+                at, $"track weights are raised to {MinWeight}, so one failure moves the VIP. "
+                    + $"Lower the weight of any track whose failure must not move the VIP.");
         }
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
@@ -193,7 +194,8 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 if (weight.Weight != 0)
                 {
                     warnings.AddNeedsAction(block.Head,
-                        "node priorities are up to 40 apart. To move the VIP, value times weight must exceed that.");
+                        "node priorities are up to 40 apart. To move the VIP, "
+                        + "the value in the file multiplied by the weight must exceed that difference.");
                 }
 
                 break;

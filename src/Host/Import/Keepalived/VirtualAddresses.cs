@@ -32,7 +32,7 @@ internal static class VirtualAddresses
     {
         if (ushort.TryParse(port, out var number) && number > 0 && ExpandRange(text) is { IsEmpty: false } addresses)
             return [.. addresses.Select(address => new IPEndPoint(address, number).ToString())];
-        warnings.AddChanged(at, "not imported: a frontend needs an address and a port. Write one for each service.");
+        warnings.AddChanged(at, "not imported: a frontend needs an address and a port. Define a frontend for each service.");
         return [];
     }
 

@@ -13,7 +13,8 @@ internal sealed class VirtualRouteImport
             if (!mayRunAsRoot)
             {
                 warnings.AddChanged(
-                    block.ConsumeAll(), "not imported: the notify programs of this VIP do not run as root. Add ip commands to them.");
+                    block.ConsumeAll(), "not imported: the notify programs of this VIP do not run as root. "
+                        + "Add the equivalent ip commands to those programs.");
                 continue;
             }
 

@@ -202,7 +202,8 @@ internal sealed class VirtualServerImport(
             if (!keepsPort)
             {
                 warnings.AddNeedsAction(
-                    head, $"port {text}", $"not a port of the group. Imported as {_ports[0]}; verify the check's port.");
+                    head, $"port {text}", $"this port is not in the virtual_server_group. "
+                        + $"Imported as {_ports[0]}; verify the check's port.");
             }
             text = $"{_ports[0]}";
         }

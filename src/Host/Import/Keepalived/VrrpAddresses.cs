@@ -36,7 +36,7 @@ internal static class VrrpAddresses
                 && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
         {
             warnings.AddDifference(
-                excluded.Head, "adverts also list these addresses, so keepalived rejects them. Migrate all nodes together.");
+                excluded.Head, "adverts also list these addresses, so keepalived rejects the adverts. Migrate all nodes together.");
         }
 
         return addresses.ToImmutable();

@@ -135,7 +135,8 @@ internal sealed class VrrpInstanceImport(
                 return 1;
             case "preempt_delay" when IsStrict || instance.ReadValue("state") == "MASTER":
                 warnings.AddNeedsAction(
-                    head, "not imported: keepalived ignores it with state MASTER and in strict mode. Set preempt-delay.");
+                    head, "not imported: keepalived ignores this setting with state MASTER and in strict mode. "
+                        + "Set preempt-delay if you want a delay.");
                 return 2;
             case "preempt_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
                 vip.Set("preempt-delay", ImportDurations.Format(delay));
@@ -186,7 +187,7 @@ internal sealed class VrrpInstanceImport(
         if (!mac.StartsWith("00:00:5e:00:0", StringComparison.OrdinalIgnoreCase))
         {
             warnings.AddChanged(head, $"use_vmac {mac}",
-                "the standard address 00:00:5e:00:01:ID is used instead. Allow it on your switches.");
+                "the standard MAC address 00:00:5e:00:01:ID is used instead. Allow it on your switches.");
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
         var user = UserOf(first);
         vip.SetQuoted("script-user", user, first);
         foreach (var line in lines.Where(line => UserOf(line) != user))
-            warnings.AddNeedsAction(line, $"all programs of this VIP run as {user}. Check that this one works with that account.");
+            warnings.AddNeedsAction(line, $"all programs of this VIP run as {user}. Check that this program works under that account.");
         return user;
 
         string UserOf(Statement line) => line.Words.Length > 2 ? KeepalivedGlobals.ParseUser(line, 2) : global.ScriptUser;

@@ -72,7 +72,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             StaleSample.PartsReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
         if (isStale || files.Any(facts.Variables.IsModified))
-            return unknown with { Reason = "it depends on a rule that is not imported" };
+            return unknown with { Reason = "the condition depends on a rule that is not imported" };
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
         var all =

@@ -96,7 +96,8 @@ internal static class ActionImport
         if (action is not null)
             return action;
         return Array.Exists(ModifyingPrefixes, start => name.StartsWith(start, StringComparison.Ordinal))
-            ? new ImportedAction(ActionKind.Missing, "this action or its value is not supported. Do it on the backend servers instead.")
+            ? new ImportedAction(ActionKind.Missing, "this action or its value is not supported. "
+                + "Implement the action on the backend servers instead.")
             : new ImportedAction(ActionKind.Guard, "deny 503")
             {
                 LossWarning = "this action is not supported and may restrict access. Its route is closed until you replace the rule.",

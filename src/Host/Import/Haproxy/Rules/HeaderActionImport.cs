@@ -32,7 +32,7 @@ internal static class HeaderActionImport
             ["add-header", _, .. var value] when isHost && format.TranslateFormat(string.Join(' ', value)) is { } text =>
                 new ImportedAction(ActionKind.Change, $"set-header {name} {RuleText.Quote(text)}"),
             ["del-header", _] or ["del-header", _, "-m", "str"] when isHost =>
-                new ImportedAction(ActionKind.Missing, "a request keeps its Host header until a rule replaces it."),
+                new ImportedAction(ActionKind.Missing, "the Host header of a request can be replaced, but not deleted."),
             ["add-header", _, .. var value] when !isHost && format.TranslateFormat(string.Join(' ', value)) is { } text =>
                 new ImportedAction(ActionKind.Change, $"add-header {name} {RuleText.Quote(text)}"),
             // replace-header and replace-value are equivalent for a header that is not a comma-separated list.
@@ -46,7 +46,7 @@ internal static class HeaderActionImport
             ["del-header", _, "-m", "beg"] when isResponse || !name.EndsWith('-') =>
                 new ImportedAction(ActionKind.Change, $"del-header {name}")
                 {
-                    LossWarning = $"only {name} itself is deleted, not other headers that start with it.",
+                    LossWarning = $"only {name} itself is deleted, not other headers whose names have this prefix.",
                 },
             _ => null,
         };

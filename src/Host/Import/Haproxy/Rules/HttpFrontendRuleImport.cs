@@ -46,7 +46,7 @@ internal sealed class HttpFrontendRuleImport(
             if (when != Formula.False)
                 MonitorFail = (Formula.Or(MonitorFail?.When ?? Formula.False, when.Approximate(widen: true)), fail);
             if (!when.IsExact)
-                warnings.AddChanged(fail, $"{when.UnknownReasons}. The monitor fails until you correct monitor-fail.");
+                warnings.AddChanged(fail, $"{when.UnknownReasons}. The monitor URI reports failure until you correct monitor-fail.");
         }
 
         ReadUseBackend(own.Acls);

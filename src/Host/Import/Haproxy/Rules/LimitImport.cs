@@ -30,7 +30,8 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
                 continue;
             line.Consume();
             warnings.AddDifference(
-                line, "imported as a limit. Limits apply before all rules and count on all nodes, and tarpit responds with 429.");
+                line, "imported as a limit. Limits apply before all rules and count traffic across all nodes, "
+                    + "and tarpit responds with 429.");
             var limits = frontend.GetOrAddBlock("limits", line);
             var name = over.Split(' ')[1];
             for (var i = 2; limits.Has(name); i++)

@@ -21,7 +21,7 @@ internal static class ResponseActionImport
         var loss = name switch
         {
             "reject" or "silent-drop" => "the client receives status 403 instead of a closed connection.",
-            "tarpit" => "the response is sent at once. Only limits can delay it.",
+            "tarpit" => "the response is sent at once. Only a rule in limits can delay a response.",
             _ => null,
         };
         var headers = new List<string>();

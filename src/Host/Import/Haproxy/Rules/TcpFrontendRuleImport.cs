@@ -93,7 +93,7 @@ internal sealed class TcpFrontendRuleImport(
         if (rules.Rules.Concat(rules.ConnectionRules.Where(rule => !IsSupported(rule.When))).FirstOrDefault() is { } guard)
         {
             warnings.AddChanged(guard.At,
-                $"not supported in mode tcp. Replace it by connection-rules of the frontend. {ClosedFrontend.Notice}");
+                $"not supported in mode tcp. Use the frontend's connection-rules instead. {ClosedFrontend.Notice}");
             ClosedBy ??= guard.At;
         }
 

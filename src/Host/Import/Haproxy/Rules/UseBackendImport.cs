@@ -63,7 +63,8 @@ internal sealed partial class UseBackendImport(
         if (PlaceholderPattern().Match(name) is not { Success: true } placeholder
             || Sample.Parse(placeholder.Groups["sample"].Value) is not { } sample)
         {
-            warnings.AddChanged(line, "the name is not supported, so this route is closed. Add a use-backend rule for each backend.");
+            warnings.AddChanged(line, "this dynamic backend name is not supported, so this route is closed. "
+                + "Add a use-backend rule for each backend.");
             return [new BackendChoice(line, "", when)];
         }
 

@@ -47,7 +47,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             // backend's static servers.
             if (server.SrvName is not null && servers.Length > 1)
             {
-                _warnings.AddChanged(server.Line, "not imported: SRV records beside other servers. Add a discovery block to the backend.");
+                _warnings.AddChanged(server.Line, "not imported: SRV records cannot be mixed with other servers. "
+                    + "Add a discovery block to the backend.");
                 continue;
             }
 
@@ -75,7 +76,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         if (section.IsFrontend && rules.Rules.Count > 0)
         {
             _warnings.AddChanged(
-                section.Head, section.Title, "its rules run twice for its own clients. Split it into a frontend and a backend.");
+                section.Head, section.Title, "this section's rules run twice for clients that connect to its own bind addresses. "
+                    + "Split the section into a frontend and a backend.");
         }
 
         HttpSectionImport.Write(
@@ -138,7 +140,10 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             return;
         WriteCookie(block.GetOrAddBlock("cookie"), cookie.Consume(2));
         foreach (var server in servers.Where(server => server.PeekOption("cookie") is null && !cookie.Words.Contains("dynamic")))
-            _warnings.AddChanged(server.Line, $"server {server.Name}", "it has no cookie value, but clients now stick to it by its name.");
+        {
+            _warnings.AddChanged(server.Line, $"server {server.Name}", "the server has no cookie value, but clients now stick to it, "
+                + "with its name as the value.");
+        }
     }
 
     /// <summary>

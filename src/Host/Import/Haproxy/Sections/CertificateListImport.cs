@@ -75,7 +75,7 @@ internal static partial class CertificateListImport
             if (certificate.Auth != fallback && (names.IsEmpty || !names.All(ClientAuthReader.IsServerName)))
             {
                 warnings.AddChanged(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
-                    + $"cannot be read or include a negative filter. List them in tls.client-auth. {ClosedFrontend.Notice}");
+                    + $"cannot be read or include a negative filter. List the names in tls.client-auth. {ClosedFrontend.Notice}");
                 return null;
             }
 
@@ -133,7 +133,7 @@ internal static partial class CertificateListImport
         if (others.Count > 0)
         {
             warnings.AddChanged(line, $"bind … {file} [{string.Join(' ', others)}]",
-                "not imported: only client authentication can differ by name.");
+                "not imported: only client authentication can be configured per SNI name.");
         }
 
         var (path, filters) = (global.CertificatePath(file), SplitWords(parts["filters"].Value));

@@ -88,7 +88,8 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         if (section.FindLast("timeout", "check") is { } line && TimeoutOf(server) > ConnectTimeoutOf(server))
         {
             warnings.AddDifference(
-                line, "timeout check also covers connecting, so an unreachable server fails later. Lower check.timeout.");
+                line, "timeout check also covers connecting, so an unreachable server takes longer to be marked down. "
+                    + "Lower check.timeout.");
         }
     }
 

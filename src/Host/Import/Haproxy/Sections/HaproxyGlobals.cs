@@ -97,7 +97,8 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         var address = line[2].Split('@') is ["unix" or "ipv4" or "ipv6", var plain] ? plain : line[2];
         if (line.Words.Any(word => word is "ssl" or "interface" or "namespace"))
         {
-            warnings.AddNeedsAction(line, "not imported: the statistics socket does not support this restriction, so it stays closed.");
+            warnings.AddNeedsAction(line, "not imported: the statistics socket does not support this restriction, "
+                + "so the socket stays closed.");
             return;
         }
 

@@ -19,12 +19,15 @@ internal static partial class ServerTlsImport
         if (servers.Where(server => server.Has("ssl")).MinBy(server => server.GetOption("verify") == "none") is not { } first)
             return;
         foreach (var server in servers.Where(server => !server.Has("ssl")))
-            warnings.AddChanged(server.Line, $"server {server.Name}", $"it now uses TLS, like {first.Name}. Give it its own backend.");
+        {
+            warnings.AddChanged(server.Line, $"server {server.Name}", $"this server now uses TLS, like {first.Name}. "
+                + $"Move it to a separate backend.");
+        }
         foreach (var server in servers.Where(server =>
             server.Has("ssl") && TlsOptions.Count(word => server.GetOption(word) != first.GetOption(word)) > 0))
         {
             warnings.AddChanged(server.Line, $"server {server.Name}",
-                $"it now uses the TLS settings of {first.Name}. Give it its own backend.");
+                $"this server now uses the TLS settings of {first.Name}. Move it to a separate backend.");
         }
 
         var tls = backend.GetOrAddBlock("tls");
@@ -40,7 +43,7 @@ internal static partial class ServerTlsImport
             if (names is ["h2", _, ..])
             {
                 warnings.AddDifference(
-                    first.Line, "the protocol to servers is not negotiated, so HTTP/1.1 applies. Set proto = h2 for HTTP/2.");
+                    first.Line, "the HTTP version is not negotiated with servers, so HTTP/1.1 applies. Set proto = h2 for HTTP/2.");
             }
         }
 
@@ -87,7 +90,8 @@ internal static partial class ServerTlsImport
         if (server.GetOption("crt") is not null)
         {
             warnings.AddChanged(
-                server.Line, $"server {server.Name} … crt", "the check sends no client certificate. Use type = program if it must.");
+                server.Line, $"server {server.Name} … crt", "the check sends no client certificate. If the server requires one, "
+                    + "use type = program.");
         }
 
         // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
@@ -112,7 +116,7 @@ internal static partial class ServerTlsImport
         if (sniName is not null && verifyHost is not null && verifyHost != sniName)
         {
             warnings.AddChanged(server.Line, $"server {server.Name} … sni {sniName}",
-                $"the certificate must match this name, not {verifyHost}.");
+                $"the server's certificate must match this SNI name, not {verifyHost}.");
         }
 
         if ((sniName ?? verifyHost) is { } name)
@@ -126,7 +130,8 @@ internal static partial class ServerTlsImport
         }
         else if (sni is null && server.HasHostName)
         {
-            warnings.AddDifference(server.Line, "a server's host name is sent as SNI. Set tls.sni if that selects another site.");
+            warnings.AddDifference(server.Line, "a server's host name is sent as SNI. "
+                + "Set tls.sni if that name selects the wrong virtual host.");
         }
     }
 

@@ -119,7 +119,7 @@ internal static class StatsImport
             .Concat(section.IsFrontend ? [] : section.Lines.Where(line => line.Words is ["http-request", "allow", ..]).Select(_ => at));
         foreach (var line in unsupported)
         {
-            warnings.AddChanged(line, $"a restriction of the statistics cannot be imported, so {uri} is closed.");
+            warnings.AddChanged(line, $"an access restriction on the statistics page cannot be imported, so {uri} is closed.");
             rules = [at.Rewrite("http-request", "deny")];
         }
 
