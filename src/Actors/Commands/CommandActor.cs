@@ -165,7 +165,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         var seconds = $"{_timings.MoveTimeout.TotalSeconds:0.#} s";
         if (pending.Progress == CommandProgress.Unsent)
         {
-            Reply(id, false, $"the leader did not apply the command to a plan within {seconds}");
+            Reply(id, false, $"the leader did not apply the command to a plan for VIP placement within {seconds}");
         }
         else if (pending.Command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
         {

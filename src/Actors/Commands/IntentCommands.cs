@@ -109,7 +109,7 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         return added == 0 || known.Count + added <= OperatorIntent.MaxEntries
             ? command
             : IntentCommand.Refused(
-                $"The cluster stores {known.Count} settings from commands, and this one would add {added}; the limit is"
+                $"The cluster stores {known.Count} settings from operator commands, and this command would add {added}; the limit is"
                 + $" {OperatorIntent.MaxEntries}. Make the change in the configuration instead.");
     }
 }

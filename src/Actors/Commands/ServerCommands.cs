@@ -29,7 +29,7 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
             .. OperatorIntent.ServerValues(backend, name, command.State?.ToKeyword(), null),
             .. stale,
         ];
-        return new IntentCommand([.. values.DistinctBy(value => value.Key)], _ => $"Backend {backend} has server {command.Server}");
+        return new IntentCommand([.. values.DistinctBy(value => value.Key)], _ => $"Backend {backend} now has server {command.Server}");
     }
 
     public IntentCommand Remove(ServerMessages.RemoveServer command)
@@ -42,7 +42,10 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         }
 
         if (BuildUnsetValues(backend, name, IntentKey.AddedServer) is { IsEmpty: false } shadowed)
-            return new IntentCommand(shadowed, _ => $"Removed the added server {backend}/{name}; the configured one remains");
+        {
+            return new IntentCommand(shadowed, _ => $"Removed the added server {backend}/{name}; the configured server of the "
+                + $"same name remains");
+        }
         if (BackendOf(configured, backend) is null)
             return RefuseUnknownBackend(backend);
         return Find(effective, backend, name) is null
@@ -62,7 +65,7 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
         if (target is null && BuildUnsetValues(backend, name, IntentKey.ServerAddress) is var reset
             && (server is not null || !reset.IsEmpty))
         {
-            return new IntentCommand(reset, _ => $"{backend}/{name} has its configured address");
+            return new IntentCommand(reset, _ => $"{backend}/{name} now has its configured address");
         }
         if (BackendOf(configured, backend) is not { } settings)
             return RefuseUnknownBackend(backend);
@@ -76,7 +79,7 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
                     new IntentValue(
                         CreateKey(IntentKey.ServerAddress, backend, name), target.Address == server.Address ? "" : target.Address)
                 ],
-                _ => $"{backend}/{name} has the address {target.Address}");
+                _ => $"{backend}/{name} now has the address {target.Address}");
     }
 
     public ServerMessages.ServerStatus StatusOf(string backend, string name) =>

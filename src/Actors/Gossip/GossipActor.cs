@@ -108,7 +108,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         }
 
         if (!wasIn && view.SelfIsUp)
-            _log.Info("This node is in the cluster, with {0}", DescribePeers(view));
+            _log.Info("This node is a member of the cluster, together with {0}", DescribePeers(view));
     }
 
     private static string DescribePeers(Membership view) =>

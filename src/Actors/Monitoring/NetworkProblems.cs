@@ -18,7 +18,7 @@ internal static class NetworkProblems
         .. FindBlockedPorts(observation, timeOutside),
         .. FindNotAMember(observation, timeOutside),
         .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
-            $"no heartbeats from {node} arrive at {observers}. It is dead, stalled or cut off."),
+            $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
         .. BuildHeartbeatRows("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
             $"heartbeats from {node} to {observers} are being lost. Check the network between them."),
     ];

@@ -27,7 +27,7 @@ internal static class OwnerProblems
                    "foreign-owner",
                    ProblemSeverity.Warning,
                    $"{owned.Key} owns {NameList.Format(owned)} and is not a node of this cluster. Stop that router, "
-                   + "or give it another id and address.",
+                   + "or configure it with another virtual router ID and address.",
                    "")
                {
                    Vips = [.. owned],
@@ -84,7 +84,7 @@ internal static class OwnerProblems
         select new StatusMessages.ProblemRow(
             "cannot-own",
             ProblemSeverity.Warning,
-            $"{report.Node} cannot take {NameList.Format(report.Load!.Idle)}. See the cause in pbm vip show on that node.",
+            $"{report.Node} cannot take {NameList.Format(report.Load!.Idle)}. Run pbm vip show on that node to see the cause.",
             "")
         {
             Nodes = [report.Node],

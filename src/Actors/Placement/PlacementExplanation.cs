@@ -103,7 +103,7 @@ internal sealed class PlacementExplanation
             return $"{_vip.Name} has moved too often (ha.placement.flap-threshold): {_owner.Name} keeps it";
 
         if (_vip.IsSlowToMove)
-            return $"its provider switches slowly (switch-time), so it stays on {_owner.Name}";
+            return $"the provider is slow to reroute this VIP (switch-time), so it stays on {_owner.Name}";
 
         return DescribeAntiAffinity(node) ?? DescribeBalance(node);
     }

@@ -18,7 +18,7 @@ internal static class PlanReason
             return $"kept: {owner.Name} is unreachable";
 
         if (holder == owner && !owner.Stopping && owner.FitnessFor(vip) == Fitness.Drained)
-            return $"still on {owner.Name}, which is drained: no other node can own it, or the move is rate-limited";
+            return $"still on {owner.Name}, which is drained: no other node can own the VIP, or the move is rate-limited";
 
         if (owner.FitnessFor(vip) >= Fitness.Unhealthy)
             return $"last resort: no eligible node is healthy ({owner.Name} {owner.FaultFor(vip)})";

@@ -154,7 +154,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _result = plan;
         if (decision.Deferred > 0)
         {
-            _log.Info("{0} moves wait for ha.placement.move-interval", decision.Deferred);
+            _log.Info("{0} VIP moves are waiting for ha.placement.move-interval to elapse", decision.Deferred);
             Timers.StartSingleTimer(nameof(MoveInterval), PlanNow.Instance, MoveInterval);
         }
 

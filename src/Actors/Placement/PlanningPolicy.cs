@@ -184,7 +184,7 @@ internal static class PlanningPolicy
             return $"{node} may not own {vip}: ha.vips.{vip}.eligible lists only {string.Join(", ", setting.Eligible)}";
 
         if (setting.AddressOwner)
-            return $"ha.vips.{vip}.address-owner = true: its addresses belong to {setting.Home}";
+            return $"ha.vips.{vip}.address-owner = true: the VIP's addresses belong permanently to {setting.Home}";
 
         if (!setting.Preempt)
             return $"ha.vips.{vip}.preempt = false: a running owner is never replaced";

@@ -73,7 +73,7 @@ internal sealed class ProviderActor : ReceiveActor
             }
 
             if (route.IsRouted && before?.IsRouted != true)
-                _log.Info("{0}: provider {1} routes it to this node", route.Vip, route.Provider);
+                _log.Info("{0}: provider {1} routes the VIP to this node", route.Vip, route.Provider);
             else if (before is not null && route.Detail != before.Detail)
                 _log.Info("{0}: provider {1}: {2}", route.Vip, route.Provider, route.Detail);
         }

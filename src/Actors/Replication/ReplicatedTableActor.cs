@@ -182,9 +182,14 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         foreach (var bytes in entries.Select(EntryCodec<TEntry>.Encode))
         {
             if (bytes.Length <= Outbox.MaxEntryBytes)
+            {
                 yield return bytes;
+            }
             else
-                Log.Error("An entry of {0} is not replicated: {1} bytes, max {2}.", _table, bytes.Length, Outbox.MaxEntryBytes);
+            {
+                Log.Error("An entry of {0} is not replicated: its size of {1} bytes exceeds the limit of {2}.",
+                    _table, bytes.Length, Outbox.MaxEntryBytes);
+            }
         }
     }
 

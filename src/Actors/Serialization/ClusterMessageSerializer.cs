@@ -216,7 +216,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private object Unpack(byte[] bytes, string manifest, string plain) =>
         BrotliCodec.Decompress(bytes, MaxBodyBytes) is { } body
             ? FromBinary(body, plain)
-            : Reject(manifest, $"damaged, or more than {MaxBodyBytes} bytes");
+            : Reject(manifest, $"the message body is damaged or larger than {MaxBodyBytes} bytes");
 
     private static bool IsValid(ClusterMessages.NodeReport report) =>
         HasNoNulls(report.FailedBackends)

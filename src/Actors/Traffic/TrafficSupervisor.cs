@@ -326,7 +326,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void ResetPeaks()
     {
         _services.DataPlane.ResetPeaks();
-        Sender.Tell(new AdminMessages.ChangeResult(true, "the maximum values were reset"));
+        Sender.Tell(new AdminMessages.ChangeResult(true, "the peak values of the counters were reset"));
     }
 
     private void Drain(TrafficMessages.DrainSessions drain)

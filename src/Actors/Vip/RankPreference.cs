@@ -16,7 +16,7 @@ internal static class RankPreference
         if (ranking.IsSpared && rank >= 0)
         {
             return new VipMessages.SetPreference(RankPriority.Spared, RankPriority.Spared,
-                $"plan {plan.Epoch}: yields to any other router, {ranking.Reason}");
+                $"plan {plan.Epoch}: this node yields to any other router, {ranking.Reason}");
         }
 
         return rank switch
@@ -49,6 +49,6 @@ internal static class RankPreference
         return new VipMessages.SetPreference(
             priority,
             priority,
-            rank < 0 ? $"no plan, and {self} is not eligible" : $"no plan: rank {rank} of {nodes.Length} by {source}");
+            rank < 0 ? $"no plan, and {self} is not eligible" : $"no plan: rank {rank} of {nodes.Length} according to {source}");
     }
 }

@@ -69,9 +69,9 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
                          orderby address.AddressFamily, port.PublicPort, port.IP
                          select (port.PrivatePort, Endpoint: new IPEndPoint(address, port.PublicPort))).ToList();
         if (published.Count == 0)
-            throw new FormatException("its TCP port is not published on an address that other nodes can reach");
+            throw new FormatException("the container's TCP port is not published on an address that other nodes can reach");
         if (published.Exists(port => port.PrivatePort != published[0].PrivatePort))
-            throw new FormatException($"it publishes several ports; select one with the label {LabelPrefix}port");
+            throw new FormatException($"the container publishes several ports; select one with the label {LabelPrefix}port");
 
         return ServerEntry.Create(ServerEntry.ToName($"{node.Name}_{container.Name}"), published[0].Endpoint.ToString())
             .WithOptions(from option in Options let value = GetLabel(container, option) where value is not null select $"{option}={value}");

@@ -276,8 +276,8 @@ public sealed partial class KernelForwarding : IDisposable
         if (!_direct.Excluded.IsEmpty)
         {
             var servers = _direct.Excluded.Select(each => $"{each.Backend}/{each.Server.Name} ({each.Server.Endpoint})");
-            WarnOnce($"Direct routing does not use {string.Join(", ", servers)}: a server must be another machine in a network of this "
-                + "node, with a port of the frontend.");
+            WarnOnce($"Direct routing does not use {string.Join(", ", servers)}: a server must be another machine in a network "
+                + "directly connected to this node, with a port that is one of the frontend's ports.");
         }
 
         if (script.CanTakeOverFlows)
@@ -292,7 +292,7 @@ public sealed partial class KernelForwarding : IDisposable
     private void EnableLiberalTracking()
     {
         if (_liberal.TurnOn() is { } error)
-            WarnOnce($"Connections that come back from another node may hang: {error}");
+            WarnOnce($"Cannot enable liberal TCP connection tracking, so connections that move back from another node may hang: {error}");
         else
             _states.Add(_liberal.State);
         UpdateCrashGuard();

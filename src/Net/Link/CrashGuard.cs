@@ -85,8 +85,8 @@ public sealed class CrashGuard : IDisposable
         missing = null;
         if (FindProgram("ip") is null)
         {
-            missing = "No crash guard: the command ip (iproute2) is not installed. After a crash of this process the kernel"
-                + " drops its virtual addresses only after 1-1.25 s.";
+            missing = "No crash guard (the process that removes VIPs after a crash): the command ip (iproute2) is not installed. After a "
+                + "crash of this process the kernel drops its virtual addresses only after 1-1.25 s.";
             return null;
         }
 
@@ -98,7 +98,7 @@ public sealed class CrashGuard : IDisposable
         }
         catch (LinuxException e)
         {
-            missing = $"No crash guard: /bin/sh did not start: {e.Message}.";
+            missing = $"No crash guard (the process that removes VIPs after a crash): /bin/sh did not start: {e.Message}.";
             return null;
         }
     }

@@ -58,7 +58,7 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
                 await Task.Delay(settings.Timings.RetryInterval, time, cancel).ConfigureAwait(false);
         }
 
-        throw new ProviderException($"the token's project has no floating IP {address}");
+        throw new ProviderException($"the API token's Hetzner project has no floating IP {address}");
     }
 
     // An IPv6 floating IP is a /64 network.

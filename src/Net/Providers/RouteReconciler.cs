@@ -41,7 +41,7 @@ internal sealed class RouteReconciler : IDisposable
         {
             var detail = _state.Target switch
             {
-                null => $"the route of {_address} is not known yet",
+                null => $"it is not yet known to which server the provider routes {_address}",
                 { IsBlocked: true } => $"{_address} is blocked by the provider",
                 { Server: null } => $"{_address} is not assigned to a server",
                 var target => $"{_address} was last seen routed to server {target.Server}",

@@ -384,10 +384,11 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         + "nftables with the fwd statement on the ingress hook.")]
     private static partial void LogUnsupported(ILogger logger, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: its connections cannot be kept: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: its connections cannot be preserved during the move: {Reason}")]
     private static partial void LogKeepFailed(ILogger logger, string vip, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot remove {Address} from lo, so it stays until it expires: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot remove {Address} from lo, so the address stays until its lifetime "
+        + "expires: {Reason}")]
     private static partial void LogRemoveFailed(ILogger logger, string vip, IPAddress address, string reason);
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot forward packets to the previous owner: {Reason}")]

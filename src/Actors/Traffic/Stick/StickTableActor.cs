@@ -89,7 +89,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
             ReportLimitReached(
                 table.Backend,
                 $"The stick table of backend {table.Backend} has reached its size of {table.Settings.Size}, so the oldest entries are "
-                + $"evicted before they expire. Raise ha.backends.{table.Backend}.stick-table.size or lower its expire.");
+                + $"evicted before they expire. Raise ha.backends.{table.Backend}.stick-table.size or lower the table's expire setting.");
         }
     }
 

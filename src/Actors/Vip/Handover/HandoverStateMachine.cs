@@ -215,14 +215,14 @@ internal static class HandoverStateMachine
             return (s, []);
 
         if (e.Remaining == 0 && keeping.Remaining >= 0)
-            return EndKeeping(s, abort: false, "no connection is left here");
+            return EndKeeping(s, abort: false, "no connections to the VIP remain on this node");
 
         // A count of 0 ends the drain only if it is not the first count, because the first may miss a connection that is just being opened.
         var next = s with { Keeping = keeping with { Remaining = e.Remaining } };
         return keeping.Remaining < 0 && e.Remaining > 0
             ? (next,
                 [
-                    new Log($"{e.Remaining} connections stay here until they end; {keeping.NewOwner} has the address"),
+                    new Log($"{e.Remaining} connections stay here until they end; the new owner {keeping.NewOwner} has the address"),
                     new CountConnections(e.Attempt)
                 ])
             : (next, [new CountConnections(e.Attempt)]);
@@ -308,7 +308,7 @@ internal static class HandoverStateMachine
     {
         var (next, effects) = s.Keeping is { } keeping
             ? EndKeeping(s, keeping.IsDraining,
-                "its addresses are no longer in the configuration; its remaining connections on this node are dropped")
+                "the VIP's addresses are no longer in the configuration; its remaining connections on this node are dropped")
             : (s, []);
         return next.Route is null ? (next, effects) : (next with { Route = null }, effects.Add(new StopRedirect()));
     }

@@ -57,7 +57,7 @@ internal sealed class PathHealth
             + " prerouting rules, and on a bridge net.bridge.bridge-nf-call-iptables.",
         { Untracked: >= MinLostPackets } =>
             "a notrack rule of the packet filter exempts its packets from connection tracking, which NAT needs."
-            + " Remove the rule for its ports.",
+            + " Remove the rule for the frontend's ports.",
         _ => null,
     };
 }

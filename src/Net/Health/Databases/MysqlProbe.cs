@@ -52,7 +52,10 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         if (settings.Role is { } role)
         {
             if (reply[0] != Ok)
-                return (ProbeCode.L7STS, reply[0] == Error ? ReadErrorMessage(reply) : "the role query needs a password");
+            {
+                return (ProbeCode.L7STS, reply[0] == Error ? ReadErrorMessage(reply) : "the check needs a password to query the "
+                    + "replication role");
+            }
             var result = await new MysqlReplication(packets).CheckAsync(role, cancel).ConfigureAwait(false);
             await packets.QuitAsync(cancel).ConfigureAwait(false);
             return result;
@@ -71,7 +74,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
 
     /// <summary>An error packet: 0xff, two bytes of number, the message.</summary>
     internal static string ReadErrorMessage(byte[] packet) =>
-        packet.Length > 3 ? ProbeText.ToPrintable(packet.AsSpan(3)) : "an error without a message";
+        packet.Length > 3 ? ProbeText.ToPrintable(packet.AsSpan(3)) : "the server sent an error without a message";
 
     /// <summary>Builds the handshake response: the user, the length-prefixed authentication data and the method name.</summary>
     private byte[] BuildHandshakeResponse(byte[]? proof)

@@ -90,5 +90,5 @@ internal sealed class MysqlReplication(MysqlPackets packets)
         }
     }
 
-    private static ProbeFailure MalformedError() => ProbeFailure.Malformed("invalid result of the role query");
+    private static ProbeFailure MalformedError() => ProbeFailure.Malformed("the query for the replication role returned an invalid result");
 }

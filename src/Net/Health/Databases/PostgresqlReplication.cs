@@ -28,7 +28,7 @@ internal static class PostgresqlReplication
         var row = await ReadUntilReadyAsync(messages, cancel).ConfigureAwait(false);
         return row.Split(' ') is [("0" or "1") and var inRecovery, var lag]
             ? new ReplicationState(inRecovery == "1", ReplicationState.ParseLag(lag))
-            : throw ProbeFailure.Malformed("invalid result of the role query");
+            : throw ProbeFailure.Malformed("the query for the replication role returned an invalid result");
     }
 
     /// <summary>Returns the text of the last row. The connection's byte limit bounds the loop.</summary>

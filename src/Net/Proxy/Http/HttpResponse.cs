@@ -187,7 +187,7 @@ internal sealed unsafe class HttpResponse(Session session)
         RequestAuthentication authentication, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         if (!authentication.TryStoreAuthResponse(head, bytes))
-            return ReportBadResponse(server, "the headers of the login service do not fit their buffer");
+            return ReportBadResponse(server, "the response headers from the login service (forward-auth) are too large for the buffer");
         server.Server.RecordResponse(head.Status);
         // Discard the response body. If it did not arrive with the head, close the connection, which is quicker than waiting for the rest.
         Body.Begin(head.Body, head.ContentLength, server, null);
@@ -264,7 +264,8 @@ internal sealed unsafe class HttpResponse(Session session)
             || Body.State == PumpState.Malformed)
         {
             return ReportBadResponse(
-                server, Body.State == PumpState.Malformed ? MalformedChunk : "the head does not fit its buffer after the response rules");
+                server, Body.State == PumpState.Malformed ? MalformedChunk : "the response headers are too large for the buffer after the "
+                    + "response rules were applied");
         }
 
         if (!Body.IsAllRead)

@@ -131,10 +131,11 @@ internal sealed partial class PatternParser
     }
 
     private static ImmutableArray<PatternStep> CheckSize(ImmutableArray<PatternStep> steps) =>
-        steps.Length <= MaxSteps ? steps : throw new NotSupportedException("the expression repeats too much");
+        steps.Length <= MaxSteps ? steps : throw new NotSupportedException("the regular expression is too large when its "
+            + "repetitions are expanded");
 
     private NotSupportedException UnsupportedSyntax() =>
-        new($"{_pattern[_at..]}: an expression for a path may have groups, classes, alternatives, repetitions, ^ and $");
+        new($"{_pattern[_at..]}: a regular expression for a path supports only groups, classes, alternatives, repetitions, ^ and $");
 
     // Matches a class, an escape or a literal character. .NET's engine then determines which bytes it accepts.
     [GeneratedRegex(@"\G(?:\[\^?\]?(?:\\.|[^\]\\])*\]|\\x[0-9A-Fa-f]{2}|\\[^0-9xucpPk]|[^\\()|*+?^$\[])", RegexOptions.Singleline)]

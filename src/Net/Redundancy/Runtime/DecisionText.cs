@@ -22,9 +22,9 @@ internal static class DecisionText
 
     private static string DescribeTakeover(in RedundancyState state) => state switch
     {
-        { FastTakeoverReason: FastTakeoverReason.Released } => "; the owner released the address, so the best Backup takes over",
+        { FastTakeoverReason: FastTakeoverReason.Released } => "; the owner released the address, so the highest-ranked Backup takes over",
         { FastTakeoverReason: FastTakeoverReason.Preempting } => "; preempting the owner, which ranks lower",
-        { FastTakeoverReason: FastTakeoverReason.Succeeding } => "; the owner's machine is dead, so the best Backup takes over",
+        { FastTakeoverReason: FastTakeoverReason.Succeeding } => "; the owner's machine is dead, so the highest-ranked Backup takes over",
         { FastTakeoverReason: FastTakeoverReason.Suspecting } => "; probing the owner",
         { IsTimerExtended: true } => "; extending the timeout, because this node stalled",
         { HasUnknownOwner: true, Master.IsNone: true } => "; another machine answers for the address; waiting for its advert",

@@ -36,7 +36,7 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
         }
 
         if (weight != machine.TrackWeight)
-            machine.Reason = $"tracks add {weight} to the priority {machine.PlannedPriority}, {worst}";
+            machine.Reason = $"track weights add {weight} to the priority {machine.PlannedPriority}, {worst}";
         machine.TrackWeight = weight;
         if (fault is not null && !machine.IsFaulted)
         {

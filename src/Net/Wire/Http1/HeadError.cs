@@ -76,14 +76,14 @@ internal static class HeadErrors
     /// <summary>What is wrong with a server's response, for the log and for checks.</summary>
     public static string DescribeResponse(this HeadError error) => error switch
     {
-        HeadError.Incomplete or HeadError.TooLarge => "the head is larger than ha.node.bufsize or has too many fields",
+        HeadError.Incomplete or HeadError.TooLarge => "the header section is larger than ha.node.bufsize or has too many fields",
         HeadError.BadStartLine => "the status line is malformed",
         HeadError.SpaceBeforeColon => "a header name is followed by white space",
         HeadError.BadFieldName or HeadError.FoldedField => "a header name is malformed",
         HeadError.BadFieldValue => "a header value contains a control character",
         HeadError.BadContentLength => "Content-Length is not a number, or has different values",
         HeadError.BadTransferEncoding => "Transfer-Encoding is repeated, does not end in chunked, or is sent with HTTP/1.0",
-        HeadError.AmbiguousLength => "it has both Content-Length and Transfer-Encoding, and is forwarded without Content-Length",
+        HeadError.AmbiguousLength => "the message has both Content-Length and Transfer-Encoding, and is forwarded without Content-Length",
         HeadError.BadConnection => "Connection has too many options",
         _ => "the head is malformed",
     };
