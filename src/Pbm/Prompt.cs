@@ -10,7 +10,7 @@ internal sealed class Prompt(NodeAddress node, Session session, TextReader input
     public async Task<int> RunAsync()
     {
         var palettes = await session.GetPalettesAsync().ConfigureAwait(false);
-        await output.WriteLineAsync($"{node}: help lists the commands, Tab completes, exit leaves").ConfigureAwait(false);
+        await output.WriteLineAsync($"{node}: type help to list the commands or exit to quit; Tab completes").ConfigureAwait(false);
         var status = HelpText.Print(palettes, [], output, output);
         var prompt = $"{node}> ";
         var lines = input == Console.In && !Console.IsInputRedirected

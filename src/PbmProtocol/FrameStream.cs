@@ -31,13 +31,13 @@ public sealed class FrameStream(Stream stream) : IDisposable
             return null;
         var length = BinaryPrimitives.ReadUInt32BigEndian(header);
         if (length > maxBytes)
-            throw new InvalidDataException($"a frame of {length} bytes is longer than {maxBytes}");
+            throw new InvalidDataException($"a frame of {length} bytes exceeds the limit of {maxBytes}");
         var body = new byte[length];
         await _stream.ReadExactlyAsync(body, cancel).ConfigureAwait(false);
         try
         {
             return JsonSerializer.Deserialize<WireMessage>(body, Json) ?? throw new InvalidDataException(
-                "received a frame that contains null");
+                "received a frame whose JSON payload is null instead of a message");
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {

@@ -73,7 +73,7 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
             }
             catch (Exception error) when (IsFileError(error))
             {
-                problems.Raise("disk", path, $"Cannot write {path}: {error.Message.TrimEnd('.')}. A restart loses new certificates.");
+                problems.Raise("disk", path, $"Cannot write {path}: {error.Message.TrimEnd('.')}. New certificates are lost on restart.");
             }
         }
     }
@@ -99,7 +99,7 @@ internal sealed partial class AcmeFile(string path, NodeProblems problems, ILogg
         }
         catch (Exception error) when (IsFileError(error))
         {
-            return "It cannot be renamed either.";
+            return "The file cannot be renamed either.";
         }
     }
 

@@ -126,9 +126,9 @@ internal sealed partial class OrderAttempt(
         // Validate the name and the token from the CA first, because they are passed to external programs and used in challenge responses.
         var name = authorization.Identifier.Value;
         if (!settings.Names.Contains(name) && !settings.Names.Contains($"*.{name}"))
-            throw new AcmeException($"the CA requires a proof for {name}, which was not ordered");
+            throw new AcmeException($"the CA requires validation of {name}, which was not ordered");
         var offer = authorization.Challenges?.FirstOrDefault(each => each.Type == type)
-            ?? throw new AcmeException($"the CA does not offer {type} for {name}");
+            ?? throw new AcmeException($"the CA does not offer the {type} challenge for {name}");
         return ChallengeResponses.IsToken(Encoding.UTF8.GetBytes(offer.Token))
             ? (offer, new Challenge(type, name, offer.Token, new AccountKey(_account.Key).Thumbprint))
             : throw new AcmeException($"the CA sent an invalid token for {name}");
@@ -189,7 +189,7 @@ internal sealed partial class OrderAttempt(
     private AcmeCertificate Validate(PemPair pem)
     {
         if (pem.Chain.Length > MaxChainLength)
-            throw new AcmeException($"the issued chain has {pem.Chain.Length} bytes, max {MaxChainLength}");
+            throw new AcmeException($"the issued certificate chain has {pem.Chain.Length} bytes; the limit is {MaxChainLength}");
         var issued = CertificateFactory.Parse(pem);
         if (settings.Names.Except(issued.Names).FirstOrDefault() is { } missing)
             throw new AcmeException($"the issued certificate lacks the name {missing}");
@@ -223,7 +223,7 @@ internal sealed partial class OrderAttempt(
         }
 
         if (IsSuperseded)
-            throw new AcmeException("another node has taken the order over");
+            throw new AcmeException("another node has taken over this certificate order");
     }
 
     [LoggerMessage(LogLevel.Information, "{Action} for {Name} at {Directory}.")]

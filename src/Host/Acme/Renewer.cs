@@ -65,6 +65,6 @@ internal sealed partial class Renewer(AcmeContext context)
             context.Store(renewal with { NextSuggestionAt = context.Time.GetUtcNow().AddTicks(ticks) });
     }
 
-    [LoggerMessage(LogLevel.Information, "Cannot read the CA's renewal window, so the planned time stays: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "Cannot read the CA's renewal window, so the planned renewal time is unchanged: {Reason}")]
     private static partial void LogNoSuggestion(ILogger logger, string reason);
 }

@@ -56,7 +56,7 @@ internal static class HandOverCommand
         foreach (var vip in vips)
         {
             if (await network.KeepAddressesAsync(vip, vip.DrainTimeout + LifetimeMargin) is not { } own)
-                return Fail($"{vip.Name}: its connections cannot be kept", errors);
+                return Fail($"{vip.Name}: the connections to this VIP cannot be preserved", errors);
 
             var message =
                 new HandoverMessages.HandOverReady(vip.Name, HandoverMessages.HandOverReady.Unsolicited, NodeRoute.From(node.Name, own));

@@ -54,7 +54,7 @@ public sealed class ClusterKey
             certificate,
             (presented, _) => presented.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(own)
                 ? null
-                : $"is not of the cluster's key in {File}");
+                : $"does not match the cluster key in {File}");
     }
 
     // Derives 16 bytes more than the curve order has, to avoid modulo bias (FIPS 186-4, B.4.1).

@@ -49,7 +49,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
     {
         var first = new byte[1];
         if (await socket.ReceiveAsync(first, SocketFlags.Peek, cancellation) > 0 && first[0] != HandshakeRecordType)
-            throw new PeerRejectedException("it speaks no TLS");
+            throw new PeerRejectedException("the peer does not use TLS");
         return await SecureAsync(socket, address, (stream, accepts) => stream.AuthenticateAsServerAsync(
             new SslServerAuthenticationOptions
             {
@@ -78,5 +78,5 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
     }
 
     private string? ValidatePresented(X509Certificate2? presented, IPAddress address) =>
-        presented is null ? "it shows no certificate" : validate(presented, address) is { } wrong ? $"its certificate {wrong}" : null;
+        presented is null ? "the peer sent no certificate" : validate(presented, address) is { } wrong ? $"its certificate {wrong}" : null;
 }

@@ -59,7 +59,7 @@ internal sealed partial class ActorlessShutdown(HostSettings settings, NodeServi
 
     private long CountSessions() => services.DataPlane.ReadCounters().Frontends.Sum(frontend => frontend.Sessions);
 
-    [LoggerMessage(LogLevel.Information, "stopping outside of the cluster: releasing addresses, then draining for at most {Timeout}")]
+    [LoggerMessage(LogLevel.Information, "stopping while not a cluster member: releasing VIPs, then draining for at most {Timeout}")]
     private static partial void LogStopping(ILogger logger, string timeout);
 
     [LoggerMessage(LogLevel.Information, "stopped; {Sessions} sessions ended")]

@@ -175,10 +175,10 @@ internal sealed partial class ClusterDiscovery(
     private static partial void LogSearchFailed(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning,
-        "found another cluster of this name ({OtherMembers}); this node leaves its own ({OwnMembers}) to join it")]
+        "found another cluster with the same name ({OtherMembers}); this node leaves its current cluster ({OwnMembers}) to join it")]
     private static partial void LogMerging(ILogger logger, string otherMembers, string ownMembers);
 
-    [LoggerMessage(LogLevel.Information, "no seed belongs to a cluster; forming a new one")]
+    [LoggerMessage(LogLevel.Information, "no seed node is a member of a cluster; forming a new one")]
     private static partial void LogForming(ILogger logger);
 
     [LoggerMessage(LogLevel.Information, "a majority of the seeds is reachable and none belongs to a cluster; forming a new one")]

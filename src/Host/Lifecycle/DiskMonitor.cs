@@ -69,7 +69,7 @@ internal sealed class DiskMonitor(
         foreach (var folder in _checked)
         {
             if (freeBytes(folder) < MinFreeBytes)
-                problems.Raise("disk", folder, $"the disk with {folder} is full, so logs or state cannot be written. Free some space.");
+                problems.Raise("disk", folder, $"the disk holding {folder} is full, so logs or state cannot be written. Free some space.");
             else
                 problems.Clear("disk", folder);
         }

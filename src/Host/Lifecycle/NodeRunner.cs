@@ -62,7 +62,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
             // Errors in the akka block surface only here at startup, because only Akka can validate the values of its own keys.
-            errors.WriteLine($"haactors: cannot start with this akka block: {PrintableText.From(e.GetBaseException().Message)}");
+            errors.WriteLine($"haactors: cannot start with these akka settings: {PrintableText.From(e.GetBaseException().Message)}");
             return ExitStatus.BadConfiguration;
         }
 
@@ -191,7 +191,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     [LoggerMessage(LogLevel.Information, "stopping, for at most {Timeout}; send a second signal to stop immediately")]
     private static partial void LogStopping(ILogger logger, string timeout);
 
-    [LoggerMessage(LogLevel.Information, "stopped without waiting any longer")]
+    [LoggerMessage(LogLevel.Information, "stopped before the graceful shutdown finished (timeout or second signal)")]
     private static partial void LogStoppedEarly(ILogger logger);
 
     [LoggerMessage(LogLevel.Information, "stopped")]

@@ -29,6 +29,6 @@ internal static partial class StartupCatchUp
         return result;
     }
 
-    [LoggerMessage(LogLevel.Information, "starting with cluster revision {Revision}; the node's file supplies only the local keys")]
+    [LoggerMessage(LogLevel.Information, "starting with cluster revision {Revision}; only node-local keys are read from this node's file")]
     private static partial void LogRevision(ILogger logger, int revision);
 }

@@ -67,6 +67,6 @@ internal sealed partial class NodeAddressMonitor(
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
     private static partial void LogLost(ILogger logger, string problem);
 
-    [LoggerMessage(LogLevel.Information, "{Address}, the address of this node, is on this machine again")]
+    [LoggerMessage(LogLevel.Information, "{Address}, the address of this node, is assigned to a local interface again")]
     private static partial void LogRestored(ILogger logger, IPAddress address);
 }

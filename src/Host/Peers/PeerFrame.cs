@@ -39,7 +39,7 @@ internal static class PeerFrame
         input.Slice(0, LengthBytes).CopyTo(head);
         var length = BinaryPrimitives.ReadInt32LittleEndian(head);
         if (length < 0 || length > maxLength)
-            throw new PeerRejectedException("it speaks another protocol");
+            throw new PeerRejectedException("the peer uses a different protocol");
         if (input.Length < LengthBytes + length)
             return null;
         var message = UnsafeByteOperations.UnsafeWrap(input.Slice(LengthBytes, length).ToArray());

@@ -173,7 +173,7 @@ public sealed class PeerTransport : Transport
 
         if (!isAdmitted)
         {
-            throw new PeerRejectedException($"it has {PendingHandshakes<Socket>.MaxPerAddress} others that say nothing (too many pending "
+            throw new PeerRejectedException($"it has {PendingHandshakes<Socket>.MaxPerAddress} other silent connections (too many pending "
                 + "handshakes from this address)");
         }
     }

@@ -66,7 +66,7 @@ internal static class BundleBuilder
             if (!stream.CanSeek || (room -= stream.Length) < 0)
             {
                 throw new RevisionException(
-                    $"{value.Path}: cannot copy {file}: only regular files of {ConfigBundle.MaxFileBytes >> 20} MB in total are copied; "
+                    $"{value.Path}: cannot copy {file}: only regular files are copied, up to {ConfigBundle.MaxFileBytes >> 20} MB total; "
                     + "put the file on each node and list the key in ha.node.local-keys");
             }
 

@@ -38,7 +38,7 @@ internal sealed class DiscoveryFile(string path, DiscoveredServers lists, NodePr
             return;
         var stored = JsonSerializer.Deserialize(File.ReadAllText(path), DiscoveryJson.Default.StoredDiscovery);
         if (stored is not { Version: Version } || !Array.TrueForAll(stored.Lists, list => list?.IsValid() == true))
-            throw new JsonException($"It is not a valid file of format version {Version}.");
+            throw new JsonException($"The file is not valid for format version {Version}.");
         foreach (var list in stored.Lists)
             lists.Set(list);
     });

@@ -55,7 +55,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
         {
             var reason = error is JsonException json ? $"invalid JSON in line {json.LineNumber + 1}" : error.Message.TrimEnd('.');
-            var text = $"Cannot load {path}: {reason}. {RenameRejectedFile()} Check the drains, pins and server states.";
+            var text = $"Cannot load {path}: {reason}. {RenameRejectedFile()} Check node drains, VIP pins and server states.";
             LogFailure(_logger, text);
             problems.Raise(Source, Name, text, lifetime: UnreadableNotice);
             return OperatorIntent.Empty;
@@ -98,7 +98,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return "It cannot be renamed either.";
+            return "The file cannot be renamed either.";
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed partial class IntentFile(string path, string cluster, NodeProble
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            var text = $"Cannot write {path}: {error.Message.TrimEnd('.')}. This node forgets recent operator commands when it restarts.";
+            var text = $"Cannot write {path}: {error.Message.TrimEnd('.')}. This node loses recent operator commands when it restarts.";
             if (!_isFailing)
                 LogFailure(_logger, text);
             _isFailing = true;

@@ -18,7 +18,7 @@ public sealed class ClusterKeyTests : CommandTest
         var text = ClusterKey.GenerateFileText();
         var (one, other, otherKey) = (Open(text), Open(text), Open(ClusterKey.GenerateFileText()));
         Assert.Null(one.Validate(other.Certificate, IPAddress.Loopback));
-        Assert.Contains("is not of the cluster's key", one.Validate(otherKey.Certificate, IPAddress.Loopback));
+        Assert.Contains("does not match the cluster key", one.Validate(otherKey.Certificate, IPAddress.Loopback));
     }
 
     /// <summary>

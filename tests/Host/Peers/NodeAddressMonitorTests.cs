@@ -33,7 +33,7 @@ public sealed class NodeAddressMonitorTests
 
         _machine = TestConfig.Machine;
         Poll(2);
-        Assert.Equal("10.77.0.11, the address of this node, is on this machine again", Assert.Single(_logged[1..]));
+        Assert.Equal("10.77.0.11, the address of this node, is assigned to a local interface again", Assert.Single(_logged[1..]));
     }
 
     [Fact]

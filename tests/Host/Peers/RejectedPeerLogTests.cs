@@ -22,17 +22,17 @@ public sealed class RejectedPeerLogTests
     public void Same_cause_from_one_address_is_logged_once_and_counted_each_time()
     {
         for (var i = 0; i < 3; i++)
-            _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
-        Assert.Equal("connection from 10.0.0.9 closed: it speaks no TLS", Assert.Single(_logged));
+            _log.Report("10.0.0.9", "the peer does not use TLS", isOutbound: false);
+        Assert.Equal("connection from 10.0.0.9 closed: the peer does not use TLS", Assert.Single(_logged));
         Assert.Equal(3, _counted.Count);
     }
 
     [Fact]
     public void Different_cause_or_address_is_logged_separately()
     {
-        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
-        _log.Report("10.0.0.9", "it shows no certificate", isOutbound: false);
-        _log.Report("10.0.0.8", "it speaks no TLS", isOutbound: true);
+        _log.Report("10.0.0.9", "the peer does not use TLS", isOutbound: false);
+        _log.Report("10.0.0.9", "the peer sent no certificate", isOutbound: false);
+        _log.Report("10.0.0.8", "the peer does not use TLS", isOutbound: true);
         Assert.Equal(3, _logged.Count);
         Assert.StartsWith("connection to 10.0.0.8 closed", _logged[2]);
     }
@@ -40,9 +40,9 @@ public sealed class RejectedPeerLogTests
     [Fact]
     public void Repeated_rejection_is_logged_again_after_ten_minutes()
     {
-        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        _log.Report("10.0.0.9", "the peer does not use TLS", isOutbound: false);
         _time.Advance(TimeSpan.FromMinutes(10));
-        _log.Report("10.0.0.9", "it speaks no TLS", isOutbound: false);
+        _log.Report("10.0.0.9", "the peer does not use TLS", isOutbound: false);
         Assert.Equal(2, _logged.Count);
     }
 
@@ -50,10 +50,10 @@ public sealed class RejectedPeerLogTests
     public void Rejections_from_many_addresses_are_logged_only_up_to_a_limit_per_period()
     {
         for (var i = 0; i < 1000; i++)
-            _log.Report($"10.0.{i / 250}.{i % 250}", "it speaks no TLS", isOutbound: false);
+            _log.Report($"10.0.{i / 250}.{i % 250}", "the peer does not use TLS", isOutbound: false);
         Assert.Equal(200, _logged.Count);
         _time.Advance(TimeSpan.FromMinutes(10));
-        _log.Report("10.1.0.1", "it speaks no TLS", isOutbound: false);
+        _log.Report("10.1.0.1", "the peer does not use TLS", isOutbound: false);
         Assert.Equal(201, _logged.Count);
     }
 }

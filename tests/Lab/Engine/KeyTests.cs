@@ -13,8 +13,8 @@ public sealed class KeyTests
         using var cluster = ClusterUnderTest.Start(own: _ => KeySetting(Key("own.key")));
         var (name, address) = ClusterUnderTest.Bystander;
         using var outsider = new LabNode(name, address, Programs.Folder);
-        AssertRejected(cluster, outsider, "", "it speaks no TLS");
-        AssertRejected(cluster, outsider, KeySetting(Key("foreign.key")), "its certificate is not of the cluster's key");
+        AssertRejected(cluster, outsider, "", "the peer does not use TLS");
+        AssertRejected(cluster, outsider, KeySetting(Key("foreign.key")), "its certificate does not match the cluster key");
 
         // With a copy of the key, the same machine joins.
         outsider.WriteConfig(Programs.SharedConfig, KeySetting(Key("own.key")));
@@ -24,7 +24,7 @@ public sealed class KeyTests
         foreach (var node in cluster.Nodes)
             Until(() => File.ReadAllText(node.Log), $"{name} has joined the cluster from {address}:4053");
         Until(Events, $"joined from {address}:4053");
-        Until(Events, $"{address} closed: it speaks no TLS");
+        Until(Events, $"{address} closed: the peer does not use TLS");
 
         string Events() => cluster.Nodes[1].Pbm("events", "tail").Output;
     }

@@ -27,7 +27,7 @@ public sealed class TlsTests : IDisposable
 
     [SkippableTheory]
     [InlineData(true, "its certificate must be issued by a CA in")]
-    [InlineData(false, "it speaks no TLS")]
+    [InlineData(false, "the peer does not use TLS")]
     public void Node_without_a_trusted_certificate_is_rejected(bool hasCertificate, string cause)
     {
         using var cluster = Start();

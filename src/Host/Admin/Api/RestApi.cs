@@ -63,7 +63,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         }
 
         var operation = Array.Find(_operations, known => known.Path == (path == EventStream.Path ? EventStream.QueryPath : path))
-            ?? throw new ApiException(Status404NotFound, $"there is no such operation; {DescriptionPath} lists them");
+            ?? throw new ApiException(Status404NotFound, $"there is no such operation; {DescriptionPath} lists all operations");
         RequireMethod(context, operation.Method);
         var node = Authorize(context, token, operation.Command);
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = ConfigLoader.MaxLength;

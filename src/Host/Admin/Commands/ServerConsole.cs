@@ -73,7 +73,7 @@ internal sealed class ServerConsole(NodeConsole console)
             return await WaitUntilIdleAsync(backend, server, maxWait, progress, stop)
                 ? await RemoveAsync(backend, server)
                 : new CommandResult(
-                    false, $"{backend}/{server} still has sessions after {timeout} and stays drained. -wait no removes it now.");
+                    false, $"{backend}/{server} still has sessions after {timeout} and stays drained. Use -wait no to remove it now.");
         });
 
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>

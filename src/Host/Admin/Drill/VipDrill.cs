@@ -113,10 +113,10 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 
     private static string? ReasonToSkip(VipSettings vip, AdminMessages.VipRow state) => vip switch
     {
-        { Spread: not VipSpread.None } => "all nodes serve it (spread)",
+        { Spread: not VipSpread.None } => "all nodes serve this VIP (spread)",
         { AddressOwner: true } or { Preempt: false } => "address-owner or preempt = false prevents planned moves",
         { MovesConnections: false } => "a move would close its connections (drain-timeout = 0s)",
-        _ when state.Pin.Length > 0 && state.Pin != state.Owner => $"its pin to {state.Pin} is pending",
+        _ when state.Pin.Length > 0 && state.Pin != state.Owner => $"the VIP is pinned to {state.Pin} but has not moved there yet",
         _ => null,
     };
 

@@ -24,7 +24,7 @@ internal sealed record PbmCommand(
         ManagedNode node, IEnumerable<(string Switch, string Value)> switches, Action<string> progress, CancellationToken disconnected)
     {
         if (NeedsAuthentication && !node.Origin.IsAuthenticated)
-            return new CommandResult(false, $"{this} is only for root and ha.admin.pbm.group, through ha.admin.pbm.socket.");
+            return new CommandResult(false, $"{this} requires root or a member of ha.admin.pbm.group, using ha.admin.pbm.socket.");
 
         var values = Arguments.ToDictionary(
             argument => argument.Name,

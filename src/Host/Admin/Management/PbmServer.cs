@@ -188,13 +188,13 @@ internal sealed partial class PbmServer : IDisposable
     [LoggerMessage(LogLevel.Information, "listening on {Endpoint}")]
     private static partial void LogListening(ILogger logger, EndPoint? endpoint);
 
-    [LoggerMessage(LogLevel.Information, "{Path} belongs to another process: {Reason}")]
+    [LoggerMessage(LogLevel.Information, "the socket {Path} is in use by another process: {Reason}")]
     private static partial void LogSocketInUse(ILogger logger, string path, string reason);
 
     [LoggerMessage(LogLevel.Warning, "cannot listen on {Path} (ha.admin.pbm.socket): {Reason}")]
     private static partial void LogListenFailed(ILogger logger, string path, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Rejecting clients on {Endpoint}: too many are running commands.")]
+    [LoggerMessage(LogLevel.Warning, "Rejecting clients on {Endpoint}: too many clients are running commands.")]
     private static partial void LogTooManyClients(ILogger logger, EndPoint? endpoint);
 
     [LoggerMessage(LogLevel.Warning, "Could not accept a client: {Reason}")]

@@ -72,7 +72,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             {
                 Error = e switch
                 {
-                    AskTimeoutException => $"no response within {timeout.TotalSeconds:0} s; it may be down or run an earlier release",
+                    AskTimeoutException => $"no response within {timeout.TotalSeconds:0} s; the node may be down or run an earlier release",
                     OperationCanceledException => "the node has become unreachable",
                     _ => e.Message,
                 },

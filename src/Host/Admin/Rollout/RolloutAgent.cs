@@ -81,7 +81,7 @@ internal sealed class RolloutAgent(
         }
         catch (Exception e)
         {
-            problems.Raise(ProblemKind, "", $"cannot follow the cluster's configuration: {e.Message.ReplaceLineEndings(" ")}");
+            problems.Raise(ProblemKind, "", $"cannot synchronize with the cluster's configuration: {e.Message.ReplaceLineEndings(" ")}");
         }
     }
 

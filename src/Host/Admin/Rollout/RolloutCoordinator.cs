@@ -104,7 +104,7 @@ internal sealed class RolloutCoordinator(
             throw new RevisionException($"-node {target}: matches no reachable member of the cluster; see node show");
         var absent = target == "all" ? await FindAbsentNodesAsync(nodes) : [];
         if (target == "all")
-            await ReportStoppedSeedsAsync("Stopped, will read their files when they start", options);
+            await ReportStoppedSeedsAsync("These nodes are stopped and will read their configuration files when they start", options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         try
         {
@@ -205,12 +205,12 @@ internal sealed class RolloutCoordinator(
         {
             throw new RevisionException(
                 $"a change needs more than half of the nodes, but {string.Join(", ", absent)} are not reachable; "
-                + "use node forget for those that will not return");
+                + "use node forget for nodes that will not return");
         }
 
         if (absent.Count > 0)
-            options.Progress(FormatList("Not reachable, will catch up later", absent));
-        await ReportStoppedSeedsAsync("Stopped, will catch up when they start", options);
+            options.Progress(FormatList("These nodes are not reachable and will catch up later", absent));
+        await ReportStoppedSeedsAsync("These nodes are stopped and will catch up when they start", options);
         return (self, nodes);
     }
 

@@ -74,7 +74,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
         if (results.Length == 0 || results.Any(each => each.Response.Error is null))
             results = [.. results, .. await SendAsync([self], commit)];
         if (results.All(each => each.Response.Error is not null))
-            RevisionException.ThrowIfAny([.. ErrorsOf(results), "If any node has stored it, all will adopt it; see config history."]);
+            RevisionException.ThrowIfAny([.. ErrorsOf(results), "If any node stored the revision, all will adopt it; see config history."]);
         return [.. ErrorsOf(results)];
     }
 

@@ -27,7 +27,7 @@ internal static class StartupRevision
         {
             const string key = "ha.admin.apply.enabled";
             var source = own.Written.First(value => value.Path == key).Source;
-            return new(null, [new(key, null, $"{e.Message}. Turn this key off to start from the node's file", source)], [], []);
+            return new(null, [new(key, null, $"{e.Message}. Set this key to off to start from the node's file", source)], [], []);
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class WebAccess(StatusPageSettings settings, string node, EventT
 
         context.Response.Headers.WWWAuthenticate = "Bearer realm=\"HaActors\"";
         await context.Response.SendProblemAsync(new ApiException(
-            StatusCodes.Status401Unauthorized, "send a secret of ha.admin.http.tokens in the header Authorization: Bearer SECRET"));
+            StatusCodes.Status401Unauthorized, "send a token from ha.admin.http.tokens in the header Authorization: Bearer SECRET"));
         return null;
     }
 

@@ -223,8 +223,9 @@ public sealed class RolloutTests : IDisposable
         Assert.True((await H1.Coordinator.ReloadAsync("all", _cluster.Options)).Ok);
         Assert.True((await _cluster.ApplyAsync(2)).Ok);
 
-        Assert.Contains("Stopped, will read their files when they start:\n  10.77.0.14:4053", _cluster.Progress);
-        Assert.Contains("Stopped, will catch up when they start:\n  10.77.0.14:4053", _cluster.Progress);
+        Assert.Contains(
+            "These nodes are stopped and will read their configuration files when they start:\n  10.77.0.14:4053", _cluster.Progress);
+        Assert.Contains("These nodes are stopped and will catch up when they start:\n  10.77.0.14:4053", _cluster.Progress);
     }
 
     [Fact]

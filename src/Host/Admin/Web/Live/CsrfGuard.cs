@@ -50,7 +50,7 @@ internal sealed class CsrfGuard(string node)
     {
         var request = context.Request;
         if (!context.User.IsInRole(PageAuthentication.Operator))
-            return "this page is read-only for you: changes require a login from ha.admin.http.auth";
+            return "this page is read-only for you: changes require a login as a user listed in ha.admin.http.auth";
         if (request.Headers["Sec-Fetch-Site"].ToString() is not ("" or "same-origin"))
             return "cross-site request rejected";
         if (request.Headers.Origin.ToString() is { Length: > 0 } origin && !IsSameOrigin(request.Host, origin))

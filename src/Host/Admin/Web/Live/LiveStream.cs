@@ -19,7 +19,7 @@ internal sealed class LiveStream(string node, LiveFeed feed, CsrfGuard guard, Ev
         {
             tally.Increment("pages", "refused", "too many viewers");
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await context.Response.WriteAsync("this page has too many viewers; use another node\n");
+            await context.Response.WriteAsync("this page has too many viewers; open it on another node\n");
             return;
         }
 

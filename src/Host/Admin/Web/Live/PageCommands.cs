@@ -52,7 +52,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
     private Task RespondToOperatorAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query) =>
         context.User.IsInRole(PageAuthentication.Operator)
             ? RespondAsync(context, query)
-            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "Rules and routes require a login from ha.admin.http.auth.");
+            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see rules and routes, log in (see ha.admin.http.auth).");
 
     private Task ServePlanAsync(HttpContext context) =>
         RespondAsync(context, node => node.SimulateMovesAsync(
