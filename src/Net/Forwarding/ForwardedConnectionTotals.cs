@@ -16,7 +16,7 @@ internal sealed class ForwardedConnectionTotals
     /// <summary>The total of a frontend.</summary>
     public long GetFrontendTotal(string frontend) => Sum(("", frontend));
 
-    /// <summary>The total of a server.</summary>
+    /// <summary>Returns the total number of connections that were forwarded to a server.</summary>
     public long GetServerTotal(string backend, string server) => Sum((backend, server));
 
     /// <summary>Reads the counters of the tables that the scripts created.</summary>

@@ -195,7 +195,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     }
 
     /// <summary>
-    /// Sends data that the kernel is holding back because a send announced more data or a shutdown, which then did not follow.
+    /// Flushes data that the kernel holds after a send with MSG_MORE, if the expected next send or shutdown did not happen.
     /// </summary>
     public void Uncork()
     {

@@ -38,7 +38,9 @@ public readonly ref struct VrrpAdvert
 
     public WireAddress Source { get; private init; }
 
-    /// <summary>The virtual addresses in network order, in the family of the source address; a view of the frame.</summary>
+    /// <summary>
+    /// The virtual addresses, in network byte order and of the same address family as the source address. The span points into the frame.
+    /// </summary>
     public ReadOnlySpan<byte> Addresses { get; private init; }
 
     /// <summary>The length of a frame with the given source and number of addresses.</summary>

@@ -47,7 +47,7 @@ public sealed class TrafficTableTests
     private readonly ClusterTrafficTotals _totals = new();
 
     [Fact]
-    public void Every_frontend_server_and_backend_of_every_node_is_a_row()
+    public void Table_has_a_row_for_each_frontend_backend_and_server_on_every_node()
     {
         Report("h1", began: 1, Counters);
         Report("h2", began: 1, new DataPlaneCounters([new FrontendCounters("www", 0, 0, 0, 0, 0)], []));

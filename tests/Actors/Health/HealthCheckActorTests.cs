@@ -85,7 +85,7 @@ public sealed class HealthCheckActorTests : ActorTest
     }
 
     [Fact]
-    public void Node_not_assigned_to_probe_a_server_probes_it_if_no_assigned_peer_reports()
+    public void Unassigned_node_probes_a_server_when_no_assigned_peer_reports_its_health()
     {
         var check = StartFirstCheck(Samples.Backend);
         Expect<HealthMessages.ServerChecked>(result => result.State == HealthState.Up);

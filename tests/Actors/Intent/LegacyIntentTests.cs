@@ -11,7 +11,7 @@ public sealed class LegacyIntentTests
         Plan.None with { Epoch = 5, Leader = "old", Drains = ["h3"], Pins = Plan.None.Pins.Add("v1", "h2") };
 
     [Fact]
-    public void Newer_plan_from_an_older_release_replaces_the_imported_drains_and_pins()
+    public void Updated_legacy_plan_replaces_previously_imported_drains_and_pins()
     {
         var intent = Import(Import(OperatorIntent.Empty, Legacy with { Epoch = 4, Drains = ["h1"] }), Legacy);
 

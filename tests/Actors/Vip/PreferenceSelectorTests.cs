@@ -59,7 +59,7 @@ public sealed class PreferenceSelectorTests
     }
 
     [Fact]
-    public void Master_that_rejoins_does_not_give_up_its_vip_because_of_a_plan_made_while_it_was_absent()
+    public void Rejoining_master_keeps_its_vip_despite_a_plan_made_in_its_absence()
     {
         var preference = Selector(seeds: 3, Snapshots.Of(3, PlanFor("h2", "h3"))).Select(Vip, isMaster: true, followsPlan: true);
 

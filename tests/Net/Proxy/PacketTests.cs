@@ -177,7 +177,7 @@ public sealed class PacketTests
 
     // The FIN is sent only when the upload ends, so the response must not wait for it.
     [Fact]
-    public void Response_that_completes_before_its_request_is_not_delayed()
+    public void Early_response_is_forwarded_without_waiting_for_the_request_body()
     {
         using var plane = new HttpProxyFixture();
 

@@ -97,7 +97,9 @@ public abstract record HandoverEvent
     /// <summary>The drain has timed out, so the remaining connections must end.</summary>
     public sealed record DrainTimedOut(long Attempt) : HandoverEvent;
 
-    /// <summary>A node no longer needs redirected packets, because it is now the owner or has no connections left.</summary>
+    /// <summary>
+    /// A previous owner no longer needs packets redirected to it: it owns the VIP again, or its last connection has closed.
+    /// </summary>
     public sealed record PreviousOwnerDone(string PreviousOwner, NodeRoute? Next) : HandoverEvent;
 
     /// <summary>A node has left the cluster or restarted.</summary>

@@ -9,7 +9,7 @@ internal enum HttpHeadState
     /// <summary>More bytes are needed.</summary>
     Partial,
 
-    /// <summary>The final head is complete.</summary>
+    /// <summary>All headers of the final (non-1xx) response have been received.</summary>
     Complete,
 
     /// <summary>The data is not an HTTP/1.x response.</summary>
