@@ -63,9 +63,9 @@ public sealed record LocalNodeState(
             [.. Vips.Values.Where(vip => vip.State == VipState.Initialize && !vip.IsShutDown).Select(vip => vip.Vip)]),
         [.. Tracks.Values.Where(track => track.Effect.IsFault && !track.IsPending).Select(track => track.Name)],
         new ClusterMessages.NodeWire(wire.LateWakeUps, Math.Round(wire.LargestLateness.TotalMilliseconds, 1)))
-    {
-        PlanOrigin = plan.Origin,
-    };
+        {
+            PlanOrigin = plan.Origin,
+        };
 
     /// <summary>Returns the VIPs owned by a router outside the cluster, or null if there are none.</summary>
     /// <param name="vacant">

@@ -12,9 +12,8 @@ internal static class ProviderProblems
         from route in report.Routes ?? []
         let isUnrouted = !route.IsRouted && report.Owned.Any(owned => owned.Vip == route.Vip)
         where isUnrouted || route.Error.Length > 0
-        select (isUnrouted
-            ? UnroutedVipRow(observation, report.Node, route)
-            : FailingProviderRow(report.Node, route)) with { Nodes = [report.Node] };
+        let row = isUnrouted ? UnroutedVipRow(observation, report.Node, route) : FailingProviderRow(report.Node, route)
+        select row with { Nodes = [report.Node] };
 
     private static StatusMessages.ProblemRow UnroutedVipRow(ClusterObservation observation, string owner, RouteStatus route)
     {

@@ -18,8 +18,11 @@ internal static class TakeoverReadiness
         VipSettings vip, VipMessages.SetPreference preference, bool isMaster, ServiceSettings settings, ClusterSnapshot? snapshot) =>
         preference.UntilPrepared is not null && !isMaster && snapshot is not null
         && FindUnreadyBackend(vip, settings, snapshot) is { } unready
-            ? preference with { MustWait = true, Cause = $"{preference.Cause}; waits to take over until a health check of backend "
-                + $"{unready} passes on this node" }
+            ? preference with
+            {
+                MustWait = true,
+                Cause = $"{preference.Cause}; waits to take over until a health check of backend {unready} passes on this node",
+            }
             : preference;
 
     /// <summary>

@@ -120,7 +120,10 @@ internal sealed unsafe partial class FrameReader : IDisposable
         var block = Math.Max(Environment.SystemPageSize, _slotSize);
         var ring = new RingRequest
         {
-            BlockSize = (uint)block, BlockCount = (uint)(RingSize / block), SlotSize = (uint)_slotSize, SlotCount = Slots
+            BlockSize = (uint)block,
+            BlockCount = (uint)(RingSize / block),
+            SlotSize = (uint)_slotSize,
+            SlotCount = Slots
         };
         SetOption(ReceiveRing, &ring, sizeof(RingRequest));
         var memory = mmap(null, (nuint)RingSize, ReadWrite, Shared, _fd, 0);
