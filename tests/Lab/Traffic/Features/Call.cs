@@ -113,8 +113,13 @@ internal sealed class GrpcCall : Call
     public override async Task PassAsync(string message)
     {
         await _call.RequestStream.WriteAsync(message);
+        Assert.Equal($"re:{message}", await ReceiveAsync());
+    }
+
+    public async Task<string> ReceiveAsync()
+    {
         Assert.True(await _call.ResponseStream.MoveNext(default));
-        Assert.Equal($"re:{message}", _call.ResponseStream.Current);
+        return _call.ResponseStream.Current;
     }
 
     public override async Task FinishAsync()

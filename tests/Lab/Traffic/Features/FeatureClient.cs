@@ -51,7 +51,17 @@ internal sealed class FeatureClient(Protocol protocol, IPEndPoint proxy, Feature
 
     public async Task AssertRefusedAsync(HttpStatusCode expected)
     {
-        await Assert.ThrowsAnyAsync<Exception>(OpenAsync);
+        if (protocol == Protocol.Grpc)
+        {
+            // Sends no message. A write to a refused stream can fail and cancel the call before the client has seen the status.
+            using var call = new GrpcCall(this, proxy);
+            await Assert.ThrowsAnyAsync<Exception>(call.ReceiveAsync);
+        }
+        else
+        {
+            await Assert.ThrowsAnyAsync<Exception>(OpenAsync);
+        }
+
         Assert.Equal(expected, Status);
     }
 
