@@ -57,9 +57,11 @@ internal static class NamedSchedules
             new Step(new Partition(["h3"]), 2.5, 13))),
 
         // h2 owns every address and keeps advertising, but receives nothing.
-        CreateSchedule("deaf-owner", 2, new Round(
-            CreateCommandStep("h2", new Drain("h1"), "yes", 0),
-            new Step(new OneWayPartition(["h2"], Direction.Inbound), 3, 4))),
+        // The drain has a round of its own, so that h2 owns every address before the fault, however long the command takes.
+        CreateSchedule(
+            "deaf-owner", 2,
+            new Round(CreateCommandStep("h2", new Drain("h1"), "yes", 0)),
+            new Round(new Step(new OneWayPartition(["h2"], Direction.Inbound), 0, 4))),
     }.ToDictionary();
 
     private static KeyValuePair<string, Schedule> CreateSchedule(string name, int nodes, params Round[] rounds) =>
