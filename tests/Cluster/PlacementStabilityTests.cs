@@ -15,7 +15,7 @@ public sealed class PlacementStabilityTests
         var others = cluster.RunningNodes.Select(node => node.Name).Where(name => name != leader).ToList();
         var pinned = (await cluster.AgreedVipsAsync()).Rows.First(row => row.Owner == others[0]).Name;
         Assert.True((await cluster[others[1]].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(pinned, others[1]))).Accepted);
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners[pinned] == others[1] && cluster.Imbalance() == 0, "the pin is in force");
+        await TestCluster.UntilAsync(() => cluster.Lan.Owners[pinned] == others[1] && cluster.Imbalance() == 0, "the pin has taken effect");
         await cluster.AgreedVipsAsync();
         var before = cluster.Lan.Takeovers.Length;
 

@@ -60,7 +60,7 @@ public sealed class ReloadTests
         Write("ha.backends.app.servers.s1.weight = 30");
         File.Move(SessionLogFile, SessionLogFile + ".1");
         LabNative.Signal(ProcessId(node), 1);   // SIGHUP
-        Until(() => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP put the new weight in force");
+        Until(() => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP applied the new weight");
         Until(
             () => File.Exists(SessionLogFile) && File.ReadAllText(SessionLogFile).Contains(" www app/", StringComparison.Ordinal),
             "SIGHUP made a new session log, and sessions are in it");

@@ -66,7 +66,7 @@ internal sealed class KernelStateMonitor(KernelDriftEvents events)
 
         try
         {
-            // Check again after restoring. If the kernel does not keep the value, the loss would otherwise be reported anew at every
+            // Check again after restoring. If the kernel does not keep the value, the loss would otherwise be reported again at every
             // interval.
             return (false, state.Restore() ?? (state.IsIntact() ? null : "the kernel accepts the change but does not keep it"));
         }

@@ -133,13 +133,13 @@ public sealed record BackendCounters(string Backend, long Waiting)
     public ImmutableArray<ServerCounters> Servers { get; init; } = [];
 
     /// <summary>The peak queue length.</summary>
-    public long MostWaiting { get; init; }
+    public long PeakWaiting { get; init; }
 
     /// <summary>Sessions started in the last second.</summary>
     public long Rate { get; init; }
 
     /// <summary>The peak number of sessions started per second.</summary>
-    public long MostRate { get; init; }
+    public long PeakRate { get; init; }
 
     /// <summary>
     /// The request statistics of all the backend's servers together, including error responses that the proxy sent instead of a server.
@@ -157,7 +157,7 @@ public sealed record FrontendCounters(string Frontend, long Sessions, long Total
     public ImmutableArray<long> Outcomes { get; init; } = [];
 
     /// <summary>The peak number of open sessions.</summary>
-    public long MostSessions { get; init; }
+    public long PeakSessions { get; init; }
 
     /// <summary>Limit on the open sessions.</summary>
     public long MaxConnections { get; init; }
@@ -169,13 +169,13 @@ public sealed record FrontendCounters(string Frontend, long Sessions, long Total
     public long Rate { get; init; }
 
     /// <summary>The peak number of sessions accepted per second.</summary>
-    public long MostRate { get; init; }
+    public long PeakRate { get; init; }
 
     /// <summary>Requests in the last second.</summary>
     public long RequestRate { get; init; }
 
     /// <summary>The peak number of requests per second.</summary>
-    public long MostRequestRate { get; init; }
+    public long PeakRequestRate { get; init; }
 
     /// <summary>Mode http: the number of requests.</summary>
     public long Requests { get; init; }
@@ -232,19 +232,19 @@ public sealed record ServerCounters(
     long BytesOut)
 {
     /// <summary>The peak number of slots in use.</summary>
-    public long MostSessions { get; init; }
+    public long PeakSessions { get; init; }
 
     /// <summary>Sessions in this server's own queue.</summary>
     public long Waiting { get; init; }
 
     /// <summary>The peak queue length.</summary>
-    public long MostWaiting { get; init; }
+    public long PeakWaiting { get; init; }
 
     /// <summary>Sessions started in the last second.</summary>
     public long Rate { get; init; }
 
     /// <summary>The peak number of sessions started per second.</summary>
-    public long MostRate { get; init; }
+    public long PeakRate { get; init; }
 
     /// <summary>The per-request statistics.</summary>
     public ExchangeCounters Exchanges { get; init; } = ExchangeCounters.None;

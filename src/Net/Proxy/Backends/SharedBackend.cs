@@ -100,9 +100,9 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     public BackendCounters ReadCounters() => new(name, _waiting.Count)
     {
         Servers = ReadServers(),
-        MostWaiting = _waiting.Peak,
+        PeakWaiting = _waiting.Peak,
         Rate = _rate.Current,
-        MostRate = _rate.Peak,
+        PeakRate = _rate.Peak,
         Exchanges = ExchangeCounters.FromCells(_cells, 0),
     };
 

@@ -76,10 +76,10 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
             Cells.Sum(ServerCounter.BytesOut))
         {
             Exchanges = ExchangeCounters.FromCells(Cells, ServerCounter.Exchange),
-            MostWaiting = Load.Waiting.Peak,
+            PeakWaiting = Load.Waiting.Peak,
             Rate = _rate.Current,
-            MostRate = _rate.Peak,
-            MostSessions = Load.Peak,
+            PeakRate = _rate.Peak,
+            PeakSessions = Load.Peak,
             Waiting = Load.Waiting.Count,
             Retries = Cells.Sum(ServerCounter.Retries),
             Redispatches = Cells.Sum(ServerCounter.Redispatches),

@@ -16,7 +16,7 @@ public sealed class HaproxyCsvTests
     public void Every_frontend_server_and_backend_has_a_line_with_haproxy_columns()
     {
         var counters = new DataPlaneCounters(
-            [new FrontendCounters("www", 2, 9, 0, 100, 200) { MostSessions = 5, IsOpen = true }],
+            [new FrontendCounters("www", 2, 9, 0, 100, 200) { PeakSessions = 5, IsOpen = true }],
             [
                 new BackendCounters("app", 7)
                 {

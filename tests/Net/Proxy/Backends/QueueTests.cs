@@ -34,7 +34,7 @@ public sealed class QueueTests
         }
 
         await Task.WhenAll(answered);
-        Assert.InRange(plane.Server("s1").MostSessions, 1, 3);
+        Assert.InRange(plane.Server("s1").PeakSessions, 1, 3);
         WaitUntil(() => plane.Www.Sessions == 0, "all sessions to end");
         Assert.Equal(0, plane.Plane.ReadCounters().Backends.Single().Waiting);
         Assert.Equal(40, plane.Server("s1").Total);

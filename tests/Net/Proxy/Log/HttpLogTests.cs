@@ -168,11 +168,11 @@ public sealed class HttpLogTests
         }
 
         ProxyFixture.WaitUntil(() => plane.Www.Sessions == 0, "the client has gone");
-        Assert.NotEqual((0, 0, 0), (plane.Www.MostSessions, plane.S1.MostSessions, plane.S1.Exchanges.Times[3].Longest));
+        Assert.NotEqual((0, 0, 0), (plane.Www.PeakSessions, plane.S1.PeakSessions, plane.S1.Exchanges.Times[3].Longest));
 
         plane.Plane.ResetPeaks();
 
-        Assert.Equal((0, 0, 0), (plane.Www.MostSessions, plane.S1.MostSessions, plane.S1.Exchanges.Times[3].Longest));
+        Assert.Equal((0, 0, 0), (plane.Www.PeakSessions, plane.S1.PeakSessions, plane.S1.Exchanges.Times[3].Longest));
         Assert.Equal((1, 1, 1), (plane.Www.Total, plane.S1.Total, plane.S1.Exchanges.Requests));
     }
 }

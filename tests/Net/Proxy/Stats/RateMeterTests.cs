@@ -25,9 +25,9 @@ public sealed class RateMeterTests
         using var client = plane.Connect();
         using var server = Accept(listener);
 
-        WaitUntil(() => plane.Www.MostRate == 1, "the frontend's rate");
+        WaitUntil(() => plane.Www.PeakRate == 1, "the frontend's rate");
         WaitUntil(
-            () => plane.Server("s1").MostRate == 1 && plane.Plane.ReadCounters().Backends.Single().MostRate == 1,
+            () => plane.Server("s1").PeakRate == 1 && plane.Plane.ReadCounters().Backends.Single().PeakRate == 1,
             "the server's and the backend's rate");
     }
 }
