@@ -44,9 +44,9 @@ internal sealed record LiveTraffic(
     {
         // Average the latency over the nodes, weighted by each node's rate. Nodes without traffic have no latency value and are skipped.
         var timed = nodes.Where(node => node.LatencyMs > 0).ToList();
-        // Take the maximum instead of the sum, because in mode http a request that reaches no server is counted both as a connect error and
-        // as a 5xx response.
-        var failed = nodes.Sum(node => Math.Max(node.Answers5xx, node.ConnectErrors) + node.BadRequests + node.BadAnswers);
+        // Take the maximum instead of the sum, because in mode http a connect error or an invalid response is also counted as the 5xx
+        // response that the client receives.
+        var failed = nodes.Sum(node => Math.Max(node.Answers5xx, node.ConnectErrors + node.BadAnswers) + node.BadRequests);
         var line = lines.GetValueOrDefault($"{type} {name}", TrafficSeries.Empty);
         return new LiveTraffic(
             type,

@@ -45,6 +45,14 @@ public sealed class LiveTrafficTests
     }
 
     [Fact]
+    public void Invalid_response_and_its_502_are_counted_once()
+    {
+        var rows = LiveTraffic.FromRows([Backend with { Answers5xx = 3, BadAnswers = 3 }], new Dictionary<string, TrafficSeries>());
+
+        Assert.Equal(3, Assert.Single(rows).Failed);
+    }
+
+    [Fact]
     public void History_records_the_traffic_between_two_samples()
     {
         var history = new TrafficHistory(() => null, TimeProvider.System);
