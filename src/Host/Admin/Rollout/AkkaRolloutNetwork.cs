@@ -51,10 +51,12 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             var reply = agent.Ask<byte[]>(MessageFor, timeout, abandon.Token);
             while (await Task.WhenAny(reply, Task.Delay(RetryInterval)) != reply)
             {
-                // A starting node opens its cluster port before its rollout agent exists, so the first request to a node may be lost.
-                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory)
+                // A request to or from a starting node may be lost, so repeat those that are idempotent.
+                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.End)
                     agent.Tell(message, replyTo);
-                else if (!isQuery && !Members.Contains(peer))
+
+                // No response can reach an actor system that this node has replaced to rejoin its cluster.
+                if (system.WhenTerminated.IsCompleted || (!isQuery && !Members.Contains(peer)))
                     await abandon.CancelAsync();
             }
 
