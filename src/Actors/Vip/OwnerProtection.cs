@@ -66,12 +66,16 @@ internal static class OwnerProtection
     /// <summary>
     /// Adjusts the priority of a node that receives no packets from its peers, so that the peers can take its VIPs. If no client traffic
     /// reaches the node either, it gives up every VIP. If clients do reach it, it defends only the VIPs that the plan gave it, because it
-    /// may have taken the other VIPs from healthy owners.
+    /// may have taken the other VIPs from healthy owners. If all nodes are in this state, as during a switch outage, the planned owners
+    /// keep their VIPs afterwards.
     /// </summary>
     public static VipMessages.SetPreference ForDeafNode(VipMessages.SetPreference preference, bool hasClients, bool isPlannedOwner) =>
         preference.Priority is not { } backupPriority || (hasClients && isPlannedOwner) ? preference
         : hasClients ? preference with { WhileMaster = Math.Min(backupPriority, preference.WhileMaster ?? backupPriority) }
-        : new(RankPriority.Spared, RankPriority.Spared, "this node receives nothing from its peers or from clients");
+        : new(
+            RankPriority.Spared,
+            isPlannedOwner ? RankPriority.DeafOwner : RankPriority.Spared,
+            "this node receives nothing from its peers or from clients");
 
     private static byte PriorityWithoutPlan(OwnerCondition condition) => Math.Min(OwnerPriority.Provisional, condition.MaxPriority);
 }

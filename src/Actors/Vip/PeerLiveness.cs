@@ -17,8 +17,19 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
     /// <summary>True if no other node sends heartbeats, and the machine of at least one does not even reply to ARP.</summary>
     public bool IsSilent => !IsAnyAlive && Phases.ContainsValue(PeerPhase.Dead);
 
-    public PeerLiveness With(NodeLiveness life) =>
-        new(Phases.SetItems(life.Addresses.Select(address => KeyValuePair.Create(address.ToString(), life.Phase))));
+    /// <summary>True if neither the other nodes nor any other host on their segments replies to this node.</summary>
+    public bool IsIsolated => !Phases.IsEmpty && OnIsolatedLinks.Count == Phases.Count;
+
+    private ImmutableHashSet<string> OnIsolatedLinks { get; init; } = [];
+
+    public PeerLiveness With(NodeLiveness life)
+    {
+        var addresses = life.Addresses.Select(address => address.ToString()).ToList();
+        return new(Phases.SetItems(addresses.Select(address => KeyValuePair.Create(address, life.Phase))))
+        {
+            OnIsolatedLinks = life.IsLinkIsolated ? OnIsolatedLinks.Union(addresses) : OnIsolatedLinks.Except(addresses),
+        };
+    }
 
     public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !IsGoneOrDead(address);
 

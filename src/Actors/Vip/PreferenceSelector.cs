@@ -44,10 +44,11 @@ internal sealed class PreferenceSelector(ServiceSettings settings, RetainedClust
     };
 
     // True if this node may be able to send packets but not receive them. The peers of such a node still receive its adverts, so it could
-    // hold VIPs that it cannot serve. Always false in a two-node cluster, where the survivor of a failure normally receives nothing from
-    // its peer.
-    private bool MayBeDeaf =>
-        Peers.IsSilent && !ReceivesDespiteSilence && (memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2));
+    // hold VIPs that it cannot serve. Silent peers are no sign of that in a two-node cluster, where the survivor of a failure normally
+    // receives nothing from its peer. There, the other hosts must be silent too.
+    private bool MayBeDeaf => !ReceivesDespiteSilence && (Peers.IsIsolated || (Peers.IsSilent && HasLostMajority));
+
+    private bool HasLostMajority => memory.IsCutOff || (_share == ReachableShare.Minority && Settings.Seeds.Length > 2);
 
     private bool ReceivesDespiteSilence => memory.Clients.HasClients && memory.ActiveReadingsInSilence >= ReadingsToConfirm;
 

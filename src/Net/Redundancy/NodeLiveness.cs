@@ -12,6 +12,9 @@ namespace HaActors.Net.Redundancy;
 /// </param>
 public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase Phase)
 {
+    /// <summary>True if no other host on the interface replies either, so that the fault is probably the local node's own.</summary>
+    public bool IsLinkIsolated { get; init; }
+
     /// <summary>True if the node no longer serves traffic.</summary>
     public bool HasEnded => Phase is PeerPhase.Gone or PeerPhase.Dead;
 }

@@ -161,7 +161,7 @@ public sealed class PreferenceSelectorTests
     [Theory]
     [InlineData("h1", true, OwnerPriority.Uncertain)]
     [InlineData("h2", true, 214)]
-    [InlineData("h1", false, RankPriority.Spared)]
+    [InlineData("h1", false, RankPriority.DeafOwner)]
     [InlineData("h2", false, RankPriority.Spared)]
     public void Master_without_peer_heartbeats_keeps_a_high_priority_only_for_its_planned_vips_and_only_with_client_traffic(
         string plannedOwner, bool hasClients, byte priority)
@@ -196,6 +196,32 @@ public sealed class PreferenceSelectorTests
 
         Assert.True(selector.OnTrafficRead(200));
         Assert.Equal(OwnerPriority.Uncertain, PriorityOf(selector));
+    }
+
+    [Theory]
+    [InlineData("h1", RankPriority.DeafOwner)]
+    [InlineData("h2", RankPriority.Spared)]
+    public void Idle_master_of_a_pair_lowers_its_priority_while_no_other_host_replies(string plannedOwner, byte priority)
+    {
+        var selector = Selector(seeds: 2, Snapshots.Of(2, plannedOwner == "h1" ? PlanFor("h1", "h2") : PlanFor("h2", "h1")));
+        var peer = new NodeLiveness([IPAddress.Parse("127.77.0.12")], PeerPhase.Dead);
+
+        selector.Peers = selector.Peers.With(peer with { IsLinkIsolated = true });
+        Assert.Equal(priority, PriorityOf(selector));
+
+        selector.Peers = selector.Peers.With(peer);
+        Assert.InRange(PriorityOf(selector), OwnerPriority.Isolated, OwnerPriority.Planned);
+    }
+
+    [Fact]
+    public void Master_keeps_its_priority_if_it_is_isolated_on_only_one_of_two_interfaces()
+    {
+        var selector = Selector(seeds: 2, Snapshots.Of(2, PlanFor("h1", "h2")));
+
+        selector.Peers = DeadPeers("127.77.0.12")
+            .With(new NodeLiveness([IPAddress.Parse("127.78.0.12")], PeerPhase.Dead) { IsLinkIsolated = true });
+
+        Assert.InRange(PriorityOf(selector), OwnerPriority.Isolated, OwnerPriority.Planned);
     }
 
     private static PeerLiveness DeadPeers(params string[] addresses) =>

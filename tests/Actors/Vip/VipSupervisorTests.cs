@@ -247,7 +247,7 @@ public sealed class VipSupervisorTests : ActorTest
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
 
         SetPeers(PeerPhase.Dead);
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.Spared);
+        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.DeafOwner);
         SetPeers(PeerPhase.Alive);
         await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Planned);
 

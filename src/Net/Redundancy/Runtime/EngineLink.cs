@@ -123,6 +123,8 @@ internal sealed class EngineLink
     /// <summary>The nodes that send heartbeats on this interface.</summary>
     public List<Peer> Peers { get; } = [];
 
+    public LinkIsolation Isolation { get; } = new();
+
     /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
     public ReadOnlySpan<WireAddress> OwnAddresses => Volatile.Read(ref _own);
 

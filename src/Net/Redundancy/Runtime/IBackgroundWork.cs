@@ -1,4 +1,5 @@
 using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Links;
 using HaActors.Net.Wire;
 
@@ -35,6 +36,9 @@ internal interface IBackgroundWork
     /// thread.
     /// </summary>
     void FindNeighbours(VipMachine machine);
+
+    /// <summary>Looks up the hosts that show whether this node is isolated. Sets <see cref="LinkIsolation.Neighbours"/>.</summary>
+    void FindProbeTargets(EngineLink link);
 
     /// <summary>Creates the link of a VIP with a virtual MAC. Completes with <see cref="VipLinks.OnLinkCreated"/>.</summary>
     void CreateLink(VipMachine machine);

@@ -188,6 +188,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     void IBackgroundWork.FindNeighbours(VipMachine machine) => _links.FindNeighbours(machine);
 
+    void IBackgroundWork.FindProbeTargets(EngineLink link) => _notifier.Post(() => _links.FindProbeTargets(link));
+
     void IBackgroundWork.CreateLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Create(machine));
 
     void IBackgroundWork.DeleteLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Delete(machine));

@@ -37,6 +37,7 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly StallDemotion _demotion;
     private readonly PacketLossAnnouncer _lossAnnouncer;
     private readonly HeartbeatMonitor _peers;
+    private readonly IsolationDetector _isolation;
     private readonly SyncGroupMonitor _syncGroups;
     private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
@@ -72,6 +73,7 @@ internal sealed class RedundancyLoop : IDisposable
         _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
+        _isolation = new IsolationDetector(_vips, _peers.Prober, Announcer, _peers.Events, background);
         _observer = new SegmentObserver(_vips, notifier, wire ?? new SegmentMonitor(TimeProvider.System));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
@@ -171,6 +173,7 @@ internal sealed class RedundancyLoop : IDisposable
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
         _lossAnnouncer.Poll(now);
+        _isolation.Poll(now);
         _observer.Poll(now);
     }
 

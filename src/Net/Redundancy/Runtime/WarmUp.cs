@@ -130,6 +130,10 @@ internal static class WarmUp
         {
         }
 
+        public void FindProbeTargets(EngineLink link)
+        {
+        }
+
         public void CreateLink(VipMachine machine) => Loop!.VipLinks.OnLinkCreated(machine, AnyLink);
 
         public void DeleteLink(VipMachine machine)

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using HaActors.Net.Link;
+using HaActors.Net.Link.Netlink;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
@@ -79,6 +80,9 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 
     /// <summary>VIP addresses that another program removed.</summary>
     public List<WireAddress> Removals { get; } = [];
+
+    /// <summary>The kernel's neighbour table.</summary>
+    public NeighbourEntry[] Neighbours { get; set; } = [];
 
     /// <summary>State machines whose neighbours were requested.</summary>
     public ConcurrentQueue<VipMachine> NeighbourRequests { get; } = [];
@@ -244,6 +248,8 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     void IBackgroundWork.ReportAddressRemoved(VipMachine machine, WireAddress address) => Removals.Add(address);
 
     void IBackgroundWork.FindNeighbours(VipMachine machine) => NeighbourRequests.Enqueue(machine);
+
+    void IBackgroundWork.FindProbeTargets(EngineLink link) => link.Isolation.Neighbours = Neighbours;
 
     void IBackgroundWork.CreateLink(VipMachine machine) => LinksRequested.Add(machine);
 

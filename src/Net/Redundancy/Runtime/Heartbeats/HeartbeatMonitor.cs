@@ -38,14 +38,10 @@ internal sealed class HeartbeatMonitor(
     // bounded, because a heartbeat may also request adverts.
     private static readonly long MaxReadInterval = Ticks.PerSecond / 40;
 
-    // How long after a probe its replies are accepted. Even a late reply proves that the host is alive.
-    private static readonly long ProbeReplyWindow = Ticks.PerSecond;
-
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
 
     private readonly ulong _cluster = HashClusterName(cluster);
     private readonly ulong _incarnation = BinaryPrimitives.ReadUInt64BigEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
-    private readonly byte[] _probeFrame = new byte[NeighbourAdvert.FrameSize];
     private readonly byte[] _received = new byte[Heartbeat.MaxFrameLength];
     private readonly ExternalMasterMonitor _externalMasters = new(vips, notifier);
     private uint _sequence;
@@ -53,6 +49,8 @@ internal sealed class HeartbeatMonitor(
 
     /// <summary>Publishes peer liveness changes.</summary>
     public PeerEvents Events { get; } = new(notifier, ended);
+
+    public HostProber Prober { get; } = new();
 
     /// <summary>Controls the advert interval.</summary>
     public AdvertThrottle Throttle { get; } = new(vips, stepper);
@@ -208,14 +206,10 @@ internal sealed class HeartbeatMonitor(
             }
         }
 
-        if (now - link.LastProbeAt > ProbeReplyWindow)
-            return;
-        while (link.Heartbeats.ReceiveProbeReply(_received, out _) > 0)
+        while (Prober.TryReceive(link, now, out var sender))
         {
-            if (ArpFrame.TryRead(_received, out var arp) && link.IsOwnAddress(arp.TargetIp))
-                OnProbeReply(link, arp.SenderIp, start);
-            else if (NeighbourAdvert.TryRead(_received, out var advert) && advert.IsSolicited && link.IsOwnAddress(advert.Destination))
-                OnProbeReply(link, advert.Target, start);
+            link.Isolation.OnReply(now);
+            OnProbeReply(link, sender, start);
         }
     }
 
@@ -265,7 +259,7 @@ internal sealed class HeartbeatMonitor(
     {
         foreach (var peer in link.Peers)
         {
-            peer.State = peer.State with { Phase = PeerPhase.Unproven };
+            (peer.State, peer.IsLinkIsolated) = (peer.State with { Phase = PeerPhase.Unproven }, false);
             Events.Publish(peer);
         }
 
@@ -288,8 +282,9 @@ internal sealed class HeartbeatMonitor(
         switch (effect)
         {
             case PeerEffect.Probe:
+                // If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal its failure.
                 for (var copies = peer.State.ProbesSent > 1 ? CopiesPerRepeatedProbe : 1; copies > 0; copies--)
-                    SendProbe(link, peer);
+                    _ = Prober.TrySend(link, peer.Mac, peer.Addresses[0]);
                 break;
             case PeerEffect.DeclareDead:
                 NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterDead));
@@ -318,29 +313,6 @@ internal sealed class HeartbeatMonitor(
             notifier.Log(RedundancyLog.Decision, $"node {peer.Addresses[0]} on {link.Name}: {before.Phase} to {peer.State.Phase}, silent "
                 + $"for {(e.At - before.LastHeartbeatAt) / 1000} ms, timeout {PeerFailureDetector.SuspectTimeout(peer.State) / 1000} ms");
         }
-    }
-
-    /// <summary>
-    /// Probes a peer by ARP, to which the peer's kernel replies immediately, regardless of packet filters and stalled processes. Nodes
-    /// without IPv4 use neighbour discovery. If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal
-    /// its failure.
-    /// </summary>
-    private void SendProbe(EngineLink link, Peer peer)
-    {
-        // Discard queued replies to the kernel's own ARP requests. An old reply must not make a dead peer look alive.
-        var now = Ticks.Now;
-        while (now - link.LastProbeAt > ProbeReplyWindow && link.Heartbeats!.ReceiveProbeReply(_received, out _) > 0)
-        {
-        }
-
-        link.LastProbeAt = now;
-        var (source, target) = (link.SelectSource(v6: link.SelectSource(v6: false).IsNone), peer.Addresses[0]);
-        if (source.IsNone || source.IsV6 != target.IsV6)
-            return;
-        var length = target.IsV6
-            ? NeighbourAdvert.WriteUnicastSolicitation(_probeFrame, link.Mac, source, peer.Mac, target)
-            : ArpFrame.WriteRequest(_probeFrame, link.Mac, source.V4, peer.Mac, target.V4);
-        link.Heartbeats!.Send(_probeFrame.AsSpan(0, length));
     }
 
     /// <summary>Sends an event to the state machines of the VIPs that the peer owns.</summary>

@@ -26,16 +26,7 @@ internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
             foreach (var peer in link.Peers)
                 mustAnnounce |= peer.TryCompleteOutage(microseconds) || (isRepeatDue && peer.IsLossy(microseconds));
             if (mustAnnounce)
-                Announce(link);
-        }
-    }
-
-    private void Announce(EngineLink link)
-    {
-        for (var slot = 0; slot < vips.BySlot.Count; slot++)
-        {
-            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)
-                announcer.Announce(machine);
+                announcer.AnnounceAll(link);
         }
     }
 }

@@ -50,6 +50,9 @@ internal sealed class Peer
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
+    /// <summary>The value of <see cref="NodeLiveness.IsLinkIsolated"/> that observers were last told.</summary>
+    public bool IsLinkIsolated { get; set; }
+
     /// <param name="now">Microseconds.</param>
     public bool IsSilent(long now) => now - State.LastHeartbeatAt > SilentAfter;
 

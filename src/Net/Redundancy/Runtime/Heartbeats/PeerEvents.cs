@@ -35,19 +35,33 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
             Publish(observer, liveness);
     }
 
+    /// <summary>Publishes the peer's liveness again if the value has changed.</summary>
+    public void SetLinkIsolated(Peer peer, bool isIsolated)
+    {
+        if (peer.IsLinkIsolated == isIsolated)
+            return;
+        peer.IsLinkIsolated = isIsolated;
+        foreach (var observer in _observers)
+            Publish(observer, LivenessOf(peer));
+    }
+
     private void Publish(Observer observer, NodeLiveness liveness) => notifier.Post(() => observer.Notify(liveness));
 
     private static NodeLiveness LivenessOf(Peer peer)
     {
         var silent = peer.State.HasClosed ? PeerPhase.Gone : PeerPhase.Stalled;
-        return new NodeLiveness([.. peer.Addresses.Select(address => address.ToIPAddress())], peer.State.Phase switch
+        var phase = peer.State.Phase switch
         {
             PeerPhase.Dead => PeerPhase.Dead,
             PeerPhase.Unproven => PeerPhase.Unproven,
             PeerPhase.Stalled or PeerPhase.Gone => silent,
             PeerPhase.Probing when peer.State.IsStalled => silent,
             _ => PeerPhase.Alive,
-        });
+        };
+        return new NodeLiveness([.. peer.Addresses.Select(address => address.ToIPAddress())], phase)
+        {
+            IsLinkIsolated = peer.IsLinkIsolated,
+        };
     }
 
     /// <summary>Receives liveness changes until it is disposed.</summary>

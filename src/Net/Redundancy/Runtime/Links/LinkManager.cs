@@ -147,21 +147,20 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     /// </summary>
     public void FindNeighbours(VipMachine machine)
     {
-        var link = machine.Link;
-        try
-        {
-            if (link.NeighboursAt == 0 || Ticks.Now - link.NeighboursAt > NeighbourCacheLifetime.TotalSeconds * Ticks.PerSecond)
-                (link.Neighbours, link.NeighboursAt) = (NeighbourTable.Read(link.Index), Ticks.Now);
-        }
-        catch (LinuxException)
-        {
-            return;     // the interface has gone, and the VIP with it
-        }
-
-        var probes =
-            NeighbourProbe.Create(machine.Addresses.Select(address => address.Address), link.Neighbours, Math.Max(1, cleanup.Count));
+        var probes = NeighbourProbe.Create(
+            machine.Addresses.Select(address => address.Address), ReadNeighbours(machine.Link), Math.Max(1, cleanup.Count));
         if (probes.Length > 0)
             loop.Post(() => loop.Announcer.StartProbes(machine, probes));
+    }
+
+    /// <summary>
+    /// Looks up the hosts that show whether this node is isolated. An empty result keeps the earlier one, because the kernel forgets the
+    /// neighbours that it cannot reach. Runs on the notifier thread.
+    /// </summary>
+    public void FindProbeTargets(EngineLink link)
+    {
+        if (ReadNeighbours(link).ToArray() is { Length: > 0 } neighbours)
+            loop.Post(() => link.Isolation.Neighbours = neighbours);
     }
 
     /// <summary>
@@ -190,6 +189,20 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         {
             link.Port.Dispose();
             link.Heartbeats?.Dispose();
+        }
+    }
+
+    private static IReadOnlyList<NeighbourEntry> ReadNeighbours(EngineLink link)
+    {
+        try
+        {
+            if (link.NeighboursAt == 0 || Ticks.Now - link.NeighboursAt > NeighbourCacheLifetime.TotalSeconds * Ticks.PerSecond)
+                (link.Neighbours, link.NeighboursAt) = (NeighbourTable.Read(link.Index), Ticks.Now);
+            return link.Neighbours;
+        }
+        catch (LinuxException)
+        {
+            return [];     // the interface has gone
         }
     }
 

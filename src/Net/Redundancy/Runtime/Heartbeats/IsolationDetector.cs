@@ -1,0 +1,79 @@
+using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Timing;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
+
+/// <summary>
+/// Probes the other hosts on an interface while no peer's heartbeats arrive. If none of them replies either, the fault is this node's own,
+/// which the heartbeats of a pair cannot show. When they reply again, the node announces its addresses, because its earlier announcements
+/// were lost and no peer may be left to contest them. Redundancy thread only.
+/// </summary>
+internal sealed class IsolationDetector(
+    VipTable vips, HostProber prober, Announcer announcer, PeerEvents events, IBackgroundWork background)
+{
+    private const int MaxProbesPerRound = 8;
+
+    public void Poll(long now)
+    {
+        foreach (var link in vips.Links)
+        {
+            var isolation = link.Isolation;
+            if (isolation.TryCompleteOutage(now))
+                announcer.AnnounceAll(link);
+
+            var isSilent = AreAllPeersSilent(link, now);
+            if (isSilent && !isolation.IsProbing)
+                background.FindProbeTargets(link);
+            isolation.IsProbing = isSilent;
+            if (!isSilent)
+                isolation.OnReply(now);
+            else if (isolation.IsProbeDue(now))
+                SendRound(link, now);
+
+            foreach (var peer in link.Peers)
+                events.SetLinkIsolated(peer, isolation.IsIsolated);
+        }
+    }
+
+    private static bool AreAllPeersSilent(EngineLink link, long now)
+    {
+        foreach (var peer in link.Peers)
+        {
+            if (!peer.IsSilent(now / Ticks.PerMicrosecond))
+                return false;
+        }
+
+        return link.Peers.Count > 0;
+    }
+
+    private static bool IsPeer(EngineLink link, MacAddress mac)
+    {
+        foreach (var peer in link.Peers)
+        {
+            if (peer.Mac == mac)
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Without a host to probe there is no evidence, so no round is counted.</summary>
+    private void SendRound(EngineLink link, long now)
+    {
+        var (isolation, sent) = (link.Isolation, 0);
+        foreach (var neighbour in isolation.Neighbours)
+        {
+            if (sent < MaxProbesPerRound && !IsPeer(link, neighbour.Mac) && prober.TrySend(link, neighbour.Mac, neighbour.Address))
+                sent++;
+        }
+
+        if (sent == 0)
+            return;
+
+        // The last round got no reply. The probed hosts may have left, so look for current ones.
+        if (isolation.UnansweredRounds == 1)
+            background.FindProbeTargets(link);
+        isolation.OnRoundSent(now);
+    }
+}

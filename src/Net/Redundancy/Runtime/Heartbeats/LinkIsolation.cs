@@ -1,0 +1,64 @@
+using HaActors.Net.Link.Netlink;
+using HaActors.Net.Redundancy.Runtime.Timing;
+
+namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
+
+/// <summary>The state that <see cref="IsolationDetector"/> keeps for one interface. Times are in ticks.</summary>
+internal sealed class LinkIsolation
+{
+    /// <summary>
+    /// The number of unanswered rounds after which the node is isolated, about 2.5 s. Rounds are counted instead of time, so that a stall
+    /// of this node does not look like isolation.
+    /// </summary>
+    public const int RoundsUntilIsolated = 10;
+
+    private static readonly long ProbeInterval = Ticks.PerSecond;
+
+    // Slightly shorter than the interval of the loop's passes, so that every pass sends a round.
+    private static readonly long RetryInterval = Ticks.PerSecond * 24 / 100;
+
+    // The time that two owners of one address need after an outage to decide which of them keeps it.
+    private static readonly long SettleTime = Ticks.PerSecond / 4;
+
+    private long _nextProbe;
+    private long _settledAt = TimerTable.Never;
+
+    /// <summary>The hosts that this node recently communicated with, gateways first.</summary>
+    public NeighbourEntry[] Neighbours { get; set; } = [];
+
+    /// <summary>True while no peer's heartbeats arrive.</summary>
+    public bool IsProbing { get; set; }
+
+    /// <summary>The rounds of probes since the last reply, including the one that is still awaiting replies.</summary>
+    public int UnansweredRounds { get; private set; }
+
+    public bool IsIsolated { get; private set; }
+
+    public bool IsProbeDue(long now) => now >= _nextProbe;
+
+    public void OnRoundSent(long now)
+    {
+        IsIsolated |= UnansweredRounds == RoundsUntilIsolated;
+        UnansweredRounds = Math.Min(UnansweredRounds + 1, RoundsUntilIsolated);
+        _nextProbe = now + RetryInterval;
+    }
+
+    /// <summary>Handles a reply or a heartbeat from any host.</summary>
+    public void OnReply(long now)
+    {
+        if (UnansweredRounds == 0)
+            return;
+        if (UnansweredRounds > 1)
+            _settledAt = now + SettleTime;
+        (UnansweredRounds, _nextProbe) = (0, now + ProbeInterval);
+    }
+
+    /// <summary>Returns true once per outage, shortly after the first reply, and ends the isolation then.</summary>
+    public bool TryCompleteOutage(long now)
+    {
+        if (now < _settledAt)
+            return false;
+        (_settledAt, IsIsolated) = (TimerTable.Never, false);
+        return true;
+    }
+}
