@@ -36,7 +36,9 @@ internal static class Snapshots
     {
         var report = snapshot.Reports[node];
         // The size of the increment has no meaning: versions are timestamps.
-        return snapshot.With(change(report) with { Version = report.Version + 1_000_000 });
+        return snapshot.With(
+            change(report) with { Version = report.Version + 1_000_000 },
+            snapshot.ReceivedAt.GetValueOrDefault(node) + TimeProvider.System.TimestampFrequency);
     }
 
     public static ClusterSnapshot Owning(this ClusterSnapshot snapshot, string node, params string[] vips) => snapshot.Reporting(

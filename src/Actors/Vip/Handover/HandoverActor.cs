@@ -123,8 +123,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         foreach (var (vip, next) in _moves.KeepingEndsToResend(before.Values))
             _executor.Broadcast(new HandoverMessages.KeepingEnded(vip, _self, next));
 
-        _moves.CountReports();
-        foreach (var (vip, previousOwner) in _moves.FindIdlePreviousOwners())
+        _moves.CountReports(_services.Time);
+        foreach (var (vip, previousOwner) in _moves.FindIdlePreviousOwners(_services.Time))
             ApplyEvent(vip, new HandoverEvent.PreviousOwnerDone(previousOwner, ValidRouteOrNull(_moves[vip].Route?.Onward)));
 
         FindOwners();

@@ -15,6 +15,10 @@ public sealed class PlannedMoves
     // first may have been sent before the node's state changed.
     private const int ReportsToConfirm = 2;
 
+    // Reports that arrive closer together count as one. After an outage, a backlog of old reports arrives at once, and a newer handover
+    // message can overtake it on the way through this node's actors.
+    private static readonly TimeSpan MinReportSpacing = TimeSpan.FromMilliseconds(250);
+
     private readonly Dictionary<string, (VipSettings Vip, HandoverState State)> _moves = [];
     private readonly Dictionary<string, (AnnouncedOwner Who, ReportCounter Since)> _announcedOwners = [];
     private readonly Dictionary<string, ReportCounter> _idle = [];      // previous owners that report no kept connections
@@ -93,7 +97,7 @@ public sealed class PlannedMoves
 
     /// <param name="next">Where the node forwards packets of unknown connections.</param>
     public void SetAnnouncedOwner(string vip, string node, NodeRoute? next) =>
-        _announcedOwners[vip] = (new AnnouncedOwner(node, next), new ReportCounter(node, ReportVersionOf(node), 0));
+        _announcedOwners[vip] = (new AnnouncedOwner(node, next), StartCounting(node));
 
     public void ClearAnnouncedOwner(string vip) => _announcedOwners.Remove(vip);
 
@@ -101,10 +105,10 @@ public sealed class PlannedMoves
     /// Counts the node reports in a new <see cref="Snapshot"/>. A node's announcement that it has taken a VIP is dropped once two reports
     /// from that node have arrived.
     /// </summary>
-    public void CountReports()
+    public void CountReports(TimeProvider time)
     {
         foreach (var (vip, (owner, since)) in _announcedOwners)
-            _announcedOwners[vip] = (owner, since.Next(ReportVersionOf(owner.Node)));
+            _announcedOwners[vip] = (owner, Count(since, time));
 
         ClearAnnouncements(since => since.Reports >= ReportsToConfirm);
     }
@@ -113,7 +117,7 @@ public sealed class PlannedMoves
     /// Finds the moves that redirect packets to a node whose reports in <see cref="Snapshot"/> show no kept connections. The message in
     /// which that node announced the end of its connections may have been lost, for example while this node was cut off.
     /// </summary>
-    public IReadOnlyList<(string Vip, string Keeper)> FindIdlePreviousOwners()
+    public IReadOnlyList<(string Vip, string Keeper)> FindIdlePreviousOwners(TimeProvider time)
     {
         foreach (var (vip, (_, state)) in _moves)
         {
@@ -122,8 +126,8 @@ public sealed class PlannedMoves
                 && !kept.Contains(vip))
             {
                 _idle[vip] = _idle.TryGetValue(vip, out var known) && known.Node == previousOwner
-                    ? known.Next(ReportVersionOf(previousOwner))
-                    : new ReportCounter(previousOwner, ReportVersionOf(previousOwner), 0);
+                    ? Count(known, time)
+                    : StartCounting(previousOwner);
             }
             else
             {
@@ -144,16 +148,18 @@ public sealed class PlannedMoves
 
     private static (string, long) Identity(NodeMember node) => (node.Name, node.Incarnation);
 
-    private long ReportVersionOf(string node) => Snapshot?.Reports.GetValueOrDefault(node)?.Version ?? 0;
+    private long LastReportAt(string node) => Snapshot?.ReceivedAt.GetValueOrDefault(node) ?? 0;
+
+    private ReportCounter StartCounting(string node) => new(node, LastReportAt(node), 0);
+
+    private ReportCounter Count(ReportCounter counter, TimeProvider time) =>
+        LastReportAt(counter.Node) is var at && time.GetElapsedTime(counter.CountedAt, at) >= MinReportSpacing
+            ? counter with { CountedAt = at, Reports = counter.Reports + 1 }
+            : counter;
 
     /// <summary>Counts the reports that a node has sent since its last handover message.</summary>
-    /// <param name="Version">
-    /// The version of the last report. Versions do not increase in steps of one, so the number of reports cannot be derived from them.
-    /// </param>
-    private sealed record ReportCounter(string Node, long Version, int Reports)
-    {
-        public ReportCounter Next(long version) => version == Version ? this : new ReportCounter(Node, version, Reports + 1);
-    }
+    /// <param name="CountedAt">When the last counted report arrived, as a value of <see cref="TimeProvider.GetTimestamp"/>.</param>
+    private sealed record ReportCounter(string Node, long CountedAt, int Reports);
 }
 
 /// <summary>A node that has announced taking a VIP.</summary>

@@ -12,7 +12,7 @@ public sealed class PlannedMovesTests
         // The first report may have been in flight when the node took the VIP.
         var moves = new PlannedMoves { Snapshot = Snapshots.Of(3) };
         moves.SetAnnouncedOwner("v1", "h2", null);
-        moves.CountReports();
+        moves.CountReports(TimeProvider.System);
         Report("h3");
         Report("h2");
         Assert.Equal("h2", moves.AnnouncedOwnerOf("v1")?.Node);
@@ -24,7 +24,21 @@ public sealed class PlannedMovesTests
         void Report(string node)
         {
             moves.Snapshot = moves.Snapshot!.Reporting(node, report => report);
-            moves.CountReports();
+            moves.CountReports(TimeProvider.System);
+        }
+    }
+
+    [Fact]
+    public void Backlog_of_old_reports_does_not_end_a_redirect()
+    {
+        var moves = new PlannedMoves { Snapshot = Snapshots.Of(2).Reporting("h2", report => report with { Kept = [] }) };
+        moves.Set(Samples.Vips(1)[0], HandoverState.Initial with { Route = new NodeRoute("h2", "10.77.0.12", "") });
+
+        for (var count = 0; count < 10; count++)
+        {
+            var (report, at) = (moves.Snapshot.Reports["h2"], moves.Snapshot.ReceivedAt["h2"]);
+            moves.Snapshot = moves.Snapshot.With(report with { Version = report.Version + 1 }, at + 1);
+            Assert.Empty(moves.FindIdlePreviousOwners(TimeProvider.System));
         }
     }
 
