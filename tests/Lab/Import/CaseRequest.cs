@@ -66,7 +66,15 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 1);
         socket.Bind(new IPEndPoint(From, 0));
-        socket.Connect(new IPEndPoint(IPAddress.Loopback, port.Value));
+        try
+        {
+            socket.Connect(new IPEndPoint(IPAddress.Loopback, port.Value));
+        }
+        catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            return "closed";
+        }
+
         using Stream stream = Url.Scheme == "https"
             ? new SslStream(new NetworkStream(socket), false, (_, _, _, _) => true)
             : new NetworkStream(socket);

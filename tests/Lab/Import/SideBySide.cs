@@ -3,9 +3,11 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
 using HaActors.Actors.Traffic.Backends;
+using HaActors.Host.Admin.Web;
 using HaActors.Host.Config;
 using HaActors.Host.Config.Values;
 using HaActors.Host.Import;
+using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -20,12 +22,17 @@ namespace HaActors.Lab.Tests.Import;
 /// </summary>
 internal sealed partial class SideBySide : IDisposable
 {
+    /// <summary>Stands for the name of a network namespace that has only a loopback interface.</summary>
+    private const string OtherNamespace = "OTHER-NAMESPACE";
+
     private readonly RealService _haproxy = RealService.Prepare("/usr/sbin/haproxy", "haproxy");
     private readonly Dictionary<string, EchoServer> _servers = [];
     private readonly Dictionary<int, int> _haproxyPorts = [];
     private readonly Dictionary<int, int> _dataPlanePorts = [];
     private readonly DataPlane _plane = new(1);
     private readonly CaseCertificates _certificates = new();
+    private readonly string? _namespace;
+    private StatusPages? _pages;
 
     public SideBySide(string text)
     {
@@ -50,6 +57,14 @@ internal sealed partial class SideBySide : IDisposable
                     .ReplaceLineEndings(file.Groups[1].Value.EndsWith(".http", StringComparison.Ordinal) ? "\r\n" : "\n"));
         }
 
+        if (text.Contains(OtherNamespace, StringComparison.Ordinal))
+        {
+            _namespace = Path.GetFileName(_haproxy.Folder);
+            Shell.Run("ip", "netns", "add", _namespace);
+            Shell.Run("ip", "-n", _namespace, "link", "set", "lo", "up");
+            text = text.Replace(OtherNamespace, _namespace);
+        }
+
         StartHaproxy(RemovedKeyword().Replace(text, "    "));
         Warnings = StartDataPlane(_haproxy.Write("haproxy.cfg", text));
     }
@@ -71,7 +86,10 @@ internal sealed partial class SideBySide : IDisposable
     public void Dispose()
     {
         _plane.Dispose();
+        _pages?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         _haproxy.Dispose();
+        if (_namespace is not null)
+            Shell.Run("ip", "netns", "del", _namespace);
         foreach (var server in _servers.Values)
             server.Dispose();
         _certificates.Dispose();
@@ -87,7 +105,8 @@ internal sealed partial class SideBySide : IDisposable
             return $"{bind.Groups[1].Value}127.0.0.1:{own}";
         });
         text = Server().Replace(text, server => $"{server.Groups[1].Value}{EndpointOf(server.Groups[2].Value)}");
-        _haproxy.Start([.. _haproxyPorts.Values], "haproxy", "-db", "-f", _haproxy.Write("theirs.cfg", text));
+        var unreachable = UnreachablePort().Matches(text).Select(port => _haproxyPorts[int.Parse(port.Groups[1].Value)]);
+        _haproxy.Start([.. _haproxyPorts.Values.Except(unreachable)], "haproxy", "-db", "-f", _haproxy.Write("theirs.cfg", text));
     }
 
     private IPEndPoint EndpointOf(string address)
@@ -129,6 +148,12 @@ internal sealed partial class SideBySide : IDisposable
             }
         }
 
+        if (read.Settings.Admin.Http is { } pages && !IPAddress.IsLoopback(pages.Endpoint.Address))
+        {
+            _pages = new StatusPages(pages with { Endpoint = new IPEndPoint(IPAddress.Loopback, 0) }, "h1");
+            _dataPlanePorts[pages.Endpoint.Port] = _pages.Address!.Port;
+        }
+
         return errors.ToString().Replace(file + ":", "");
     }
 
@@ -141,6 +166,10 @@ internal sealed partial class SideBySide : IDisposable
     /// <summary>Matches <c>#tls ADDRESS:PORT CERTIFICATE [VERSION]</c>, which makes a server use TLS.</summary>
     [GeneratedRegex(@"(?m)^#tls (\S+) (\S+)(?: (\S+))?$")]
     private static partial Regex TlsServer();
+
+    /// <summary>Matches <c>#unreachable PORT</c>, which names a bind port that the startup of HAProxy does not wait for.</summary>
+    [GeneratedRegex(@"(?m)^#unreachable (\d+)$")]
+    private static partial Regex UnreachablePort();
 
     /// <summary>Matches a line that HAProxy no longer accepts, up to its equivalent in a comment: <c>LINE # now: LINE</c>.</summary>
     [GeneratedRegex("(?m)^.* # now: ")]
