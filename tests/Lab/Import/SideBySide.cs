@@ -20,7 +20,7 @@ namespace HaActors.Lab.Tests.Import;
 /// addresses: each bind port and server address is replaced by a loopback endpoint. /etc/pki/ stands for the folder of
 /// <see cref="CaseCertificates"/>.
 /// </summary>
-internal sealed partial class SideBySide : IDisposable
+internal sealed partial class SideBySide : IAsyncDisposable
 {
     /// <summary>Stands for the name of a network namespace that has only a loopback interface.</summary>
     private const string OtherNamespace = "OTHER-NAMESPACE";
@@ -83,10 +83,11 @@ internal sealed partial class SideBySide : IDisposable
             request.Send(ours, certificate).Replace($"{ours ?? -1}", $"{request.Url.Port}"));
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         _plane.Dispose();
-        _pages?.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        if (_pages is not null)
+            await _pages.DisposeAsync();
         _haproxy.Dispose();
         if (_namespace is not null)
             Shell.Run("ip", "netns", "del", _namespace);

@@ -14,10 +14,10 @@ public sealed class SideBySideTests
 
     [SkippableTheory]
     [MemberData(nameof(Cases))]
-    public void Imported_configuration_responds_like_haproxy(string name)
+    public async Task Imported_configuration_responds_like_haproxy(string name)
     {
         var text = File.ReadAllText(Path.Combine(Folder, $"{name}.cfg"));
-        using var both = new SideBySide(text);
+        await using var both = new SideBySide(text);
         var lines = text.Split('\n');
         var failures = new List<string>();
         for (var i = 0; i < lines.Length; i++)
