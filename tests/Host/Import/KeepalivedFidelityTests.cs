@@ -23,15 +23,18 @@ public sealed class KeepalivedFidelityTests
     [Theory]
     [InlineData("MASTER", true)]
     [InlineData("BACKUP", false)]
+    [InlineData("master", false)]
+    [InlineData("MASTER\nstate BACKUP", true)]
     public void Nopreempt_takes_effect_only_with_state_BACKUP(string state, bool preempts) =>
         Assert.Equal(preempts, Assert.Single(ImportRun.Of(Instance($"state {state}\nnopreempt")).AssertValid().Vips).Preempt);
 
     [Theory]
     [InlineData("notify_master /bin/true\nnotify_master /bin/false", "/bin/true", "/bin/false")]
-    [InlineData("track_process { p }\n}\nvrrp_track_process p {\nprocess first\nprocess second", "first", "second")]
-    public void First_value_of_a_repeated_keyword_is_used_if_keepalived_ignores_the_second(string lines, string kept, string ignored)
+    [InlineData("track_process { p }", "first", "second", "vrrp_track_process p {\nprocess first\nprocess second\n}\n")]
+    public void First_value_of_a_repeated_keyword_is_used_if_keepalived_ignores_the_second(
+        string lines, string kept, string ignored, string definitions = "")
     {
-        var import = ImportRun.Of(Instance(lines));
+        var import = ImportRun.Of(definitions + Instance(lines));
 
         Assert.Contains(kept, import.Text);
         Assert.DoesNotContain(ignored, import.Text);
@@ -51,6 +54,8 @@ public sealed class KeepalivedFidelityTests
     [Theory]
     [InlineData("", "", "if-eth1-60 -60, s -60")]
     [InlineData("", "priority 255", "if-eth1 0")]
+    [InlineData("", "state MASTER", "if-eth1 0")]
+    [InlineData("", "state MASTER\npriority 300", "if-eth1-60 -60, s -60")]
     [InlineData("vrrp_sync_group g { group { a } }", "", "if-eth1 0")]
     [InlineData("vrrp_sync_group g {\ngroup { a }\nsync_group_tracking_weight\n}", "", "if-eth1-60 -60, s -60")]
     [InlineData("vrrp_sync_group g {\ngroup { a }\ntrack_script { s }\n}", "", "if-eth1 0, s -60")]
@@ -84,6 +89,68 @@ public sealed class KeepalivedFidelityTests
 
         Assert.Single(import.AssertValid().Tracks);
         Assert.Contains("requires = [BACKEND]", Assert.Single(import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("priority 300", "must be 1-255")]
+    [InlineData("priority 0", "must be 1-255")]
+    [InlineData("priority high", "must be 1-255")]
+    [InlineData("state SLAVE", "must be MASTER or BACKUP")]
+    [InlineData("version 4", "version 4: not imported")]
+    [InlineData("authentication {\nauth_type pass\nauth_pass a\n}", "not authenticated")]
+    [InlineData("priority 255\npreempt_delay 9", "keepalived ignores this setting")]
+    public void Value_that_keepalived_ignores_is_reported_once(string lines, string text) =>
+        Assert.Single(ImportRun.Of(Instance(lines)).Warnings, warning => warning.Contains(text, StringComparison.Ordinal));
+
+    [Fact]
+    public void Track_that_is_defined_after_its_instance_is_ignored_as_in_keepalived()
+    {
+        var import = ImportRun.Of(Instance("track_script { s }") + "vrrp_script s { script /bin/true }");
+
+        Assert.Empty(import.AssertValid().Tracks);
+        Assert.Contains("its definition comes later", Assert.Single(import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("\"/nowhere/keepalived_check.sh\"", "may control keepalived")]
+    [InlineData("\"pidof nginx || systemctl stop keepalived\"", "may control keepalived")]
+    [InlineData("\"pidof nginx || killall keepalived\"", "may control keepalived")]
+    [InlineData("/bin/test -e /run/a", "unquoted arguments")]
+    public void Script_that_does_not_check_a_replaced_program_is_kept_with_a_warning(string script, string text)
+    {
+        var import = ImportRun.Of($"vrrp_script s {{\nscript {script}\n}}\n" + Instance("track_script { s }"));
+
+        Assert.Single(import.AssertValid().Tracks);
+        Assert.Contains(text, Assert.Single(import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("pidof haproxy", "[cosmetic]")]
+    [InlineData("pidof haproxy && pidof nginx", "[needs action]")]
+    [InlineData("/nowhere/check_haproxy.sh", "[needs action]")]
+    public void Replaced_script_needs_action_unless_it_certainly_checks_only_haproxy(string script, string grade)
+    {
+        var import = ImportRun.Of(
+            keepalived: $"vrrp_script s {{ script \"{script}\" }}\n" + Instance("track_script { s }"),
+            haproxy: "listen web\nbind *:80\nserver a 10.0.10.4:80");
+
+        Assert.Contains(grade, Assert.Single(import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("smtp_alert off", "", true)]
+    [InlineData("", "smtp_alert off", false)]
+    public void Notify_program_of_a_real_server_runs_in_addition_to_its_mail(string service, string server, bool sendsMail)
+    {
+        var import = ImportRun.Of("global_defs { notification_email { root@example.org } }\n"
+            + $"virtual_server 10.0.10.9 80 {{\n{service}\nreal_server 10.0.10.4 80 {{\n{server}\n"
+            + "notify_down /bin/true\nTCP_CHECK { }\n}\n}");
+
+        import.AssertValid();
+        var command = import.Text.Split("notify-down")[1];
+        Assert.Contains("\"/bin/true\"", command);
+        Assert.Equal(sendsMail, command.Contains("sendmail", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -42,7 +42,7 @@ internal sealed record KeepalivedClusterConfig(ImmutableArray<KeepalivedBlock> B
              from block in KeepalivedParser.Read(KeepalivedPreprocessor.Read(file, text, id, ignoredWarnings).Lines, ignoredWarnings)
              where block.Keyword == "vrrp_instance"
              select (Id: id, Instance: block.Head[1],
-                 Priority: int.TryParse(block.ReadValue("priority"), out var priority) ? priority : 100)).ToArray();
+                 InitialState.Read(block, ignoredWarnings).Priority)).ToArray();
         return new KeepalivedClusterConfig(
             KeepalivedParser.Read(lines.Lines, warnings),
             instance => priorities.Where(each => each.Instance == instance)

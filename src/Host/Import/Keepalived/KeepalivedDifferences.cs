@@ -59,7 +59,27 @@ internal static class KeepalivedDifferences
                 warnings.AddDifference(line, "the timeout of an SMTP check covers the whole check instead of each step.");
             else if (line.Keyword.Split('_')[0] == "notify")
                 ReportProgram(line, warnings);
+            if (line.Keyword is "HTTP_GET" or "SSL_GET" && !inner.Any(url => url.Keyword == "url" && url.FindLast("path") is not null))
+                warnings.AddDifference(line, "an HTTP checker without a url path requests /. keepalived ignores such a checker.");
+            if (line.Keyword.Split('_')[0] is "notify" or "script" || line.Keyword == "misc_path")
+                ReportCommandLine(line, warnings);
             Report(inner, warnings);
+        }
+    }
+
+    /// <summary>keepalived 2 takes one word or quoted string as the command line, and runs it without a shell (notify.c).</summary>
+    private static void ReportCommandLine(Statement line, ImportWarnings warnings)
+    {
+        if (line.Keyword is "script" or "misc_path" && line.Words.Length > 2 && line.IsConsumed(2))
+        {
+            warnings.AddChanged(
+                line, line.Keyword, "the program now receives its unquoted arguments, which keepalived 2 drops. Check that it needs them.");
+        }
+
+        if (!line[1].StartsWith('<') && line[1].AsSpan().ContainsAny("|&;<>$`*?("))
+        {
+            warnings.AddDifference(line, "commands with shell syntax run in /bin/sh. keepalived 2 passes that syntax to the program as "
+                + "plain arguments. Check that each command works in a shell.");
         }
     }
 
@@ -68,7 +88,7 @@ internal static class KeepalivedDifferences
         warnings.AddDifference(line, "notify programs are stopped after notify-timeout. Raise that timeout if a program needs more time.");
         if (line.Keyword == "notify")
             warnings.AddDifference(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
-        if (ReplacedPrograms.Find(line[1], "") is { } program)
+        if (ReplacedPrograms.FindMentioned(line[1]) is { } program)
             warnings.AddNeedsAction(line, $"the program appears to control {program}, which HaActors replaces. Update or remove it.");
     }
 }

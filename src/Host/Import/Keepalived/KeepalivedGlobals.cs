@@ -50,6 +50,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
 
     public string MailFrom { get; private set; } = "";
 
+    public bool HasSmtpServer { get; private set; }
+
     /// <summary>The line that names a remote mail server; null if there is none.</summary>
     public Statement? MailServer { get; private set; }
 
@@ -86,6 +88,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public void Read(KeepalivedBlock block, HoconBlock ha)
     {
         block.Head.Consume(1);
+        HasSmtpServer |= block.FindLast("smtp_server") is not null;
         foreach (var inner in block.Inner)
             inner.Head.Consume(ReadSetting(inner, ha));
     }

@@ -52,6 +52,7 @@ internal static class KeepalivedKeywords
         NeedsAction("vrrp_instance", "unicast_src_ip|mcast_src_ip *", "set ha.node.address to this address on this machine."),
         NeedsAction("vrrp_instance", "notify_deleted ...", "notify-stop runs when a VIP is removed from the configuration."),
         NeedsAction("virtual_server", "quorum_up|quorum_down ...", "use notify-up and notify-down of the backend."),
+        NeedsAction("virtual_server", "smtp_alert ...", "mail is sent for real servers, not when a virtual server loses its quorum."),
         NeedsAction("*track_file", "init_file ...", "create the file yourself. A missing file counts as 0."),
 
         Changed("*", "vrrp_mcast_group* *, mcast_dst_ip *", "adverts go to 224.0.0.18 and ff02::12. Use a unique id or unicast-peers."),

@@ -150,7 +150,7 @@ internal sealed class KeepalivedParser
             if (words.Any(Typography.HasCurlyQuotes))
                 _warnings.AddChanged(new Statement(file, number, [words[0]]), Typography.QuoteProblem);
             if (words.Count > 0)
-                _tokens.Add(new Statement(file, number, words.ToImmutable()));
+                _tokens.Add(new Statement(file, number, words.ToImmutable()) { Sequence = _tokens.Count });
             words.Clear();
         }
     }

@@ -13,8 +13,10 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
     /// <summary>For VIPs, keepalived sends no mail by default.</summary>
     public bool HasVipAlerts(KeepalivedBlock instance) => IsAlertEnabled(instance, "smtp_alert_vrrp", byDefault: false);
 
-    /// <summary>For real servers, keepalived sends mail by default (check_data.c).</summary>
-    public bool HasServerAlerts(KeepalivedBlock server) => IsAlertEnabled(server, "smtp_alert_checker", byDefault: true);
+    /// <summary>
+    /// For real servers, keepalived sends mail by default. They do not inherit the flag of their virtual server (check_data.c).
+    /// </summary>
+    public bool HasServerAlerts(KeepalivedBlock real) => IsAlertEnabled(real, "smtp_alert_checker", byDefault: true);
 
     /// <summary>Returns the command for a VIP's <c>notify</c>.</summary>
     /// <param name="program">The existing notify program, which still receives its arguments; empty if there is none.</param>
@@ -22,8 +24,9 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
         BuildMailCommand(at, "VIP %s is %s", "\"$HA_VIP\" \"$HA_STATE\"", "\"$HA_CAUSE\"", program);
 
     /// <summary>Returns the command for a backend's <c>notify-up</c> and <c>notify-down</c>.</summary>
-    public ImmutableArray<string> BuildServerCommand(Statement at) =>
-        BuildMailCommand(at, "%s/%s is %s", "\"$HA_BACKEND\" \"$HA_SERVER\" \"$HA_STATE\"", "\"$HA_DETAIL\"", []);
+    /// <param name="program">The existing notify program; empty if there is none.</param>
+    public ImmutableArray<string> BuildServerCommand(Statement at, ImmutableArray<string> program) =>
+        BuildMailCommand(at, "%s/%s is %s", "\"$HA_BACKEND\" \"$HA_SERVER\" \"$HA_STATE\"", "\"$HA_DETAIL\"", program);
 
     private bool IsAlertEnabled(KeepalivedBlock block, string flag, bool byDefault) =>
         (block.Consume("smtp_alert") is { } own
@@ -38,6 +41,8 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
             warnings.AddNeedsAction(at, "smtp_alert", "mail needs /usr/sbin/sendmail. Install a mail server such as postfix or msmtp-mta.");
         if (!_hasWarned && global.MailServer is { } server)
             warnings.AddNeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
+        if (!global.HasSmtpServer)
+            warnings.AddDifference(at, "mail is sent although the file has no smtp_server, without which keepalived sends none.");
         _hasWarned = true;
         // Escape percent signs for printf.
         var from = global.MailFrom.Length > 0 ? $"From: {global.MailFrom.Replace("%", "%%")}\\n" : "";

@@ -12,12 +12,12 @@ internal static class PreferredNodeImport
         HoconBlock ha, HoconBlock vip, KeepalivedBlock instance, KeepalivedGlobals global, KeepalivedClusterConfig site,
         ImportWarnings warnings)
     {
-        var priority = instance.Consume("priority");
+        var state = InitialState.Read(instance, warnings);
 
         // Even at priority 255, keepalived adds and removes the addresses itself, so such an instance is not an address owner in the sense
         // of RFC 9568.
-        var isMaster = instance.ReadValue("state").Equals("MASTER", StringComparison.OrdinalIgnoreCase) || priority?[1] == "255";
-        var at = instance.FindLast("state")?.Head ?? priority;
+        var isMaster = state.IsMaster || state.Priority == InitialState.OwnerPriority;
+        var at = (instance.FindLast("state") ?? instance.FindLast("priority"))?.Head;
 
         // keepalived.conf(5): nopreempt has no effect with state MASTER. With nopreempt and state BACKUP, the current owner keeps the
         // address and no node is preferred.

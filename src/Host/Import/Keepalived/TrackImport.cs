@@ -53,9 +53,17 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             return [];
         }
 
-        if (ReplacedPrograms.Find(block.ReadText("script"), block.ReadValue("process")) is { } program)
+        if (block.Head.Sequence > line.Sequence)
         {
-            ReplaceProcessCheck(block.ConsumeAll(), program, vip);
+            block.ConsumeAll();
+            warnings.AddNeedsAction(
+                line, "not imported: keepalived also ignores this track, because its definition comes later. Move the definition up.");
+            return [];
+        }
+
+        if (ReplacedPrograms.FindCheck(block.ReadText("script"), block.ReadValue("process")) is { } check)
+        {
+            ReplaceProcessCheck(block.ConsumeAll(), check, vip);
             line.Consume();
             return [];
         }
@@ -116,7 +124,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     /// <summary>
     /// Replaces a check that HAProxy is running by a requirement that the default backends of the VIP's frontends are up.
     /// </summary>
-    private void ReplaceProcessCheck(Statement head, string program, HoconBlock vip)
+    private void ReplaceProcessCheck(Statement head, ReplacedCheck check, HoconBlock vip)
     {
         string[] hosts = ["*", "::", .. vip.GetItems("addresses").Select(address => address.Value.Split('/')[0])];
         string[] backends =
@@ -129,15 +137,17 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                     name => name.Length > 0 && ha.GetOrAddBlock("backends").GetOrAddBlock(name) is var backend && HasEnabledServer(backend))
                 .Distinct(),
         ];
-        if (program == "haproxy" && backends.Length > 0)
+        var doubt = check.Doubt is null ? "" : $" {check.Doubt} Add a track for any other test.";
+        if (check.Program == "haproxy" && backends.Length > 0)
         {
             vip.SetList("requires", backends, head);
-            warnings.AddCosmetic(head, $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].");
+            warnings.Add(check.Doubt is null ? WarningGrade.Cosmetic : WarningGrade.NeedsAction, head, $"{head}",
+                $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].{doubt}");
         }
         else
         {
             warnings.AddNeedsAction(
-                head, $"not imported: it checks {program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.");
+                head, $"not imported: it checks {check.Program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.{doubt}");
         }
     }
 
@@ -180,6 +190,12 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                     warnings.AddNeedsAction(
                         block.Head, "if this script checks that haproxy is running, replace it by requires = [BACKEND].");
                 }
+                if (ReplacedPrograms.FindMentioned(block.ReadText("script")) is { } program)
+                {
+                    warnings.AddNeedsAction(block.Head,
+                        $"the script may control {program}, which HaActors replaces. Let it report failure by its exit status instead.");
+                }
+
                 if (block.FindLast("user") is null)
                     global.WriteDefaultUser(track, block.Head);
                 break;

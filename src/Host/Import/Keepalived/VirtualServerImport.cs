@@ -161,7 +161,9 @@ internal sealed class VirtualServerImport(
     /// </summary>
     private void WriteNotify(HoconBlock backend, KeepalivedBlock[] real)
     {
-        var sendsMail = mail.HasServerAlerts(server);
+        var byMail = real.Where(each => each.Inner.Any(RealServerCheckImport.IsChecker)).ToLookup(mail.HasServerAlerts);
+        if (byMail.Count > 1)
+            warnings.AddNeedsAction(byMail[false].First().Head, "smtp_alert", "mail is sent for all servers of the backend.");
         foreach (var keyword in new[] { "notify_up", "notify_down" })
         {
             var key = keyword.Replace('_', '-');
@@ -176,10 +178,9 @@ internal sealed class VirtualServerImport(
                 warnings.AddNeedsAction(some.Head,
                     $"not imported: all servers share one {key} program, which receives HA_SERVER and HA_ADDRESS.");
             }
-            else if (sendsMail && real.Any(each => each.Inner.Any(RealServerCheckImport.IsChecker)))
-            {
-                backend.SetList(key, mail.BuildServerCommand(server.Head));
-            }
+
+            if (byMail.Contains(true))
+                backend.SetList(key, mail.BuildServerCommand(server.Head, [.. backend.GetItems(key).Select(word => word.Value)]));
         }
 
         static ImmutableArray<string> Words(string program)

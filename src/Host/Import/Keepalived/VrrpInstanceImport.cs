@@ -9,6 +9,7 @@ internal sealed class VrrpInstanceImport(
     private const int MaxPasswordLength = 8;
 
     private readonly string _link = instance.ReadValue("interface");
+    private readonly InitialState _state = InitialState.Read(instance, warnings);
     private readonly List<string> _tracks = [];
 
     public void Write(HoconBlock ha, ImportNames names)
@@ -71,7 +72,7 @@ internal sealed class VrrpInstanceImport(
     /// </summary>
     private bool ResolveVersion3(bool isV6)
     {
-        var own = instance.Consume("version");
+        var own = instance.FindLast("version")?.Head[1] is "2" or "3" ? instance.Consume("version") : null;
         if (isV6 && own?[1] == "2")
             warnings.AddChanged(own, "VRRP version 2 does not support IPv6. Imported as version 3.");
         return isV6 || (own?[1] ?? global.Version) == "3";
@@ -133,7 +134,7 @@ internal sealed class VrrpInstanceImport(
             case "authentication":
                 WritePassword(vip, inner);
                 return 1;
-            case "preempt_delay" when IsStrict || instance.ReadValue("state") == "MASTER":
+            case "preempt_delay" when IsStrict || _state.IsMaster:
                 warnings.AddNeedsAction(
                     head, "not imported: keepalived ignores this setting with state MASTER and in strict mode. "
                         + "Set preempt-delay if you want a delay.");
@@ -152,7 +153,8 @@ internal sealed class VrrpInstanceImport(
         }
     }
 
-    private bool IgnoresWeights(KeepalivedBlock block) => instance.ReadValue("priority") == "255" || group?.IgnoresWeightsOf(block) == true;
+    private bool IgnoresWeights(KeepalivedBlock block) =>
+        _state.Priority == InitialState.OwnerPriority || group?.IgnoresWeightsOf(block) == true;
 
     private bool IsStrict => instance.FindLast("strict_mode") is { } own ? KeepalivedGlobals.IsOn(own.Head) : global.IsStrict;
 
@@ -201,7 +203,7 @@ internal sealed class VrrpInstanceImport(
     private void WritePassword(HoconBlock vip, KeepalivedBlock authentication)
     {
         var word = authentication.ReadValue("auth_pass");
-        if (authentication.ReadValue("auth_type") is not ("PASS" or "pass"))
+        if (authentication.ReadValue("auth_type") != "PASS")
         {
             warnings.AddChanged(authentication.Head, $"auth_type {authentication.ReadValue("auth_type")}",
                 "not imported: only PASS is supported, so adverts are not authenticated. Set password, and use PASS on all routers.");
