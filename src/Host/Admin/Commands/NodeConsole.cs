@@ -208,6 +208,14 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public Task<CommandResult> GetStatsCsvAsync() => ExecuteAsync(async () =>
         new CommandResult(true, HaproxyCsv.Render((await Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance)).Lines)));
 
+    /// <summary>The counters of some frontends and backends, in HAProxy's CSV format or as an HTML table (HAProxy stats scope).</summary>
+    public Task<CommandResult> GetProxyStatsAsync(string[] proxies, bool asCsv) => ExecuteAsync(async () =>
+    {
+        var all = await Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance);
+        var lines = all.Lines.Where(line => proxies.Contains(line.GetValue("pxname")));
+        return new CommandResult(true, asCsv ? HaproxyCsv.Render(lines) : ProxyStatsTable.Render(lines));
+    });
+
     private static string? NullIfEmpty(string value) => value.Length == 0 ? null : value;
 
     /// <summary>Enables or disables a frontend's listeners on all nodes.</summary>

@@ -188,6 +188,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
             context => context.Request.QueryString.Value == "?stats;csv"
                 ? ServeCsvAsync(context)
                 : Results.Redirect("/").ExecuteAsync(context));
+        app.MapGet("/proxies/{names}", ServeProxiesAsync);
         app.MapGet("/metrics", ServeMetricsAsync);
         foreach (var subject in NodeConsole.Subjects)
             app.MapGet($"/{subject}.json", (RequestDelegate)(context => ServeTableAsync(context, subject)));
@@ -247,6 +248,17 @@ internal sealed partial class StatusPages : IAsyncDisposable
         await WriteResultAsync(
             context, _console is { } console ? await console.GetStatsCsvAsync() : NotInService, "text/plain; charset=utf-8");
 
+    private async Task ServeProxiesAsync(HttpContext context)
+    {
+        var parts = $"{context.Request.RouteValues["names"]}".Split(';');
+        var asCsv = parts.Skip(1).Contains("csv");
+        var result = _console is { } console ? await console.GetProxyStatsAsync(parts[0].Split(','), asCsv) : NotInService;
+        if (asCsv)
+            await WriteResultAsync(context, result, "text/plain; charset=utf-8");
+        else
+            await WritePageAsync(context, ["proxies"], [result]);
+    }
+
     private async Task ServeMetricsAsync(HttpContext context)
     {
         var text = new PrometheusText();
@@ -269,13 +281,15 @@ internal sealed partial class StatusPages : IAsyncDisposable
         await context.Response.WriteAsync(result.Text);
     }
 
-    private async Task ServePageAsync(HttpContext context)
+    private async Task ServePageAsync(HttpContext context) => await WritePageAsync(
+        context, NodeConsole.Subjects, await Task.WhenAll(NodeConsole.Subjects.Select(subject => ShowAsync(subject, RowFormat.Html))));
+
+    private async Task WritePageAsync(HttpContext context, IEnumerable<string> subjects, CommandResult[] tables)
     {
-        var tables = await Task.WhenAll(NodeConsole.Subjects.Select(subject => ShowAsync(subject, RowFormat.Html)));
         context.Response.StatusCode = tables.All(table => table.Ok) ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = "text/html; charset=utf-8";
         context.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
-        await context.Response.WriteAsync(StatusPage.Render(_node, NodeConsole.Subjects.Zip(tables)));
+        await context.Response.WriteAsync(StatusPage.Render(_node, subjects.Zip(tables)));
     }
 
     private Task<CommandResult> ShowAsync(string subject, RowFormat format) =>

@@ -7,6 +7,7 @@ using System.Text;
 using System.Text.Json;
 using Akka.Actor;
 using HaActors.Actors.Admin;
+using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
@@ -75,6 +76,17 @@ public sealed class StatusPagesTests : IAsyncLifetime
         Assert.StartsWith("# pxname", await _client.GetStringAsync(new Uri(pages.Address!, "/lb?stats;csv")));
         using var other = await _client.GetAsync(new Uri(pages.Address!, "/lb"));
         Assert.Equal(HttpStatusCode.NotFound, other.StatusCode);
+    }
+
+    [Theory]
+    [InlineData("/proxies/shop,mail", "<td>shop</td>")]
+    [InlineData("/proxies/shop,mail;csv", "\nshop,")]
+    public async Task Proxy_page_shows_only_the_named_proxies(string path, string row)
+    {
+        _pages.Console = Console();
+        var page = await _client.GetStringAsync(path);
+        Assert.Contains(row, page);
+        Assert.DoesNotContain("shop-internal", page);
     }
 
     [Fact]
@@ -311,11 +323,15 @@ public sealed class StatusPagesTests : IAsyncLifetime
             Receive<AdminMessages.GetCounters>(_ =>
                 Sender.Tell(new AdminMessages.CounterTable([new("adverts", "dropped", "BadChecksum", 3)])));
             Receive<AdminMessages.GetTrafficCsv>(_ =>
-                Sender.Tell(new AdminMessages.TrafficCsv([], new Net.Proxy.DataPlaneCounters([], []))));
+                Sender.Tell(new AdminMessages.TrafficCsv(
+                    [[.. Line("shop")], [.. Line("shop-internal")]], new Net.Proxy.DataPlaneCounters([], []))));
             Receive<AdminMessages.GetTraffic>(_ =>
                 Sender.Tell(new AdminMessages.TrafficTable([new("frontend", "", "www", "h1", "open", 2, 1, 0, 5, 9, 100, 200)])));
             Receive<AdminMessages.GetHealth>(_ => Sender.Tell(new AdminMessages.HealthTable(
                 [new("app", "s1", "h1", "up", "L7OK", "", 0.4, "2026-01-02T03:04:05.006Z")])));
         }
+
+        private static IEnumerable<string> Line(string proxy) =>
+            HaproxyColumns.All.Select(column => column.Name switch { "pxname" => proxy, "svname" => "FRONTEND", _ => "0" });
     }
 }
