@@ -3,8 +3,11 @@ namespace HaActors.Host.Tests.Import;
 /// <summary>Each built-in difference is reported if it affects the input, and only then.</summary>
 public sealed class BuiltInDifferenceTests
 {
+    private const string Real = "}\nvirtual_server 10.0.10.9 80 {\nreal_server 10.0.10.4 80 { ";
+    private const string Mailed = "smtp_alert\n}\nglobal_defs {\nnotification_email { root@example.org }\n";
     private const string Tls = "bind *:443 ssl crt /a.pem";
     private const string Tracked = "stick-table type ip size 1k store conn_cur\nhttp-request track-sc0 src\nhttp-request ";
+    private const string Routed = "mode tcp\nuse_backend a if { req.ssl_sni a.test }\n";
     private const string Checked = "server b 10.0.10.5:80 check\nbalance roundrobin\n";
 
     [Theory]
@@ -34,6 +37,16 @@ public sealed class BuiltInDifferenceTests
     [InlineData("not serving", Checked + "option httpchk POST /grpc.health.v1.Health/Check", Checked)]
     [InlineData("HAPROXY_PROXY_NAME", Checked + "option external-check\nexternal-check command /bin/true", Checked)]
     [InlineData("covers connecting", Checked + "option httpchk\ntimeout check 9s", Checked + "timeout check 9s")]
+    [InlineData("covers connecting", Checked + "option httpchk\ntimeout check 1s", Checked + "option httpchk")]
+    [InlineData("no PROXY header", "server b 10.0.10.5:80 check check-send-proxy", "server b 10.0.10.5:80 check send-proxy port 81")]
+    [InlineData("round robin applies", "server-template b 3 b.test:80\nbalance", "")]
+    [InlineData("without the hashed header", "balance hdr(host)", "balance uri")]
+    [InlineData("new clients also", Checked + "option redispatch\ncookie a insert", Checked + "option redispatch")]
+    [InlineData("server-sent events", "timeout tunnel 1h", "timeout tunnel 1h\nmode tcp")]
+    [InlineData("case-sensitive", @"reqirep ^Host:\ a Host:\ b", @"reqrep ^Host:\ a Host:\ b")]
+    [InlineData("only with gzip", "compression algo gzip deflate", "compression algo gzip")]
+    [InlineData("does not wait", Routed, Routed + "tcp-request inspect-delay 5s\ntcp-request content accept if { req.ssl_hello_type 1 }")]
+    [InlineData("at most 61439 bytes", "global\ntune.bufsize 65536", "global\ntune.bufsize 32768")]
     [InlineData("every 30 seconds", "server b b.test:80", "server b localhost:80")]
     [InlineData("become dashes", "server b.c 10.0.10.5:80", "server b_c 10.0.10.5:80")]
     [InlineData("not negotiated", "backend b\nserver b 10.0.10.5:80 ssl alpn h2,http/1.1", "backend b\nserver b 10.0.10.5:80 ssl alpn h2")]
@@ -54,6 +67,9 @@ public sealed class BuiltInDifferenceTests
     [InlineData("notify-timeout", "notify_master /bin/true", "")]
     [InlineData("default account", "notify_master /bin/true", "notify_master /bin/true nobody")]
     [InlineData("adverts also list", "virtual_ipaddress_excluded { 10.0.10.8 }", "virtual_ipaddress_excluded { 2001:db8::8 }")]
+    [InlineData("shell syntax", "notify_master \"/bin/echo a > /run/a\"", "notify_master \"/bin/echo 'a b'\"")]
+    [InlineData("without a url", Real + "HTTP_GET { } }", Real + "HTTP_GET { url { path / } } }")]
+    [InlineData("no smtp_server", Mailed, Mailed + "smtp_server 127.0.0.1")]
     [InlineData("each step", "}\nvirtual_server 10.0.10.9 80 {\nreal_server 10.0.10.4 80 { HTTP_GET { } }", "")]
     public void Behaviour_difference_from_keepalived_is_reported_once_and_only_for_affected_configurations(
         string text, string affected, string unaffected)

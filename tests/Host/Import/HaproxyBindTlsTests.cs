@@ -70,6 +70,27 @@ public sealed class HaproxyBindTlsTests : IDisposable
         Assert.Contains("client authentication is not imported", Assert.Single(import.Warnings));
     }
 
+    [Theory]
+    [InlineData("ca-verify-file other.pem", true)]
+    [InlineData("alpn h2 ecdhe secp384r1", true)]
+    [InlineData("ssl-min-ver TLSv1.3", true)]
+    [InlineData("future-option", true)]
+    [InlineData("verify", true)]
+    [InlineData("alpn h2 no-ca-names ssl-min-ver TLSv1.2 ssl-max-ver TLSv1.3 ocsp-update on", false)]
+    public void Untranslated_crt_list_option_closes_the_frontend_unless_it_refuses_no_client(string options, bool isClosed)
+    {
+        var import = Import($"crt-list {CertificateList($"A [{options}]")} ca-file ca.pem verify required");
+        Assert.Equal(isClosed, IPAddress.IsLoopback(Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).Address));
+        Assert.NotEmpty(import.Warnings);
+    }
+
+    [Fact]
+    public void Default_signature_algorithms_close_the_frontend()
+    {
+        var import = Import($"crt {Bundle("a.test")}", "ssl-default-bind-client-sigalgs ECDSA+SHA256");
+        Assert.True(IPAddress.IsLoopback(Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).Address));
+    }
+
     [Fact]
     public void Tls_options_on_server_lines_are_imported()
     {

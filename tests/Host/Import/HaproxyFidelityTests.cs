@@ -20,6 +20,12 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "server b unix@/app.sock\nglobal\nchroot /jail", "unix:/jail/app.sock")]
     [InlineData("", "option httpchk\nhttp-check expect status 200\noption ssl-hello-chk", "type = tls")]
     [InlineData("", "option redispatch 0", "redispatch = never")]
+    [InlineData("", "retry-on conn-failure 0rtt-rejected", "redispatch = never")]
+    [InlineData("", "balance source\nhash-type consistent\nhash-balance-factor 150", "hash-balance-factor = 150")]
+    [InlineData("", "option httpchk\nserver b 10.0.10.5:80 check check-send-proxy", "check { send-proxy = v1 }")]
+    [InlineData("", "backend b\nserver b 10.0.10.5:80 check check-ssl verify none port 81 send-proxy-v2-ssl check-send-proxy",
+        "check { send-proxy = v2, port = 81 }")]
+    [InlineData("http-response set-header X-A 1 if { res.hdr(x-b) 1 }", "", "set-header X-A 1 if")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80", "redispatch = each")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80 backup", "redispatch = last")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80\nbalance source", "redispatch = last")]
@@ -80,6 +86,14 @@ public sealed class HaproxyFidelityTests
     [InlineData(@"http-request set-path '%[path,regsub(a,\x2cg)]'", "its value is not supported")]
     [InlineData("http-request add-header X-A café", "sent as Latin-1")]
     [InlineData("balance uri depth 2", "depth 2")]
+    [InlineData("balance random\nhash-balance-factor 150", "no load bound")]
+    [InlineData("retry-on 0rtt-rejected", "conn-failure is not listed")]
+    [InlineData("http-response set-header X-A 1 if { hdr(host) a }", "reads the request")]
+    [InlineData("http-response set-header X-A 1 if { hdr_beg(location) a }", "reads the request")]
+    [InlineData("http-response set-header X-A 1 unless { cook(a) -m found }", "reads the request")]
+    [InlineData("http-request set-path /a if { res.hdr(x-a) 1 }", "reads the response")]
+    [InlineData("backend b\noption httpchk\nserver b 10.0.10.5:80 check proto h2", "the check uses HTTP/1.1")]
+    [InlineData("stick-table type ip size 1k\nstick on src\nuse-server a if { path /a }", "persistence by cookie or stick")]
     [InlineData("http-request redirect location /a if { nbsrv(misspelt) lt 1 }", "the backend is not defined")]
     [InlineData("timeout tunnel 7d", "imported as 24h")]
     [InlineData("http-request normalize-uri path-merge-slashes", "servers receive the original")]
@@ -103,6 +117,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("mode tcp\ndefault_backend none\ntcp-request content reject if { ssl_fc_alpn h2 }")]
     [InlineData("http-response deny if { status 500 }")]
     [InlineData("tcp-response content lua.inspect")]
+    [InlineData("ssl-f-use crt a.pem verify required")]
     [InlineData("tcp-request connection reject if { path /invalid-here }")]
     public void Frontend_with_an_untranslatable_access_rule_binds_to_loopback_and_rejects_connections(string rules)
     {
@@ -121,7 +136,10 @@ public sealed class HaproxyFidelityTests
     [InlineData("stats uri /lb", "", "/lb", "stats-in: GET /tables")]
     [InlineData("stats uri /lb", "", "/lb;csv", "stats-in: GET /;csv")]
     [InlineData("stats uri /lb", "", "/", "web: GET /")]
-    [InlineData("stats uri /lb\nstats scope .", "", "/lb", "HTTP/1.1 403")]
+    [InlineData("stats uri /lb\nstats scope .", "", "/lb", "stats-in: GET /proxies/in ")]
+    [InlineData("stats uri /lb\nstats scope web", "", "/lb,in;csv", "stats-in: GET /proxies/web;csv ")]
+    [InlineData("stats uri /lb\nstats scope misspelt", "", "/lb", "HTTP/1.1 403")]
+    [InlineData("stats uri /lb\nstats scope a.b", "backend a.b\nbackend a:b", "/lb", "HTTP/1.1 403")]
     [InlineData("stats uri /lb\nstats scope .\nstats scope web", "", "/lb", "stats-in: GET /tables")]
     [InlineData("stats uri /\nstats auth a:b\nmonitor-uri /health", "", "/health", "HTTP/1.1 200")]
     [InlineData("", "stats uri /lb", "/lb", "stats-backend-web: GET /tables")]
@@ -170,6 +188,66 @@ public sealed class HaproxyFidelityTests
         Assert.Contains(output, import.Text);
         Assert.Contains("needs mode http. The route is closed", Assert.Single(import.Warnings));
     }
+
+    [Theory]
+    [InlineData("", "each")]
+    [InlineData("roundrobin", "each")]
+    [InlineData("static-rr", "each")]
+    [InlineData("leastconn", "each")]
+    [InlineData("first", "each")]
+    [InlineData("random", "each")]
+    [InlineData("random(3)", "each")]
+    [InlineData("sticky", "each")]
+    [InlineData("source", "last")]
+    [InlineData("uri", "last")]
+    [InlineData("url_param id", "last")]
+    [InlineData("hdr(host)", "last")]
+    [InlineData("rdp-cookie(a)", "last")]
+    [InlineData("hash src", "last")]
+    public void Redispatch_waits_for_the_last_retry_only_with_a_hash(string balance, string expected) =>
+        Assert.Contains($"redispatch = {expected}", Import("", $"option redispatch\nserver b 10.0.10.5:80\nbalance {balance}").Text);
+
+    [Fact]
+    public void All_retryable_errors_reports_the_member_that_is_not_imported() =>
+        Assert.Single(
+            Import("", "retry-on all-retryable-errors").Warnings, warning => warning.Contains("junk-response", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("option clitcpka", true, true)]
+    [InlineData("no option clitcpka", false, true)]
+    [InlineData("no option srvtcpka", true, false)]
+    public void Each_side_of_option_tcpka_can_be_cancelled(string line, bool toClients, bool toServers)
+    {
+        var import = ImportRun.Of(haproxy: $"defaults\noption tcpka\nlisten a\nbind *:80\nserver a 10.0.10.4:80\n{line}");
+
+        Assert.Equal([toClients, toServers], import.Text.Split("backends").Select(part => part.Contains("tcpka = true")));
+        Assert.Empty(import.Warnings);
+    }
+
+    [Theory]
+    [InlineData("bind *:8000-8010")]
+    [InlineData("bind *:81 accept-proxy")]
+    [InlineData("frontend other\nbind *:81\nuse_backend %[req.hdr(host)]")]
+    public void Server_without_a_port_produces_a_warning_if_clients_may_use_several_ports(string lines) =>
+        Assert.Contains("depends on the client's port", string.Join('\n', Import(lines, "server b 10.0.10.5").Warnings));
+
+    [Fact]
+    public void Tls_condition_is_not_reported_for_the_plain_binds_of_a_frontend_with_tls()
+    {
+        var import = Import(
+            "mode tcp\nbind *:443 ssl crt /a.pem alpn h2\nuse_backend b if { ssl_fc_alpn h2 }",
+            "mode tcp\nbackend b\nmode tcp\nserver b 10.0.10.5:80");
+
+        Assert.Equal(2, import.Text.Split("use-backend b").Length);
+        Assert.Empty(import.Warnings);
+    }
+
+    [Theory]
+    [InlineData("mworker-max-reloads 3")]
+    [InlineData("set-dumpable")]
+    [InlineData("no strict-limits")]
+    public void Option_for_the_haproxy_process_is_cosmetic(string line) =>
+        Assert.Contains("[cosmetic]", Assert.Single(Import("", $"global\n{line}").Warnings));
 
     [Fact]
     public void Reject_rule_of_a_tcp_backend_is_imported_when_backend_and_frontend_have_the_same_name()

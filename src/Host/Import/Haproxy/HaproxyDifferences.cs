@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using HaActors.Host.Import.Haproxy.Sections;
 using HaActors.Host.Import.Haproxy.Syntax;
 
 namespace HaActors.Host.Import.Haproxy;
@@ -23,7 +24,8 @@ internal static partial class HaproxyDifferences
                 warnings.AddDifference(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
-            if (section.FindLast("balance") is null && section.Lines.Count(line => line.Keyword == "server") > 1)
+            if (section.FindLast("balance")?[1] is null or ""
+                && section.Lines.Sum(line => line.Keyword switch { "server" => 1, "server-template" => 2, _ => 0 }) > 1)
             {
                 warnings.AddDifference(
                     section.Head, "no balance algorithm is set, so round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
@@ -41,6 +43,16 @@ internal static partial class HaproxyDifferences
     {
         if (section.IsHttp && SendsLatin1(line))
             warnings.AddChanged(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
+        if (line.Keyword == "use-server" && (section.FindLast("stick") ?? section.FindLast("cookie")) is not null)
+            warnings.AddChanged(line, "use-server", "matching requests neither follow nor create persistence by cookie or stick.");
+        if (line.SourceWords[0] is "reqirep" or "rspirep" && line[1] is "replace-header" or "replace-pathq")
+            warnings.AddDifference(line, "reqirep and rspirep become case-sensitive in paths and header values. List both cases, as [Aa].");
+        if (!section.IsHttp && line.Keyword is "use_backend" or "use-server" && ReadsPayloadWithoutWaiting(section))
+        {
+            warnings.AddDifference(line, "routes wait up to inspect-timeout for the client's data. Without inspect-delay and a "
+                + "tcp-request content rule, HAProxy does not wait and often uses the default backend.");
+        }
+
         switch (line.Keyword)
         {
             case "frontend" or "backend" or "listen" or "server" when line[1].Length > 0 && ImportNames.Sanitize(line[1]) != line[1]:
@@ -52,17 +64,22 @@ internal static partial class HaproxyDifferences
                 warnings.AddDifference(
                     line, "rules read the normalized path, so //a and /%61 match /a. Set path-matching = raw for HAProxy's behaviour.");
                 break;
-            case "balance" when section.HasServers && line == section.FindLast("balance") && IsHash(line):
+            case "balance" when section.HasServers && line == section.FindLast("balance") && BalanceImport.IsHash(section):
                 warnings.AddDifference(
                     line, "hashes select other servers than HAProxy's do, so clients may change servers at the migration.");
                 break;
             case "stick" when line[2] != "dst":
                 warnings.AddDifference(line, "stick tables start empty, so clients may change servers at the migration.");
                 break;
+            case "timeout" when line[1] == "tunnel" && section.IsHttp && section.HasServers:
+                warnings.AddDifference(line, "timeout tunnel also applies to gRPC calls and server-sent events, not only to WebSockets.");
+                break;
         }
-
-        static bool IsHash(Statement balance) => balance[1].Split('(')[0] is "source" or "uri" or "hdr" or "hash";
     }
+
+    private static bool ReadsPayloadWithoutWaiting(HaproxySection section) => section.IsFrontend
+        && (section.FindLast("tcp-request", "inspect-delay") is null || section.FindLast("tcp-request", "content") is null)
+        && section.Lines.SelectMany(line => line.Words).Any(PayloadKeywordPattern().IsMatch);
 
     /// <summary>True if an action has characters outside ASCII anywhere but in a response body.</summary>
     private static bool SendsLatin1(Statement line) =>
@@ -124,6 +141,9 @@ internal static partial class HaproxyDifferences
 
     [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
     private static partial Regex PathKeywordPattern();
+
+    [GeneratedRegex("^req[._](?:ssl_|len$)")]
+    private static partial Regex PayloadKeywordPattern();
 
     [GeneratedRegex(@"\bproxy-(?:authorization|authenticate|connection)\b", RegexOptions.IgnoreCase)]
     private static partial Regex ProxyHeaderPattern();

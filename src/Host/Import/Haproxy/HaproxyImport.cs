@@ -94,19 +94,16 @@ internal static class ClientPorts
     /// <summary>
     /// Maps each backend to the port that its clients connect to. Backends that are reached through several ports are omitted.
     /// </summary>
-    public static Dictionary<string, string> FindByBackend(IEnumerable<HaproxySection> sections)
+    public static Dictionary<string, string> FindByBackend(ImmutableArray<HaproxySection> sections)
     {
         var ports = new Dictionary<string, HashSet<string>>();
         foreach (var section in sections.Where(section => section.IsFrontend))
         {
-            var bound = section.Lines.Where(line => line.Keyword == "bind")
-                .Select(line => line[1])
-                .Append(section.Head[2])
-                .SelectMany(text => text.Split(','))
-                .Select(text => text[(text.LastIndexOf(':') + 1)..]).Where(port => ushort.TryParse(port, out _)).ToArray();
-            foreach (var backend in section.Lines.Where(line => line.Keyword is "default_backend" or "use_backend")
-                .Select(line => line[1])
-                .Concat(section.IsBackend ? [section.Name] : []))
+            // With accept-proxy, the port comes from the PROXY header and is not known.
+            var bound = section.Binds.SelectMany(line => line.Words.Contains("accept-proxy") ? [""] : line[1].Split(','))
+                .Select(text => text[(text.LastIndexOf(':') + 1)..]).ToArray();
+            foreach (var backend in sections.Where(other => other.IsBackend && (other == section || section.MayUse(other.Name)))
+                .Select(other => other.Name))
             {
                 if (!ports.TryGetValue(backend, out var known))
                     ports[backend] = known = [];
@@ -114,6 +111,7 @@ internal static class ClientPorts
             }
         }
 
-        return ports.Where(each => each.Value.Count == 1).ToDictionary(each => each.Key, each => each.Value.Single());
+        return ports.Where(each => each.Value.Count == 1 && ushort.TryParse(each.Value.Single(), out _))
+            .ToDictionary(each => each.Key, each => each.Value.Single());
     }
 }

@@ -48,6 +48,9 @@ internal static class HaproxyKeywords
         Changed("global", "tune.http.maxhdr *", "the limit is fixed at 101 headers per HTTP message."),
         Cosmetic("global", "tune.* ..., noepoll|nopoll|nosplice|nokqueue|ssl-mode-async, maxpipes|maxzlibmem|maxcomp*|max-spread-checks *",
             "this tuning option has no counterpart."),
+        Cosmetic("global", "mworker-max-reloads *, set-dumpable ..., no set-dumpable, strict-limits, no strict-limits, busy-polling, "
+            + "numa-cpu-mapping, no numa-cpu-mapping, profiling.* *, anonkey *, warn-blocked-traffic-after *",
+            "this option concerns only HAProxy's own processes."),
         Cosmetic(Proxy + "|bind|" + Server, "backlog|fullconn|pool-*|max-reuse|mss|nice|npn *, tfo, allow-0rtt, http-reuse aggressive, "
             + "option http-no-delay|http-pretend-keepalive|nolinger", "this tuning option has no counterpart."),
         Cosmetic("resolvers", "accepted_payload_size|resolve_retries *, timeout|hold * *", "lookups have their own timeouts and retries."),

@@ -75,6 +75,17 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown with { Reason = "the condition depends on a rule that is not imported" };
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
+        if (ReadsOtherMessage(words[0], fetch))
+        {
+            return unknown with
+            {
+                Reason = $"this test reads the {(isResponse ? "request" : "response")}, so it never matches here in HAProxy",
+            };
+        }
+
+        // A connection without TLS has no TLS samples, so no test of them matches.
+        if (facts.HasTlsSibling && fetch.Name.Split('_') is ["ssl", "fc" or "c", _, ..] && facts.GetConstant(fetch, backend) is null)
+            return Formula.False;
         var all =
             match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
         var formula = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, ByFile(lines), at)) ?? unknown;
@@ -109,6 +120,17 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             ? Formula.And(Formula.Not(Formula.AclTest.Create("", [new AclLine("ssl-hello", false, [])], at)), unknown)
             : unknown;
     }
+
+    /// <summary>
+    /// True if a response rule tests the request, or a request rule tests the response. In an ACL, <c>hdr</c> always means the request's
+    /// header. Only the method and captured values remain available to response rules.
+    /// </summary>
+    /// <param name="written">The criterion as it is in the file.</param>
+    private bool ReadsOtherMessage(string written, SampleCall fetch) =>
+        written.StartsWith("res.", StringComparison.Ordinal) || written.StartsWith("shdr", StringComparison.Ordinal)
+            ? !isResponse
+            : isResponse && fetch.Name != "method" && !written.StartsWith("capture.", StringComparison.Ordinal)
+                && HttpFetches.Contains(fetch.Name.Split('_')[0]);
 
     /// <summary>Splits a name such as <c>hdr_beg</c> into the fetch and the match method.</summary>
     private static (SampleCall Fetch, string? Kind) SplitMatchSuffix(SampleCall fetch) =>

@@ -20,6 +20,9 @@ internal sealed record FrontendFacts(
     Func<string, string?> BackendName, Func<string> ClosedBackend, IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists,
     ImportedVariables Variables, RateImport Rates, HashSet<string> StaleSamples, Func<string, IEnumerable<string>, string> WriteUserlist)
 {
+    /// <summary>True for the plain binds of a section whose TLS binds become another frontend.</summary>
+    public bool HasTlsSibling { get; init; }
+
     /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 

@@ -100,6 +100,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             ClassifyAction(NormalizeConnectionAction(line.WordsFrom(2)), isResponse: true) == ActionKind.Guard,
         ["tcp-request", not ("connection" or "session" or "content" or "inspect-delay"), ..] => true,
         ["filter", var name, ..] => name.StartsWith("lua.", StringComparison.Ordinal),
+        ["ssl-f-use", "crt", _] => false,
+        ["ssl-f-use", ..] => true,
         ["option", "checkcache"] => section.IsHttp,
         ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>

@@ -28,11 +28,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             return;
         BalanceImport.Write(block, section, _warnings);
         WriteSettings(block, servers);
-        if (section.Consume("retries") is { } retries)
-            block.Set("retries", retries[1], retries);
-        WriteRetryConditions(block);
-
-        WriteRedispatch(block, servers);
+        RetryImport.Write(block, section, servers, _warnings);
         TimeoutImport.WriteServer(block, section, _warnings);
         StickImport.Write(section, block, file);
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
@@ -121,13 +117,10 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("all-backups", "true");
         if (file.FrontendsOf(section).Append(section).Count(ClosesServerConnections) > 0)
             block.Set("http-server-close", "true");
-        if ((section.ConsumeOption("srvtcpka") ?? section.ConsumeOption("tcpka")) is { } keepAlive)
+        if (section.FindEffective(line => line.Words is ["option", "srvtcpka" or "tcpka", ..])?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         if (section.ConsumeOption("abortonclose") is { } abort)
             block.Set("abortonclose", "true", abort);
-        if (section.Consume("hash-balance-factor") is { } factor)
-            block.Set("hash-balance-factor", factor[1], factor);
-
         // Without an idle pool, a client's server connection is never reused for another client.
         var reuse = section.FindEffective(line => line.Keyword == "http-reuse");
         if (reuse?.Words is [_, "always"])
@@ -144,39 +137,6 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             _warnings.AddChanged(server.Line, $"server {server.Name}", "the server has no cookie value, but clients now stick to it, "
                 + "with its name as the value.");
         }
-    }
-
-    /// <summary>
-    /// Imports <c>option redispatch</c>, with which HAProxy picks another server on the last retry, or on every Nth retry. HAProxy picks
-    /// another server on every retry if there are several active servers and neither persistence nor a hash binds the client to one.
-    /// </summary>
-    private void WriteRedispatch(HoconBlock block, ImmutableArray<ServerImport> servers)
-    {
-        var line = section.FindEffective(each => each.Words is ["option", "redispatch", ..]);
-        line?.Consume(line[2] is "0" or "1" or "-1" ? 3 : 2);
-        var isUnbound = block.GetValue("balance") is "" or "roundrobin" or "static-rr" or "leastconn" or "first"
-            && !block.Has("cookie")
-            && section.FindLast("stick") is null
-            && servers.Where(server => !server.Has("backup")).Sum(server => server.Line.Keyword == "server" ? 1 : 2) > 1;
-        block.Set("redispatch", line?[2] switch { null or "0" => "never", "1" => "each", _ => isUnbound ? "each" : "last" });
-    }
-
-    private void WriteRetryConditions(HoconBlock block)
-    {
-        if (section.FindEffective(line => line.Keyword == "retry-on") is not { } line)
-            return;
-        if (line.Consume(1).ConsumeFlag("none"))
-            block.Set("retries", "0", line);
-        line.ConsumeFlag("conn-failure");
-        string[] failures = line.ConsumeFlag("all-retryable-errors")
-            ? ["empty-response", "response-timeout", "500", "502", "503", "504"]
-            : [];
-        failures = [.. failures.Union(line.Arguments.Where(word => word is "empty-response" or "response-timeout" or ['4' or '5', _, _])
-            .Where(word => line.ConsumeFlag(word)))];
-        if (failures.Length == 0 || !section.IsHttp)
-            return;
-        block.SetList("retry-on", failures, line);
-        _warnings.AddChanged(line, "retry-on", "only idempotent requests are sent again, not POST or PATCH.");
     }
 
     private bool ClosesServerConnections(HaproxySection proxy)

@@ -115,7 +115,8 @@ internal sealed record BindImport(
         if (!isTls)
             return bind with { Certificates = [], Alpn = null };
         bind = bind with { Certificates = [.. bind.Certificates.Select(each => each with { Auth = each.Auth.WithBindDefaults(auth) })] };
-        if (bind.Certificates.Any(each => each.IsRestricted || each.Auth is { Verify: not null, CaFile: null }))
+        if (global.RestrictsTlsBinds
+            || bind.Certificates.Any(each => each.IsRestricted || each.Auth is { Verify: not null, CaFile: null }))
         {
             warnings.AddChanged(line, "bind … ssl", $"a TLS restriction cannot be imported. {ClosedFrontend.Notice}");
             return bind with { ClosedBy = line };

@@ -147,9 +147,20 @@ internal static partial class CertificateListImport
         return new BindCertificate(path, auth, filters)
         {
             IsRestricted = (hasOtherNames && (line.Words.Contains("strict-sni") || global.BindTls.StrictSni))
-                || others.Any(word => word is "ciphers" or "ciphersuites" or "curves" or "sigalgs" or "client-sigalgs" or "TLSv1.3"),
+                || MayRestrict([.. others]),
         };
     }
+
+    /// <summary>An option that is not imported counts as a restriction, unless it is known to refuse no client.</summary>
+    private static bool MayRestrict(ReadOnlySpan<string> options) => options switch
+    {
+        [] => false,
+        ["allow-0rtt" or "no-alpn" or "no-ca-names", .. var rest] => MayRestrict(rest),
+        ["alpn" or "npn" or "ocsp-update" or "ktls", _, .. var rest] => MayRestrict(rest),
+        ["ssl-min-ver", "SSLv3" or "TLSv1.0" or "TLSv1.1" or "TLSv1.2", .. var rest] => MayRestrict(rest),
+        ["ssl-max-ver", "TLSv1.3", .. var rest] => MayRestrict(rest),
+        _ => true,
+    };
 
     private static ImmutableArray<string> SplitWords(string text) => [.. text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)];
 

@@ -30,6 +30,9 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
 
     private bool? _isShared;
 
+    // The type of the check that was written last, which is the one that applies to the current server.
+    private string _type = "";
+
     public static bool IsCheckOption(string option) => Options.Contains(option);
 
     /// <summary>
@@ -64,6 +67,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         if (connect?.ConsumeOption("sni") is { } name)
             check.SetQuoted("sni", name, connect);
         WriteTiming(check, first);
+        _type = check.GetValue("type");
         ReportDifferences(check, first);
     }
 
@@ -74,8 +78,6 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         {
             "http" or "https" when !check.Has("host") =>
                 "HTTP checks use HTTP/1.1 and send the server's address as Host. Set check.host if the server needs a name.",
-            "tcp" when server.Has("send-proxy") || server.Has("send-proxy-v2") =>
-                "TCP checks send no PROXY header. Check that the servers tolerate connections without one.",
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
                 "database checks pass even if the server rejects the user. Set check.password to require a login.",
@@ -85,11 +87,13 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         };
         if (text is not null)
             warnings.AddDifference(option ?? server.Line, text);
-        if (section.FindLast("timeout", "check") is { } line && TimeoutOf(server) > ConnectTimeoutOf(server))
+        if (_type is "http" or "https" && server.PeekOption("proto") == "h2")
+            warnings.AddChanged(server.Line, "check … proto h2", "the check uses HTTP/1.1. Use type = tcp if the server has only HTTP/2.");
+        if (section.FindLast("timeout", "check") is { } line && SendsData())
         {
             warnings.AddDifference(
-                line, "timeout check also covers connecting, so an unreachable server takes longer to be marked down. "
-                    + "Lower check.timeout.");
+                line, "timeout check also covers connecting, which has its own timeout in HAProxy. "
+                    + "Set check.timeout to the time that both steps may take together.");
         }
     }
 
@@ -230,11 +234,11 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
                 WriteTimeout(block.GetOrAddBlock("check"), server);
         }
 
-        var hasOwnTarget = (server.GetOption("port") ?? server.GetOption("addr")) is not null;
-        if (server.Has("check-send-proxy") && hasOwnTarget && FindCheckOption() is not null)
-            block.GetOrAddBlock("check").Set("send-proxy", server.Has("send-proxy-v2") ? "v2" : "v1");
         var connect = new HoconBlock();
-        ReadConnect(connect);
+        if (ReadConnect(connect) is not { } rule || rule.Words.Contains("default"))
+            WriteProxyHeader(block, server);
+        else
+            server.Has("check-send-proxy"); // Consumes the flag, which HAProxy ignores after an explicit connect rule.
         if (server.GetOption("port") is { } port && !connect.Has("port"))
             block.GetOrAddBlock("check").Set("port", port);
         if (server.GetOption("addr") is { } addr && !connect.Has("addr"))
@@ -244,6 +248,27 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             block.GetOrAddBlock("check").SetQuoted("addr", hasPort ? $"{end!.Address}" : addr);
             if (hasPort && server.GetOption("port") is null)
                 block.GetOrAddBlock("check").Set("port", $"{end!.Port}");
+        }
+    }
+
+    /// <summary>
+    /// A check sends a PROXY header with <c>check-send-proxy</c>, or if the server's traffic has one and the check has no target of its
+    /// own. The second case is the default in HaActors.
+    /// </summary>
+    private void WriteProxyHeader(HoconBlock block, ServerImport server)
+    {
+        var isV2 = server.Has("send-proxy-v2") || server.Has("send-proxy-v2-ssl") || server.Has("send-proxy-v2-ssl-cn");
+        var isImplied = (isV2 || server.Has("send-proxy")) && (server.PeekOption("port") ?? server.PeekOption("addr")) is null;
+        if (!server.Has("check-send-proxy") && !isImplied)
+            return;
+        if (_type == "tcp")
+        {
+            warnings.AddDifference(
+                server.Line, "TCP checks send no PROXY header. Check that the servers tolerate connections without one.");
+        }
+        else if (!isImplied && _type != "program")
+        {
+            block.GetOrAddBlock("check").Set("send-proxy", isV2 ? "v2" : "v1");
         }
     }
 
@@ -280,10 +305,11 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     {
         if (ImportDurations.TryParse(section.Consume("timeout", "check")?[2] ?? "", 1) is not { Ticks: > 0 } timeout)
             return IntervalOf(server);
-        var sendsData = FindCheckOption()?[1] is { } option
-            && (option != "tcp-check" || FirstConnectionRules(option).Any(line => line[1] != "connect"));
-        return sendsData ? timeout : ConnectTimeoutOf(server);
+        return SendsData() ? timeout : ConnectTimeoutOf(server);
     }
+
+    private bool SendsData() => FindCheckOption()?[1] is { } option
+        && (option != "tcp-check" || FirstConnectionRules(option).Any(line => line[1] != "connect"));
 
     private TimeSpan ConnectTimeoutOf(ServerImport server) =>
         ImportDurations.TryParse(section.FindLast("timeout", "connect")?[2] ?? "", 1) is { Ticks: > 0 } connect

@@ -82,6 +82,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.AddPlaceholderBackend,
             file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist)
         {
+            HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
         var block = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, section.Head);
@@ -102,7 +103,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         if (section.FindLast("log") is null && ha.Has("log"))
             block.Set("log", "false");
         LogFormatImport.Write(block, section, _warnings);
-        if ((section.ConsumeOption("clitcpka") ?? section.ConsumeOption("tcpka")) is { } keepAlive)
+        if (section.FindEffective(line => line.Words is ["option", "clitcpka" or "tcpka", ..])?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
         if (backend is null && section.IsHttp)

@@ -31,6 +31,9 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
     /// <summary>The defaults from <c>ssl-default-bind-*</c>.</summary>
     public TlsOptionImport BindTls { get; private set; } = new();
 
+    /// <summary>True if a default for TLS binds may refuse clients and cannot be imported.</summary>
+    public bool RestrictsTlsBinds { get; private set; }
+
     /// <summary>The defaults from <c>ssl-default-server-*</c>.</summary>
     public TlsOptionImport ServerTls { get; private set; } = new();
 
@@ -78,11 +81,16 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
                 case "ssl-default-bind-ciphers" or "ssl-default-bind-ciphersuites" or "ssl-default-bind-curves":
                     BindTls = BindTls.WithOption(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
+                case "ssl-default-bind-sigalgs" or "ssl-default-bind-client-sigalgs":
+                    RestrictsTlsBinds = true;
+                    continue;
                 case "ssl-default-server-ciphers" or "ssl-default-server-ciphersuites" or "ssl-default-server-curves":
                     ServerTls = ServerTls.WithOption(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;
                 case "tune.bufsize" when int.TryParse(line[1], out var size) && size > NodeSettings.MinBufferSize:
                     ha.GetOrAddBlock("node").Set("bufsize", $"{Math.Min(size, NodeSettings.MaxBufferSize)}", line);
+                    if (size > NodeSettings.MaxBufferSize)
+                        warnings.AddDifference(line, $"an HTTP head has at most {NodeSettings.MaxBufferSize} bytes, not {size}.");
                     break;
                 default:
                     continue;

@@ -43,6 +43,8 @@ internal static class HttpSectionImport
             block.GetOrAddBlock("compression").SetList("algo", ["gzip"]);
         else if (algorithms.Any(name => name != "identity"))
             warnings.AddCosmetic(lines[0], "not imported: the algorithm is not supported. Set compression.algo = [gzip].");
+        if (algorithms.Contains("gzip") && algorithms.Any(name => name is not ("gzip" or "identity")))
+            warnings.AddDifference(lines[0], "responses are compressed only with gzip, not with deflate.", WarningGrade.Cosmetic);
         if (algorithms.Contains("gzip")
             && lines.Where(line => line[1] is "type" or "type-res").SelectMany(line => line.Words.Skip(2)).ToArray()
                 is { Length: > 0 } types)

@@ -108,10 +108,10 @@ internal static class StatsImport
             rules.Add(at.Rewrite(["http-request", "auth", "realm", realm, "unless", "{", "req.fhdr(authorization)", .. credentials, "}"]));
         }
 
-        if (FindRestrictingScope(section, all) is { } scope)
+        var scope = ReadScope(section, all);
+        if (scope is [])
         {
-            warnings.AddChanged(
-                scope, $"the status pages cannot be limited to some proxies, so {uri} is closed. Remove stats scope to show all proxies.");
+            warnings.AddChanged(section.FindLast("stats", "scope")!, $"no proxy is in scope, so {uri} is closed. Correct the names.");
             rules = [at.Rewrite("http-request", "deny")];
         }
 
@@ -123,30 +123,41 @@ internal static class StatsImport
             rules = [at.Rewrite("http-request", "deny")];
         }
 
+        var page = scope is [_, ..] ? $"/proxies/{string.Join(',', scope)}" : null;
+
         // Rewrite the path as late as possible, so that the other rules see the original path. The rewrite must still precede the first
         // allow rule, which skips all later rules.
         rules.InsertRange(rules.FindIndex(line => line[1] == "allow") is >= 0 and var allow ? allow : rules.Count,
         [
-            at.Rewrite("http-request", "set-path", "/;csv", "if", "{", "url_sub", ";csv", "}"),
-            at.Rewrite("http-request", "set-path", "/tables", "unless", "{", "url_sub", ";csv", "}"),
+            at.Rewrite("http-request", "set-path", $"{page ?? "/"};csv", "if", "{", "url_sub", ";csv", "}"),
+            at.Rewrite("http-request", "set-path", page ?? "/tables", "unless", "{", "url_sub", ";csv", "}"),
             at.Rewrite("http-request", "set-header", "Host", LocalEndpoint),
         ]);
         section.Consume("stats", "enable", 0);
-        warnings.AddCosmetic(at, "stats", $"{uri} shows the status tables. The live page is at admin.http.bind, {LocalEndpoint}.");
+        var content = scope is [_, ..] ? $"the counters of {string.Join(", ", scope)}" : "the status tables";
+        warnings.AddCosmetic(at, "stats", $"{uri} shows {content}. The live page is at admin.http.bind, {LocalEndpoint}.");
         WarnIfAdmin(section, warnings);
         return [section with { Stats = (uri, name, at) }, CreateBackend(at, name, rules)];
     }
 
     /// <summary>
-    /// Consumes the <c>stats scope</c> lines. Returns the first such line if the scopes leave out at least one proxy of the file; otherwise
-    /// null.
+    /// Consumes the <c>stats scope</c> lines. Returns the imported names of the visible proxies, or null if no proxy is hidden. A name that
+    /// a hidden proxy may get in the output is left out.
     /// </summary>
-    private static Statement? FindRestrictingScope(HaproxySection section, ImmutableArray<HaproxySection> all)
+    private static string[]? ReadScope(HaproxySection section, ImmutableArray<HaproxySection> all)
     {
-        var scopes = StatsLines(section).Where(line => line[1] == "scope").Select(line => line.Consume(3)).ToArray();
-        var hidden = all.Where(other => other.IsFrontend || other.IsBackend).Select(other => other.Name)
-            .Except(scopes.Select(line => line[2] == "." ? section.Name : line[2]));
-        return hidden.Any() ? scopes.FirstOrDefault() : null;
+        string[] scopes =
+            [.. StatsLines(section).Where(line => line[1] == "scope").Select(line => line.Consume(3)[2] == "." ? section.Name : line[2])];
+        var isVisible = all.Where(other => other.IsFrontend || other.IsBackend).ToLookup(other => scopes.Contains(other.Name));
+        return scopes.Length == 0 || !isVisible.Contains(false) ? null :
+        [
+            .. isVisible[true].Select(other => ImportNames.Sanitize(other.Name)).Distinct()
+                .Where(name => !isVisible[false].Any(hidden => MayBeNamed(hidden, name))),
+        ];
+
+        // A frontend whose binds differ is split, and its parts get a suffix.
+        static bool MayBeNamed(HaproxySection proxy, string name) => ImportNames.Sanitize(proxy.Name) is var own
+            && (name == own || (proxy.Binds.Count() > 1 && name.StartsWith($"{own}-", StringComparison.Ordinal)));
     }
 
     private static HaproxySection CreateBackend(Statement at, string name, IEnumerable<Statement> rules) => new(at.Rewrite("backend", name),

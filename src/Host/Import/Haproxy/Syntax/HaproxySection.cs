@@ -143,6 +143,13 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
         var merged = from.ToBuilder();
         foreach (var line in lines)
         {
+            // option tcpka stands for clitcpka and srvtcpka, which can be cancelled separately.
+            for (var i = 0; line.Words is ["no", "option", "clitcpka" or "srvtcpka"] && i < merged.Count; i++)
+            {
+                if (merged[i].Words is ["option", "tcpka"])
+                    merged[i] = merged[i].Rewrite("option", line[2] == "clitcpka" ? "srvtcpka" : "clitcpka");
+            }
+
             if (line.Words is ["no", "option", _, ..] or ["no", "log"])
                 merged.RemoveAll(other => other.Keyword == line[1] && (line[1] != "option" || other[1] == line[2]));
             else
