@@ -22,9 +22,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
     private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>
-    /// How long an operator's request waits for the actor system to be restarted. It covers the first backoff delay plus the startup time.
-    /// </summary>
+    /// <summary>How long an operator's request waits for the actor system to be restarted.</summary>
     private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
 
     private readonly ILogger _logger = services.Logs.CreateLogger("host");
@@ -33,6 +31,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
 
     private volatile ActorSystemHost? _incarnation;
+    private Task _joinDelay = Task.CompletedTask;
 
     /// <summary>Whether this node has left its cluster for another one.</summary>
     private bool _isSwitchingCluster;
@@ -123,15 +122,18 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         _systemd.NotifyReady();
     }
 
-    /// <summary>Starts the next actor system. Returns null if a stop was requested meanwhile.</summary>
+    /// <summary>
+    /// Starts the next actor system. Returns null if a stop was requested meanwhile. The backoff delays only the join, so that health
+    /// checks resume immediately. An actor system that ends during the backoff is restarted after it.
+    /// </summary>
     private async Task<ActorSystemHost?> RestartAsync()
     {
-        while (true)
+        while (await Task.WhenAny(signals.StopRequested, _joinDelay) != signals.StopRequested)
         {
             var isSwitchingCluster = _isSwitchingCluster;
             _isSwitchingCluster = false;
-            if (!isSwitchingCluster && !await BackOffAsync())
-                return null;
+            if (!isSwitchingCluster)
+                _joinDelay = BackOffAsync();
             try
             {
                 var next = ActorSystemHost.Start(reloader, services, _link, rejectedPeers, Rollouts);
@@ -143,18 +145,20 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
                 LogRestartFailed(_logger, e.GetBaseException().Message);
             }
         }
+
+        return null;
     }
 
-    /// <summary>Returns false if a stop was requested meanwhile.</summary>
-    private async Task<bool> BackOffAsync()
+    private Task BackOffAsync()
     {
         var wait = _backoff.NextDelay();
         LogRejoining(_logger, wait.TotalSeconds);
-        return await Task.WhenAny(signals.StopRequested, Task.Delay(wait)) != signals.StopRequested;
+        return Task.Delay(wait);
     }
 
     private async Task DiscoverClusterAsync(ActorSystemHost incarnation, bool wasRemoved)
     {
+        await _joinDelay;
         if (await new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested, _logger).RunAsync())
             _isSwitchingCluster = true;
     }

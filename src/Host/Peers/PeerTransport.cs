@@ -34,6 +34,12 @@ public sealed class PeerTransport : Transport
     /// <summary>Delay before the next accept after running out of file descriptors.</summary>
     private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>
+    /// How long a shutdown waits for the connections to close. Those to unreachable peers take seconds and finish in the background,
+    /// because a removed node runs no health checks until it has started its next actor system.
+    /// </summary>
+    private static readonly TimeSpan ShutdownWait = TimeSpan.FromMilliseconds(250);
+
     private readonly PeerIdentity? _identity;
     private readonly IPEndPoint _endpoint;
     private readonly Socket _listener;
@@ -106,7 +112,7 @@ public sealed class PeerTransport : Transport
         await _end.CancelAsync();
         _listener.Dispose();
         // CleanUpOnCloseAsync logs protocol errors, so they are suppressed here.
-        await Task.WhenAll(_connections.Values.Select(connection => connection.CloseAsync()))
+        await Task.WhenAll(_connections.Values.Select(connection => connection.CloseAsync())).WaitAsync(ShutdownWait)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _hangUps?.Dispose();
         return true;
