@@ -73,7 +73,7 @@ internal sealed class RedundancyLoop : IDisposable
         _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
-        _isolation = new IsolationDetector(_vips, _peers.Prober, Announcer, _peers.Events, background);
+        _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
         _observer = new SegmentObserver(_vips, notifier, wire ?? new SegmentMonitor(TimeProvider.System));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };

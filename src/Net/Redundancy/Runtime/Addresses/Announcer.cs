@@ -27,16 +27,6 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         }
     }
 
-    /// <summary>One round for every VIP that this node holds on the interface.</summary>
-    public void AnnounceAll(EngineLink link)
-    {
-        for (var slot = 0; slot < vips.BySlot.Count; slot++)
-        {
-            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)
-                Announce(machine);
-        }
-    }
-
     /// <summary>
     /// Probes the segment for an owner of the VIP's addresses when joining the election. The owner's next advert may not arrive before this
     /// node would take over.

@@ -1,4 +1,3 @@
-using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
@@ -6,11 +5,9 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 
 /// <summary>
 /// Probes the other hosts on an interface while no peer's heartbeats arrive. If none of them replies either, the fault is this node's own,
-/// which the heartbeats of a pair cannot show. When they reply again, the node announces its addresses, because its earlier announcements
-/// were lost and no peer may be left to contest them. Redundancy thread only.
+/// which the heartbeats of a pair cannot show. Redundancy thread only.
 /// </summary>
-internal sealed class IsolationDetector(
-    VipTable vips, HostProber prober, Announcer announcer, PeerEvents events, IBackgroundWork background)
+internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEvents events, IBackgroundWork background)
 {
     private const int MaxProbesPerRound = 8;
 
@@ -19,9 +16,6 @@ internal sealed class IsolationDetector(
         foreach (var link in vips.Links)
         {
             var isolation = link.Isolation;
-            if (isolation.TryCompleteOutage(now))
-                announcer.AnnounceAll(link);
-
             var isSilent = AreAllPeersSilent(link, now);
             if (isSilent && !isolation.IsProbing)
                 background.FindProbeTargets(link);

@@ -17,9 +17,6 @@ internal sealed class LinkIsolation
     // Slightly shorter than the interval of the loop's passes, so that every pass sends a round.
     private static readonly long RetryInterval = Ticks.PerSecond * 24 / 100;
 
-    // The time that two owners of one address need after an outage to decide which of them keeps it.
-    private static readonly long SettleTime = Ticks.PerSecond / 4;
-
     private long _nextProbe;
     private long _settledAt = TimerTable.Never;
 
@@ -49,7 +46,7 @@ internal sealed class LinkIsolation
         if (UnansweredRounds == 0)
             return;
         if (UnansweredRounds > 1)
-            _settledAt = now + SettleTime;
+            _settledAt = now + (Peer.SettleTime * Ticks.PerMicrosecond);
         (UnansweredRounds, _nextProbe) = (0, now + ProbeInterval);
     }
 

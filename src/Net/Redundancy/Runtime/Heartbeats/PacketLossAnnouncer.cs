@@ -22,11 +22,21 @@ internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
         var microseconds = now / Ticks.PerMicrosecond;
         foreach (var link in vips.Links)
         {
-            var mustAnnounce = false;
+            // The end of an isolation needs no heartbeat, because the peer that took the addresses may have failed meanwhile.
+            var mustAnnounce = link.Isolation.TryCompleteOutage(now);
             foreach (var peer in link.Peers)
                 mustAnnounce |= peer.TryCompleteOutage(microseconds) || (isRepeatDue && peer.IsLossy(microseconds));
             if (mustAnnounce)
-                announcer.AnnounceAll(link);
+                Announce(link);
+        }
+    }
+
+    private void Announce(EngineLink link)
+    {
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)
+                announcer.Announce(machine);
         }
     }
 }

@@ -5,6 +5,9 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// <summary>Another cluster node, or one of its NICs, as seen on one local interface.</summary>
 internal sealed class Peer
 {
+    /// <summary>The time that two owners of one address need after an outage to decide which of them keeps it, in microseconds.</summary>
+    public const long SettleTime = 250_000;
+
     // The peer counts as lossy after this many gaps in its heartbeats, provided that each gap follows the previous one within the gap
     // timeout (which is in microseconds).
     private const int MinGaps = 3;
@@ -17,9 +20,6 @@ internal sealed class Peer
     // This many missing heartbeats in a row count as an outage. That is long enough for the peer to have taken over an address and given it
     // back.
     private const int MinOutage = 4;
-
-    // The time that two owners of one address need after an outage to decide which of them keeps it, in microseconds.
-    private const long SettleTime = 250_000;
 
     private int _gaps;
     private long _lastGapAt;
