@@ -50,7 +50,7 @@ public sealed class ObservedProblemsTests
     [Fact]
     public void Dead_node_that_last_reported_owning_a_VIP_is_not_counted_as_a_second_owner()
     {
-        _wire = _wire with { Peers = [new(["10.0.0.3"], HeartbeatReception.Silent) { Since = 5 }] };
+        _wire = _wire with { Peers = [new(["10.0.0.3"], HeartbeatReception.Silent) { Since = Healthy.ReceivedAt["h3"] + 1 }] };
         var snapshot = Observing(Healthy.Owning("h1", "v1", "v3"), "h1", wire => wire with { Silent = ["10.0.0.3"] });
 
         Assert.StartsWith("no heartbeats from h3 arrive at h1.", Assert.Single(After(1, snapshot)).Text);
