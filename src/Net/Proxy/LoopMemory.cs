@@ -22,6 +22,12 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
     /// <summary>Size of a pipe in bytes; /proc/sys/fs/pipe-max-size is 1 MiB by default.</summary>
     public const int PipeSize = 1024 * 1024;
 
+    /// <summary>The size of a buffer for bulk data that must be encrypted: four TLS records.</summary>
+    public const int BulkBufferSize = 64 * 1024;
+
+    /// <summary>The maximum number of bulk buffers. Each slow reader holds one, and further sessions use ordinary buffers.</summary>
+    public const int MaxBulkBuffers = 64;
+
     /// <summary>The maximum size of one read and of a head (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize => bufferSize;
 
@@ -29,7 +35,9 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
     private const int MaxPooledPipes = 64;
 
     private readonly Stack<nint> _buffers = new(MaxPooledBuffers);
+    private readonly Stack<nint> _bulkBuffers = new(MaxBulkBuffers);
     private readonly Stack<Pipe> _pipes = new(MaxPooledPipes);
+    private int _heldBulkBuffers;
     private byte* _inputWithMargin = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
     private byte* _head = (byte*)NativeMemory.Alloc((nuint)(BufferMargin + bufferSize));
 
@@ -67,6 +75,23 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
             NativeMemory.Free(buffer);
     }
 
+    public bool CanRentBulkBuffer => _heldBulkBuffers < MaxBulkBuffers;
+
+    /// <summary>Rents a buffer of <see cref="BulkBufferSize"/> bytes. Check <see cref="CanRentBulkBuffer"/> first.</summary>
+    public byte* RentBulkBuffer()
+    {
+        HeldBuffers++;
+        _heldBulkBuffers++;
+        return _bulkBuffers.TryPop(out var buffer) ? (byte*)buffer : (byte*)NativeMemory.Alloc(BulkBufferSize);
+    }
+
+    public void ReturnBulkBuffer(byte* buffer)
+    {
+        HeldBuffers--;
+        _heldBulkBuffers--;
+        _bulkBuffers.Push((nint)buffer);
+    }
+
     /// <summary>Returns an empty pipe, or null if no descriptors are left or the pipe limit is reached.</summary>
     public Pipe? RentPipe()
     {
@@ -91,11 +116,12 @@ internal sealed unsafe class LoopMemory(int maxPipes, int bufferSize) : IDisposa
 
     public void Dispose()
     {
-        foreach (var buffer in _buffers)
+        foreach (var buffer in _buffers.Concat(_bulkBuffers))
             NativeMemory.Free((void*)buffer);
         foreach (var pipe in _pipes)
             pipe.Dispose();
         _buffers.Clear();
+        _bulkBuffers.Clear();
         _pipes.Clear();
         NativeMemory.Free(_inputWithMargin);
         NativeMemory.Free(_head);

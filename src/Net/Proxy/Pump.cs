@@ -9,7 +9,7 @@ namespace HaActors.Net.Proxy;
 /// <summary>
 /// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
 /// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
-/// no parsing are spliced through a pipe.
+/// no parsing are spliced through a pipe, or read into a large buffer if the sink uses TLS.
 /// </summary>
 internal sealed unsafe class Pump
 {
@@ -33,6 +33,7 @@ internal sealed unsafe class Pump
     private ChunkedBody? _chunked;      // created for the first chunked body
     private byte* _buffer;              // rented while it holds bytes, which lie between _start and _end
     private int _start, _end;
+    private bool _isBulkBuffer;
     private Pipe? _pipe;
     private int _fullReads;
     private int _moved;
@@ -204,19 +205,13 @@ internal sealed unsafe class Pump
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
-            if (_fullReads >= BulkAfterFullReads
-                && SpliceableBytes >= MinSpliceLength
-                && _source.IsPlain
-                && _sink!.IsPlain
-                && Encoder is null
-                && (_pipe ??= Memory.RentPipe()) is { } pipe)
-            {
-                Splice(pipe);
-            }
+            var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && Encoder is null;
+            if (isBulk && _sink!.IsPlain && (_pipe ??= Memory.RentPipe()) is { } pipe)
+                OnBulkRead(pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize)));
+            else if (isBulk && _sink is { IsSecure: true, IsStream: false } && Memory.CanRentBulkBuffer)
+                ReadIntoBulkBuffer();
             else
-            {
                 Copy();
-            }
         }
 
         if (IsDone)
@@ -227,10 +222,7 @@ internal sealed unsafe class Pump
     /// <summary>Releases the buffer, pipe and encoder.</summary>
     public void Release()
     {
-        if (_buffer != null)
-            Memory.Return(_buffer);
-        _buffer = null;
-        _start = _end = 0;
+        ReleaseBuffer();
         Encoder?.End();
         Encoder = null;
         ReleasePipe();
@@ -273,9 +265,21 @@ internal sealed unsafe class Pump
         Deliver(input - LoopMemory.BufferMargin + start, length, isEnd, _promisedMore);
     }
 
-    private void Splice(Pipe pipe)
+    // Each read may send a window update to the source, so large reads save packets as well as system calls.
+    private void ReadIntoBulkBuffer()
     {
-        var received = pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize));
+        _buffer = Memory.RentBulkBuffer();
+        _isBulkBuffer = true;
+        _end = _source.Receive(_buffer, (int)Math.Min(SpliceableBytes, LoopMemory.BulkBufferSize));
+        OnBulkRead(_end);
+        if (_end > 0)
+            _promisedMore = !_allRead;
+        else
+            ReleaseBuffer();
+    }
+
+    private void OnBulkRead(int received)
+    {
         if (received <= 0)
         {
             OnEmptyRead(received);
@@ -319,7 +323,7 @@ internal sealed unsafe class Pump
         if (!_sink!.Writable)
             return false;
         var left = _pipe is { Length: > 0 } ? _pipe.Length : _end - _start;
-        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer + _start, left);
+        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer + _start, left, more: _promisedMore);
         if (sent < 0)
         {
             if (Connection.WouldBlock())
@@ -331,11 +335,7 @@ internal sealed unsafe class Pump
 
         _sink.LastActive = _source.Loop.Now;
         if (_buffer != null && (_start += sent) == _end)
-        {
-            Memory.Return(_buffer);
-            _buffer = null;
-            _start = _end = 0;
-        }
+            ReleaseBuffer();
 
         // The proxy did not read from the source while the sink was full, so restart the source's timeout now.
         if (!IsBlocked)
@@ -346,6 +346,16 @@ internal sealed unsafe class Pump
             return true;
         _sink.WaitForWritable();
         return false;
+    }
+
+    private void ReleaseBuffer()
+    {
+        if (_isBulkBuffer)
+            Memory.ReturnBulkBuffer(_buffer);
+        else if (_buffer != null)
+            Memory.Return(_buffer);
+        _buffer = null;
+        (_start, _end, _isBulkBuffer) = (0, 0, false);
     }
 
     private void ReleasePipe()
