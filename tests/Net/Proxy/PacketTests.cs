@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Tests.Proxy.Http;
+using HaActors.Net.Tests.Proxy.Http2;
 using HaActors.Net.Tests.Proxy.Tls;
 using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
@@ -71,6 +72,31 @@ public sealed class PacketTests
         }
 
         Assert.Equal(1, min);
+    }
+
+    // Frames that fill the buffer are sent with MSG_MORE. Without a later flush, the kernel would hold them for 200 ms.
+    [Fact]
+    public void Http2_response_that_exceeds_the_frame_buffer_is_not_held_back()
+    {
+        using var plane = new HttpProxyFixture();
+        var body = new string('x', 40_000);
+
+        var min = TimeSpan.MaxValue;
+        for (var i = 0; i < Attempts; i++)
+        {
+            var client = new Http2TestPeer(plane.Connect());
+            client.SendRequest(1, isEnd: true);
+            using var server = plane.Accept();
+            Assert.NotEqual(0, server.Receive(new byte[1024]));
+            var waited = System.Diagnostics.Stopwatch.StartNew();
+            server.SendText($"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n{body}");
+            Assert.Contains("200", client.Next());
+            Assert.Equal(body, client.ReadBody(1, body.Length));
+            if (waited.Elapsed < min)
+                min = waited.Elapsed;
+        }
+
+        Assert.True(min < DelayedAckThreshold, $"at best {min}");
     }
 
     [Fact]

@@ -98,11 +98,12 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     }
 
     /// <summary>Sends as much as the socket accepts. Returns false if the socket has failed.</summary>
-    public bool Flush(Connection socket)
+    /// <param name="more">True if another flush follows soon, whose frames may share a packet with these.</param>
+    public bool Flush(Connection socket, bool more)
     {
         while (!IsEmpty && socket.Writable)
         {
-            var sent = socket.Send(_bytes + _start, _end - _start);
+            var sent = socket.Send(_bytes + _start, _end - _start, more: more);
             if (sent < 0 && !Connection.WouldBlock())
                 return false;
             _start += Math.Max(sent, 0);
@@ -110,6 +111,8 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
                 socket.WaitForWritable();
         }
 
+        if (!more)
+            socket.Uncork();
         if (IsEmpty)
             Clear();
         return true;

@@ -137,7 +137,12 @@ internal abstract class Http2Sender(EventLoop loop)
     public bool TryMakeRoom(int count)
     {
         if (Output.Available < count && !Output.IsEmpty)
-            Send();
+        {
+            // The kernel collects these frames until the scheduled flush, so a batch that exceeds the buffer still takes few packets.
+            Send(more: true);
+            ScheduleFlush();
+        }
+
         return Output.Available >= count || Output.IsEmpty;
     }
 
@@ -188,9 +193,9 @@ internal abstract class Http2Sender(EventLoop loop)
             Streams.DequeueBlocked()?.Wake();
     }
 
-    protected void Send()
+    protected void Send(bool more = false)
     {
-        if (!Output.Flush(Socket))
+        if (!Output.Flush(Socket, more))
             HasFailed = IsBroken = true;
     }
 }
