@@ -93,16 +93,25 @@ internal sealed class TextMatcher
             case HttpMatch.End:
                 return AreEqual(text[^value.Length..], value);
             default:
-                if (!_ignoreCase)
-                    return text.IndexOf(value) >= 0;
-                for (var at = 0; at + value.Length <= text.Length; at++)
-                {
-                    if (AreEqual(text.Slice(at, value.Length), value))
-                        return true;
-                }
-
-                return false;
+                return _ignoreCase ? ContainsIgnoreAsciiCase(text, value) : text.IndexOf(value) >= 0;
         }
+    }
+
+    // Compares only where a vectorized search finds the value's first character.
+    private static bool ContainsIgnoreAsciiCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)
+    {
+        if (value.IsEmpty)
+            return true;
+        var first = value[0];
+        var otherCase = char.IsAsciiLetter((char)first) ? (byte)(first ^ 0x20) : first;
+        while (text.IndexOfAny(first, otherCase) is >= 0 and var at && at + value.Length <= text.Length)
+        {
+            if (EqualsIgnoreAsciiCase(text.Slice(at, value.Length), value))
+                return true;
+            text = text[(at + 1)..];
+        }
+
+        return false;
     }
 
     private bool AreEqual(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value) =>

@@ -40,6 +40,10 @@ public sealed class HttpRuleTests
         { Header(HttpMatch.Present), "GET / HTTP/1.1\r\nHost: h\r\n\r\n", false },
         { Header(HttpMatch.Contains, "bot"), "GET / HTTP/1.1\r\nHost: h\r\nX-T: no\r\nX-T: a bot b\r\n\r\n", true },
         { Header(HttpMatch.Contains, "bot") with { IgnoreCase = true }, "GET / HTTP/1.1\r\nHost: h\r\nX-T: Googlebot BOt\r\n\r\n", true },
+        { Header(HttpMatch.Contains, "bot") with { IgnoreCase = true }, "GET / HTTP/1.1\r\nHost: h\r\nX-T: bBOT\r\n\r\n", true },
+        { Header(HttpMatch.Contains, "Bot") with { IgnoreCase = true }, "GET / HTTP/1.1\r\nHost: h\r\nX-T: a bot\r\n\r\n", true },
+        { Header(HttpMatch.Contains, "bot") with { IgnoreCase = true }, "GET / HTTP/1.1\r\nHost: h\r\nX-T: boa bo\r\n\r\n", false },
+        { Header(HttpMatch.Contains, "[a") with { IgnoreCase = true }, "GET / HTTP/1.1\r\nHost: h\r\nX-T: {a\r\n\r\n", false },
         { Header(HttpMatch.Exact, "\u00e9"), "GET / HTTP/1.1\r\nHost: h\r\nX-T: \u00e9\r\n\r\n", true },
         { Header(HttpMatch.Regex, "^[0-9]+$"), "GET / HTTP/1.1\r\nHost: h\r\nX-T: 123\r\n\r\n", true },
         {
