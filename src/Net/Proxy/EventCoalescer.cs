@@ -11,9 +11,11 @@ internal struct EventCoalescer(int minBatchSize)
     // Average over the last few batches, because a single one may be small.
     private const int AveragingWindow = 4;
 
-    // The number of events between two trials of coalescing. The trials cost a single client about 2% of its request rate.
-    private const int ProbeInterval = 128;
+    // The number of events between two trials of coalescing. A trial delays a request, so the interval doubles after each one that fails.
+    // At the maximum, too few requests are delayed to affect the 99th percentile.
+    private const int MinTrialInterval = 128, MaxTrialInterval = 2048;
 
+    private int _trialInterval = MinTrialInterval;
     private int _events;    // while not coalescing, the events since the last trial; otherwise AveragingWindow times the mean batch size
 
     /// <summary>True if the loop should wait for more events.</summary>
@@ -24,8 +26,10 @@ internal struct EventCoalescer(int minBatchSize)
     {
         _events += IsCoalescing ? events - (_events / AveragingWindow) : events;
         if (IsCoalescing && _events < AveragingWindow * minBatchSize)
-            (IsCoalescing, _events) = (false, 0);
-        else if (!IsCoalescing && _events >= ProbeInterval)
+            (IsCoalescing, _events, _trialInterval) = (false, 0, Math.Clamp(2 * _trialInterval, MinTrialInterval, MaxTrialInterval));
+        else if (IsCoalescing)
+            _trialInterval = 0;
+        else if (_events >= _trialInterval)
             (IsCoalescing, _events) = (true, AveragingWindow * minBatchSize);
     }
 }

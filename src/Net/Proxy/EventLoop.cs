@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Native;
@@ -67,6 +68,7 @@ internal sealed class EventLoop
     private bool _stopping;
     private long _sessions;
     private int _sampled;
+    private int _eventsSinceFlush;      // events since frames were first held back
 
     /// <param name="index">The zero-based index of the loop.</param>
     /// <param name="log">Null if ended sessions are not logged.</param>
@@ -269,24 +271,27 @@ internal sealed class EventLoop
         // Request a short scheduler time slice. Otherwise a request waits while the JIT compiler or an actor finishes its slice on the same
         // processor.
         TimeSlice.TryShorten();
-        var eventsSinceFlush = 0;      // events since frames were first held back
         while (!_stopping)
-        {
-            var count = WaitForEvents();
-            Now = Environment.TickCount64;
-            for (var i = 0; i < count; i++)
-                Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
-            ResumeYielded();
-            Wheel.Advance(Now);
-            eventsSinceFlush = Streams.HasPendingFlush ? eventsSinceFlush + count : count;
-            Streams.Flush(mayHoldBack: count > 0 && eventsSinceFlush < EventsPerFlush);
-            TcpSessions.Recycle();
-            HttpSessions.Recycle();
-            Streams.Sessions.Recycle();
-            ServerConnections.Recycle();
-        }
-
+            RunIteration();
         CloseAll();
+    }
+
+    // A method of its own, because the runtime optimizes precompiled code only for later calls, and Run never returns.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void RunIteration()
+    {
+        var count = WaitForEvents();
+        Now = Environment.TickCount64;
+        for (var i = 0; i < count; i++)
+            Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
+        ResumeYielded();
+        Wheel.Advance(Now);
+        _eventsSinceFlush = Streams.HasPendingFlush ? _eventsSinceFlush + count : count;
+        Streams.Flush(mayHoldBack: count > 0 && _eventsSinceFlush < EventsPerFlush);
+        TcpSessions.Recycle();
+        HttpSessions.Recycle();
+        Streams.Sessions.Recycle();
+        ServerConnections.Recycle();
     }
 
     /// <summary>Waits until there is work.</summary>

@@ -18,7 +18,16 @@ public sealed class EventCoalescerTests
     {
         var coalescer = new EventCoalescer(minBatchSize: 5);
 
-        Assert.InRange(CountCoalesced(ref coalescer, times: 100_000, events: 1), 1, 1000);
+        Assert.InRange(CountCoalesced(ref coalescer, times: 100_000, events: 1), 1, 100);
+    }
+
+    [Fact]
+    public void Coalescing_starts_when_load_follows_a_long_quiet_period()
+    {
+        var coalescer = new EventCoalescer(minBatchSize: 5);
+        CountCoalesced(ref coalescer, times: 1_000_000, events: 1);
+
+        Assert.InRange(CountCoalesced(ref coalescer, times: 1000, events: 8), 700, 1000);
     }
 
     [Fact]
