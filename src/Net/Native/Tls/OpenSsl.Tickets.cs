@@ -39,7 +39,7 @@ internal static unsafe partial class OpenSsl
         {
             var parameters = stackalloc Parameter[] { new(name, utf8String, digest, (nuint)"SHA256"u8.Length), default };
             return (!encrypts || RAND_bytes(iv, TicketIvLength) == 1)
-                && EVP_CipherInit_ex(cipher, EVP_aes_256_cbc(), 0, cipherStart, iv, encrypts ? 1 : 0) == 1
+                && EVP_CipherInit_ex(cipher, TicketCipher.Handle, 0, cipherStart, iv, encrypts ? 1 : 0) == 1
                 && EVP_MAC_init(mac, macStart, (nuint)macKey.Length, parameters) == 1;
         }
     }
@@ -86,14 +86,20 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Crypto)]
     private static partial int RAND_bytes(byte* buffer, int length);
 
-    [LibraryImport(Crypto)]
-    private static partial nint EVP_aes_256_cbc();
+    [LibraryImport(Crypto, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint EVP_CIPHER_fetch(nint library, string algorithm, string? properties);
 
     [LibraryImport(Crypto)]
     private static partial int EVP_CipherInit_ex(nint context, nint cipher, nint engine, byte* key, byte* iv, int encrypts);
 
     [LibraryImport(Crypto)]
     private static partial int EVP_MAC_init(nint context, byte* key, nuint length, Parameter* parameters);
+
+    /// <summary>Fetched on first use. With EVP_aes_256_cbc(), OpenSSL would look the cipher up under a lock for every ticket.</summary>
+    private static class TicketCipher
+    {
+        public static readonly nint Handle = EVP_CIPHER_fetch(0, "AES-256-CBC", null);
+    }
 
     /// <summary>OSSL_PARAM, include/openssl/core.h.</summary>
     [StructLayout(LayoutKind.Sequential)]
