@@ -73,7 +73,7 @@ public sealed class ResourceTests
 
         try
         {
-            SetLimit(limit with { Soft = LowestFreeDescriptor() });
+            LeaveDescriptors(limit, 0);
             client.Connect(plane.Endpoint);
             WaitUntil(() => plane.Www.AcceptPauses > 1, "a pause");
             Assert.Equal(0, plane.Www.Total);
@@ -147,7 +147,7 @@ public sealed class ResourceTests
         try
         {
             // One, for the client's connection.
-            SetLimit(limit with { Soft = LowestFreeDescriptor() + 1 });
+            LeaveDescriptors(limit, 1);
             client.Connect(plane.Endpoint);
             Assert.Matches(@" app/s1 0/-1/\d+ 0 RC ", plane.NextLogLine());
         }
@@ -168,7 +168,7 @@ public sealed class ResourceTests
         Assert.Equal(0, getrlimit(NumberOfFiles, out var limit));
         try
         {
-            SetLimit(limit with { Soft = LowestFreeDescriptor() });
+            LeaveDescriptors(limit, 0);
             client.SendText(HttpProxyFixture.Get);
             Assert.StartsWith("HTTP/1.1 500 ", client.ReceiveToEnd());
         }
@@ -204,6 +204,20 @@ public sealed class ResourceTests
         }
 
         WaitUntil(() => plane.Www.Sessions == 0, "all sessions to end");
+    }
+
+    private static void LeaveDescriptors(Limit limit, ulong count)
+    {
+        StartPoolThreads();
+        SetLimit(limit with { Soft = LowestFreeDescriptor() + count });
+    }
+
+    // A new thread needs descriptors, and the process ends if the pool cannot start one. Idle pool threads stay for 20 s.
+    private static void StartPoolThreads()
+    {
+        ThreadPool.GetMinThreads(out var count, out _);
+        using var allStarted = new Barrier(count);
+        Task.WaitAll(Enumerable.Range(0, count).Select(_ => Task.Run(() => allStarted.SignalAndWait(TestTimeout))));
     }
 
     private static void SetLimit(Limit limit) => Assert.Equal(0, setrlimit(NumberOfFiles, limit));
