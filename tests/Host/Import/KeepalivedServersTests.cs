@@ -78,8 +78,9 @@ public sealed class KeepalivedServersTests
         Assert.IsType<TcpProbeSettings>(tcp.Probe);
         Assert.Equal((0, 1, 2, TimeSpan.FromSeconds(2)), (tcp.Port, tcp.Rise, tcp.Fall, tcp.Timeout));
         Assert.Null(none);
+        Assert.Equal("case $HA_SERVER in s1) exec /usr/bin/logger down;; esac", backend.Notify.Down[2]);
         Assert.Equal(
-            ["lb_kind NAT", "notify_down /usr/bin/logger down", "PING_CHECK", "bindto 10.0.10.1"],
+            ["lb_kind NAT", "PING_CHECK", "bindto 10.0.10.1"],
             import.Warnings.Select(warning => warning.Split("] ")[1].Split(": ")[0]));
     }
 

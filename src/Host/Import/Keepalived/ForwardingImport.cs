@@ -14,6 +14,7 @@ internal sealed class ForwardingImport
     private readonly string _balance;
     private readonly Statement? _kind;
     private readonly string? _unsupportedSetting;
+    private readonly bool _mayBeLocal;
 
     /// <param name="all">The top-level blocks of the file.</param>
     /// <param name="method">The virtual server's lb_algo.</param>
@@ -33,9 +34,16 @@ internal sealed class ForwardingImport
         _unsupportedSetting = !IsKernelBalance && !(IsDirectRequested && balance == "leastconn") ? $"lb_algo {method}"
             : server.Inner.Any(HasLimit) ? "uthreshold"
             : IsDirectRequested && server.Inner.Any(inner => IsOnNode(inner, all)) ? "direct routing to a server on a node"
+            : server.Inner.Any(IsLoopback) ? "a server with a loopback address"
             : null;
-        IsDirect = IsDirectRequested && _unsupportedSetting is null;
-        IsKernel = IsUdp || IsDirect || (IsNat && _unsupportedSetting is null);
+
+        // A single server with notify_down is the usual way to monitor a database on the node itself. Direct routing cannot reach such a
+        // server, and the proxy would compete for its port. NAT works wherever the server runs.
+        _mayBeLocal = IsDirectRequested && !server.Inner.Any(IsLoopback)
+            && server.Inner.Where(inner => inner.Keyword == "real_server").ToArray() is [var only]
+            && only.FindLast("notify_down") is not null;
+        IsDirect = IsDirectRequested && _unsupportedSetting is null && !_mayBeLocal;
+        IsKernel = IsUdp || _mayBeLocal || IsDirect || (IsNat && _unsupportedSetting is null);
     }
 
     public bool IsUdp { get; }
@@ -88,11 +96,36 @@ internal sealed class ForwardingImport
         }
         else
         {
-            warnings.AddChanged(
-                _kind!, "imported as NAT: servers see the node's address. Set source-client if they route through the node.");
+            warnings.AddChanged(_kind!, $"imported as NAT{(_mayBeLocal ? ", because the only server may run on this node" : "")}: "
+                + "servers see the node's address. Set source-client if they route through the node.");
         }
         if (_server.Inner.FirstOrDefault(HasLimit) is { } limited)
             warnings.AddChanged(limited.Head, "uthreshold", "not imported: mode kernel has no connection limit.");
+    }
+
+    /// <summary>Reports how the selected mode and algorithm differ from IPVS.</summary>
+    public void ReportDifferences(ImportWarnings warnings)
+    {
+        if (_server.FindLast("protocol") is null)
+        {
+            warnings.AddDifference(_server.Head, "a virtual server without a protocol is imported as TCP. keepalived 2 defaults to UDP. "
+                + "Add protocol TCP or protocol UDP.", WarningGrade.ChangesBehaviour);
+        }
+
+        if (IsKernel && !IsDirect)
+        {
+            warnings.AddDifference(_server.Head, "NAT uses nftables instead of IPVS. The node enables IPv4 forwarding, the forward chain "
+                + "must accept the connections, and connection tracking sets the idle timeouts, regardless of lvs_timeouts.");
+        }
+
+        if (_balance == "source")
+            warnings.AddDifference(Scheduler, "the source hash differs from that of IPVS, so clients can change servers at the migration.");
+        if (!IsDirect && (_method == "twos" || (!IsKernel && _method is "sed" or "nq" or "lblc" or "lblcr" or "dh")))
+            warnings.AddChanged(Scheduler, $"lb_algo {_method}", $"this scheduler is approximated by balance = {_balance}.");
+        if (!IsKernel && (_method == "ovf" || _server.Inner.Any(HasLimit)))
+            warnings.AddDifference(_server.Head, "clients wait for timeout-queue if all servers are at their limit. IPVS rejects them.");
+        if (_server.FindLast("sorry_server") is { } sorry && _server.FindLast("sorry_server_inhibit") is null)
+            warnings.AddDifference(sorry.Head, "connections to a sorry server stay open when a real server returns.");
     }
 
     public void WarnAboutProxying(ImportWarnings warnings) => warnings.AddChanged(_kind ?? _server.Head, $"lb_kind {_kind?[1] ?? "NAT"}",
@@ -118,10 +151,13 @@ internal sealed class ForwardingImport
     /// <summary>True for a server with a loopback address, or with the source or peer address of a VRRP instance.</summary>
     private static bool IsOnNode(KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all) =>
         server.Keyword is "real_server" or "sorry_server"
-        && ((IPAddress.TryParse(server.Head[1], out var address) && IPAddress.IsLoopback(address))
+        && (IsLoopback(server)
             || all.Where(block => block.Keyword == "vrrp_instance").SelectMany(instance => instance.Inner).Any(line =>
                 (line.Keyword is "unicast_src_ip" or "mcast_src_ip" && line.Head[1] == server.Head[1])
                 || (line.Keyword == "unicast_peer" && line.Inner.Any(peer => peer.Keyword == server.Head[1]))));
+
+    private static bool IsLoopback(KeepalivedBlock server) => server.Keyword is "real_server" or "sorry_server"
+        && IPAddress.TryParse(server.Head[1], out var address) && IPAddress.IsLoopback(address);
 
     private static bool HasLimit(KeepalivedBlock inner) =>
         inner.Keyword == "real_server" && inner.ReadValue("uthreshold") is { Length: > 0 } and not "0";

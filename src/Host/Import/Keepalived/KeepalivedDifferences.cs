@@ -53,11 +53,11 @@ internal static class KeepalivedDifferences
     {
         foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0)))
         {
-            if (line.Keyword is "HTTP_GET" or "SSL_GET")
-                warnings.AddDifference(line, "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.");
-            else if (line.Keyword == "SMTP_CHECK")
-                warnings.AddDifference(line, "the timeout of an SMTP check covers the whole check instead of each step.");
-            else if (line.Keyword.Split('_')[0] == "notify")
+            foreach (var text in DifferencesOf(line.Keyword))
+                warnings.AddDifference(line, text);
+            if (line.Words.Length > 1 && line.IsConsumed(1) && IsDuration(line.Keyword) && line[1].Any(char.IsAsciiLetter))
+                warnings.AddChanged(line, $"{line}", "keepalived does not support units here. Write a number of seconds.");
+            if (line.Keyword.Split('_')[0] == "notify")
                 ReportProgram(line, warnings);
             if (line.Keyword is "HTTP_GET" or "SSL_GET" && !inner.Any(url => url.Keyword == "url" && url.FindLast("path") is not null))
                 warnings.AddDifference(line, "an HTTP checker without a url path requests /. keepalived ignores such a checker.");
@@ -67,9 +67,45 @@ internal static class KeepalivedDifferences
         }
     }
 
+    /// <summary>Reports defaults that keepalived applies only to the blocks after them.</summary>
+    public static void ReportLateDefaults(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
+    {
+        var late = blocks.SkipWhile(block => block.Keyword is not ("vrrp_instance" or "vrrp_script" or "virtual_server"))
+            .Where(block => block.Keyword == "global_defs").SelectMany(block => block.Inner)
+            .Where(line => line.Keyword == "script_user" || line.Keyword.StartsWith("vrrp_garp_master", StringComparison.Ordinal));
+        foreach (var (line, _) in late)
+            warnings.AddChanged(line, $"{line}", "this default now also applies to the blocks before it. Check that they work with it.");
+    }
+
+    private static bool IsDuration(string keyword) => keyword is "interval" or "timeout" or "advert_int" or "preempt_delay" or "delay_loop"
+        or "delay_before_retry" or "connect_timeout" or "misc_timeout" or "persistence_timeout";
+
+    private static string[] DifferencesOf(string keyword) => keyword switch
+    {
+        "vrrp_instance" =>
+        [
+            "adverts carry priorities from the cluster, not from the file. A node can preempt a router with a higher priority in its "
+                + "file, and a track weight above 40 always outweighs the gap to the next node.",
+        ],
+        "HTTP_GET" or "SSL_GET" =>
+        [
+            "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.",
+            "HTTP checks do not send User-Agent: KeepAliveClient, and the default Host can differ. Set headers or host if necessary.",
+        ],
+        "SMTP_CHECK" => ["the timeout of an SMTP check covers the whole check instead of each step."],
+        "script" or "misc_path" =>
+        [
+            "a check fails if its program is missing or cannot be executed. keepalived disables such a check. Install it on every node.",
+        ],
+        _ => [],
+    };
+
     /// <summary>keepalived 2 takes one word or quoted string as the command line, and runs it without a shell (notify.c).</summary>
     private static void ReportCommandLine(Statement line, ImportWarnings warnings)
     {
+        warnings.AddDifference(line, "scripts need a #! line, get only PATH and HA_* variables, and get SIGINT at their timeout. "
+            + "After a planned move, they can still see the VIP on lo until drain-timeout.");
+        warnings.AddDifference(line, "background processes are killed when their program exits. Start them with systemctl or setsid.");
         if (line.Keyword is "script" or "misc_path" && line.Words.Length > 2 && line.IsConsumed(2))
         {
             warnings.AddChanged(
@@ -85,7 +121,8 @@ internal static class KeepalivedDifferences
 
     private static void ReportProgram(Statement line, ImportWarnings warnings)
     {
-        warnings.AddDifference(line, "notify programs are stopped after notify-timeout. Raise that timeout if a program needs more time.");
+        warnings.AddDifference(
+            line, "notify programs run one at a time and are stopped after notify-timeout. Raise it if a program needs more time.");
         if (line.Keyword == "notify")
             warnings.AddDifference(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
         if (ReplacedPrograms.FindMentioned(line[1]) is { } program)

@@ -26,12 +26,10 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     private readonly Dictionary<string, string> _garp = [];
     private readonly Dictionary<string, Statement> _flags = [];
     private string? _scriptUser;
+    private bool _isStrict;
 
     /// <summary>The default VRRP version of instances. keepalived's default is 2.</summary>
     public string Version { get; private set; } = "2";
-
-    /// <summary>True if instances follow the RFC strictly by default.</summary>
-    public bool IsStrict { get; private set; }
 
     /// <summary>The machine's name; empty if it is not set.</summary>
     public string RouterId { get; private set; } = "";
@@ -54,6 +52,9 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
 
     /// <summary>The line that names a remote mail server; null if there is none.</summary>
     public Statement? MailServer { get; private set; }
+
+    /// <summary>True if the instance follows the RFC strictly.</summary>
+    public bool IsStrict(KeepalivedBlock instance) => instance.FindLast("strict_mode") is { } own ? IsOn(own.Head) : _isStrict;
 
     /// <summary>Returns the value of a <c>garp_…</c> keyword, given without the <c>vrrp_</c> prefix; null if it is not set.</summary>
     public string? GetGarpSetting(string keyword) => _garp.GetValueOrDefault(keyword);
@@ -116,7 +117,7 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 ha.GetOrAddBlock("vip-defaults").Set("checksum", "message", head);
                 return 2;
             case "vrrp_strict":
-                IsStrict = true;
+                _isStrict = true;
                 warnings.AddChanged(head, StrictModeWarning);
                 return 1;
             case "vmac_prefix":

@@ -19,7 +19,8 @@ internal static class KeepalivedImport
         var blocks = KeepalivedDifferences.WithoutDuplicates(site.Blocks, warnings);
         foreach (var block in blocks)
             tracks.AddDefinition(block);
-        var groups = blocks.Where(block => block.Keyword == "vrrp_sync_group").Select(block => new SyncGroupImport(block)).ToArray();
+        var groups = blocks.Where(block => block.Keyword == "vrrp_sync_group")
+            .Select(block => new SyncGroupImport(block, blocks, warnings)).ToArray();
         var names = new ImportNames();
         foreach (var block in blocks)
         {
@@ -36,8 +37,11 @@ internal static class KeepalivedImport
             }
         }
 
+        if (ha.Has("vips") && blocks.LastOrDefault(block => block.Keyword == "vrrp_instance") is { } last)
+            PreferredNodeImport.ReportBalancing(ha.GetOrAddBlock("vips"), last.Head, warnings);
         tracks.ReportUnused();
         KeepalivedDifferences.Report(blocks, warnings);
+        KeepalivedDifferences.ReportLateDefaults(blocks, warnings);
         Audit(site.Blocks, KeepalivedKeywords.TopLevel, new KeywordAudit(KeepalivedKeywords.Notes, warnings));
     }
 

@@ -65,7 +65,8 @@ internal sealed class KeepalivedParser
                 continue;
             }
 
-            blocks.Add(new KeepalivedBlock(head, KeepalivedDifferences.WithoutIgnoredRepetitions(head, ParseBlocks(), _warnings)));
+            var contents = UnquotedNotifyArguments.Remove(ParseBlocks(), _warnings);
+            blocks.Add(new KeepalivedBlock(head, KeepalivedDifferences.WithoutIgnoredRepetitions(head, contents, _warnings)));
             if (_position < _tokens.Count)
                 _position++;
             else

@@ -43,6 +43,7 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
             warnings.AddNeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
         if (!global.HasSmtpServer)
             warnings.AddDifference(at, "mail is sent although the file has no smtp_server, without which keepalived sends none.");
+        warnings.AddDifference(at, "mail has a different subject and body. Update filters that depend on them.");
         _hasWarned = true;
         // Escape percent signs for printf.
         var from = global.MailFrom.Length > 0 ? $"From: {global.MailFrom.Replace("%", "%%")}\\n" : "";

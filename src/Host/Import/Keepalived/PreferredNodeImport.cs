@@ -20,9 +20,10 @@ internal static class PreferredNodeImport
         var at = (instance.FindLast("state") ?? instance.FindLast("priority"))?.Head;
 
         // keepalived.conf(5): nopreempt has no effect with state MASTER. With nopreempt and state BACKUP, the current owner keeps the
-        // address and no node is preferred.
+        // address and no node is preferred. Strict mode changes the state to BACKUP unless the priority is 255.
         instance.Consume("nopreempt", 1);
-        if (!isMaster && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
+        var mustPreempt = global.IsStrict(instance) ? state.Priority == InitialState.OwnerPriority : isMaster;
+        if (!mustPreempt && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
             vip.Set("preempt", "false");
         if (at is null || vip.Has("preempt"))
             return;
@@ -42,6 +43,22 @@ internal static class PreferredNodeImport
         }
 
         ha.GetOrAddBlock("placement").Set("return-home", "true");
+    }
+
+    /// <summary>Reports that the cluster distributes VIPs over the nodes, which takes precedence over <c>home</c>.</summary>
+    public static void ReportBalancing(HoconBlock vips, Statement at, ImportWarnings warnings)
+    {
+        var homes = vips.Keys.Select(name => (Name: name, Vip: vips.GetOrAddBlock(name)))
+            .DistinctBy(each => each.Vip.Has("together") ? $"group {each.Vip.GetValue("together")}" : each.Name)
+            .Select(each => each.Vip.GetValue("home")).ToArray();
+        if (homes.Length < 2)
+            return;
+        const string Text = "the cluster distributes VIPs evenly over the nodes, even if they have the same home. "
+            + "Set together on VIPs that must stay on one node.";
+        if (homes.CountBy(home => home).Any(count => count is { Key.Length: > 0, Value: > 1 }))
+            warnings.AddChanged(at, "several instances prefer one node", Text);
+        else
+            warnings.AddDifference(at, Text);
     }
 
     /// <summary>

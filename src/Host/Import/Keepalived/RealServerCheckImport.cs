@@ -10,7 +10,8 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
     private static readonly TimeSpan DefaultConnectTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns null if the server has no checker and so counts as up.</summary>
-    public HoconBlock? Read()
+    /// <param name="trafficPort">The server's imported port. Checks use the port in the file, even if traffic does not.</param>
+    public HoconBlock? Read(string trafficPort)
     {
         HoconBlock? check = null;
         foreach (var inner in real.Inner.Where(IsChecker))
@@ -28,11 +29,49 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
 
         if (check is null && real.Inner.Any(IsChecker))
             (check = new HoconBlock()).Set("type", "tcp");
+        if (check is null || check.Has("port") || check.GetValue("type") is "program" or "icmp")
+            return check;
+        if (real.Head[2] is "" or "0")
+            warnings.AddDifference(real.Head, "a checker without any port uses the virtual server's port. keepalived has no such default.");
+        else if (real.Head[2] != trafficPort)
+            check.Set("port", real.Head[2]);
         return check;
     }
 
+    /// <summary>Writes the server's state before its first check, and the effect of a failure on its connections.</summary>
+    public void WriteStateSettings(HoconBlock block)
+    {
+        var (startsDown, isInhibited) = (StartsDown(server, real), ReadFlag("inhibit_on_failure", server, real));
+        if (!real.Inner.Any(IsChecker))
+            return;
+        block.Set("init-state", startsDown ? "down" : "up");
+        if (isInhibited)
+            return;
+        block.Set("on-marked-down", "shutdown-sessions");
+        warnings.AddDifference(real.Head, "connections to a failed server are closed. IPVS drops their packets until the server returns. "
+            + "Remove on-marked-down to keep them open.");
+    }
+
+    /// <summary>True if <c>alpha</c> applies to a real server.</summary>
+    public static bool StartsDown(KeepalivedBlock virtualServer, KeepalivedBlock realServer) =>
+        ReadFlag("alpha", [virtualServer, realServer, .. realServer.Inner.Where(IsChecker).Take(1)]);
+
     public static bool IsChecker(KeepalivedBlock inner) =>
         inner.Keyword.EndsWith("_CHECK", StringComparison.Ordinal) || inner.Keyword is "HTTP_GET" or "SSL_GET";
+
+    /// <summary>Reads a flag from nested blocks, outermost first. The innermost value applies.</summary>
+    private static bool ReadFlag(string keyword, params KeepalivedBlock[] blocks)
+    {
+        var isOn = false;
+        foreach (var block in blocks)
+        {
+            // An invalid value stays unconsumed, so that it is reported.
+            if (block.FindLast(keyword)?.Head[1] is "" or "on" or "true" or "yes" or "off" or "false" or "no")
+                isOn = KeepalivedGlobals.IsOn(block.Consume(keyword)!);
+        }
+
+        return isOn;
+    }
 
     private HoconBlock? ReadChecker(KeepalivedBlock checker)
     {
@@ -47,8 +86,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 break;
             case "SMTP_CHECK":
                 check.Set("type", "smtp");
-                if (checker.ReadValue("helo_name") is { Length: > 0 } helo)
-                    check.SetQuoted("helo", helo);
+                check.SetQuoted("helo", checker.ReadValue("helo_name") is { Length: > 0 } helo ? helo : "smtpchecker.keepalived.org");
                 break;
             case "MISC_CHECK":
                 check.Set("type", "program");
@@ -69,6 +107,10 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
             case "PING_CHECK":
                 check.Set("type", "icmp");
                 break;
+            case "UDP_CHECK":
+                check.Set("type", "icmp");
+                warnings.AddChanged(checker.Head, "imported as a ping, which does not test the port. Use a check of type dns or program.");
+                break;
             default:
                 warnings.AddChanged(
                     checker.ConsumeAll(), "not supported, so a TCP check is used. Replace it with a check of type program.");
@@ -77,7 +119,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
 
         if (checker.ReadValue("connect_ip") is { Length: > 0 } address)
             check.SetQuoted("addr", address);
-        if (checker.ReadValue("connect_port") is { Length: > 0 } port)
+        if (checker.ReadValue("connect_port") is { Length: > 0 } port && checker.Keyword != "UDP_CHECK")
             check.Set("port", port);
         WriteTiming(check, checker);
         checker.Head.Consume(1);

@@ -8,12 +8,16 @@ internal sealed class SyncGroupImport
     private readonly KeepalivedBlock _group;
     private readonly bool _keepsWeights;
 
-    public SyncGroupImport(KeepalivedBlock group)
+    public SyncGroupImport(KeepalivedBlock group, ImmutableArray<KeepalivedBlock> all, ImportWarnings warnings)
     {
         _group = group;
         // The names may be on one line or several.
-        Members = [.. group.Inner.Where(inner => inner.Keyword == "group").SelectMany(inner => inner.Inner)
-            .SelectMany(line => line.Head.Consume().Words)];
+        var isDefined = group.Inner.Where(inner => inner.Keyword == "group").SelectMany(inner => inner.Inner)
+            .SelectMany(line => line.Head.Consume().Words)
+            .ToLookup(name => all.Any(block => block.Keyword == "vrrp_instance" && block.Head[1] == name));
+        Members = [.. isDefined[true]];
+        foreach (var name in isDefined[false])
+            warnings.AddNeedsAction(group.Head, name, "not imported: no vrrp_instance has this name. keepalived also ignores the member.");
         group.Head.Consume(2);
         group.Consume("group", 1);
         _keepsWeights = (group.Consume("sync_group_tracking_weight", 1) ?? group.Consume("global_tracking", 1)) is not null;

@@ -18,7 +18,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
 
     private const string IgnoredWeights = "at priority 255, and in a sync group without sync_group_tracking_weight.";
 
-    private readonly Dictionary<string, KeepalivedBlock> _definitions = [];
+    private readonly Dictionary<(string Kind, string Name), KeepalivedBlock> _definitions = [];
     private readonly ImportNames _names = new();
 
     // The frontends that were imported from HAProxy.
@@ -37,7 +37,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     public void AddDefinition(KeepalivedBlock block)
     {
         if (block.Keyword is "vrrp_script" or "vrrp_track_process" or "vrrp_track_file" or "track_file")
-            _definitions[block.Head[1]] = block;
+            _definitions[(KindOf(block.Keyword), block.Head[1])] = block;
     }
 
     /// <summary>
@@ -45,11 +45,11 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     /// apply to HaActors.
     /// </summary>
     /// <param name="ignoresWeights">True if keepalived ignores the weights of this instance's tracks.</param>
-    public ImmutableArray<string> ImportTrack(Statement line, HoconBlock vip, bool ignoresWeights)
+    public ImmutableArray<string> ImportTrack(string keyword, Statement line, HoconBlock vip, bool ignoresWeights)
     {
-        if (!_definitions.TryGetValue(line.Keyword, out var block))
+        if (!_definitions.TryGetValue((KindOf(keyword), line.Keyword), out var block))
         {
-            warnings.AddChanged(line, "not imported: no script, process or file has this name.");
+            warnings.AddChanged(line, $"not imported: no {KindOf(keyword)} has this name. keepalived also ignores the track.");
             return [];
         }
 
@@ -83,8 +83,9 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             own = (0, own.Reverse);
         }
 
+        var stem = _definitions.Keys.Count(key => key.Name == line.Keyword) > 1 ? $"{line.Keyword}-{KindOf(keyword)}" : line.Keyword;
         var name = _names.GetUniqueName(
-            own == common ? line.Keyword : $"{line.Keyword}-{Math.Abs(own.Weight)}{(own.Reverse == common.Reverse ? "" : "-reverse")}");
+            own == common ? stem : $"{stem}-{Math.Abs(own.Weight)}{(own.Reverse == common.Reverse ? "" : "-reverse")}");
         Write(ha.GetOrAddBlock("track").GetOrAddBlock(name, block.Head), block, own);
         return [name];
     }
@@ -103,13 +104,17 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             weight = (0, weight.Reverse);
         }
 
-        var name = _names.GetUniqueName($"if-{line.Keyword}{(weight.Weight == 0 ? "" : $"-{Math.Abs(weight.Weight)}")}");
+        var name = _names.GetUniqueName(
+            $"if-{line.Keyword}{(weight.Weight == 0 ? "" : $"-{Math.Abs(weight.Weight)}")}{(weight.Reverse ? "-reverse" : "")}");
         var track = ha.GetOrAddBlock("track").GetOrAddBlock(name, line);
         track.Set("type", "interface");
         track.SetQuoted("interface", line.Keyword);
         WriteWeight(track, weight, isFile: false, line);
         return [name];
     }
+
+    /// <summary>Returns script, process or file. Each kind has its own names.</summary>
+    private static string KindOf(string keyword) => keyword.Split('_')[^1];
 
     /// <summary>Parses the words after <c>weight</c>: a number, optionally followed by <c>reverse</c> or <c>noreverse</c>.</summary>
     private static (int Weight, bool Reverse) Weight(Statement? line, (int Weight, bool Reverse) defaults)
@@ -185,6 +190,12 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
                 if (block.FindLast("timeout") is null && ImportDurations.TryParse(block.ReadValue("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
+                if (block.ReadDuration("timeout") > ImportDurations.TryParse(block.FindLast("interval")?.Head[1] ?? "1", 1000))
+                {
+                    warnings.AddChanged(block.FindLast("timeout")!.Head, "timeout",
+                        "a run also fails if it takes longer than interval. Raise interval if the script needs more time.");
+                }
+
                 if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
                 {
                     warnings.AddNeedsAction(
@@ -202,6 +213,10 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             case "vrrp_track_process":
                 track.Set("type", "process");
                 track.SetQuoted("process", block.FindLast("process")?.Head[1].Split('/')[^1] ?? "");
+                if (block.ReadValue("process").Contains('/'))
+                    warnings.AddChanged(block.Head, "process", "only the file name is matched. keepalived compares the whole path.");
+                if (block.FindLast("quorum_max")?.Head[1] == "0")
+                    track.Set("quorum", "0");
                 break;
             default:
                 isFile = true;

@@ -54,6 +54,12 @@ internal sealed class VirtualServerImport(
             return;
         }
 
+        if (server.FindLast("real_server") is null)
+        {
+            warnings.AddNeedsAction(server.ConsumeAll(), "not imported: keepalived also ignores a virtual server without a real_server.");
+            return;
+        }
+
         _ports = [.. binds.Select(bind => IPEndPoint.Parse(bind).Port)];
         var name = head[1] == "group"
             ? $"vs-{new ImportNames().GetUniqueName(head[2])}"
@@ -71,6 +77,7 @@ internal sealed class VirtualServerImport(
             _forwarding.Write(backend, warnings);
         else
             WriteProxySettings(frontend, backend);
+        _forwarding.ReportDifferences(warnings);
         if (_forwarding.Persistence is { } persistence)
         {
             backend.SetQuoted("stick", "on src");
@@ -104,7 +111,7 @@ internal sealed class VirtualServerImport(
         foreach (var inner in _method is "fo" or "ovf" ? [.. ordered.OrderByDescending(ReadWeight)] : ordered)
         {
             var one = servers.GetOrAddBlock($"s{Array.IndexOf(ordered, inner) + 1}", inner.Head);
-            WriteAddress(one, inner.Head);
+            var port = WriteAddress(one, inner.Head);
             // Only the weighted schedulers use weights, but with every scheduler a server with weight 0 gets no new connections.
             var weight = ReadWeight(inner);
             if (weight == 0
@@ -113,11 +120,11 @@ internal sealed class VirtualServerImport(
                 one.Set("weight", $"{Math.Ceiling(weight * scale)}");
             }
 
-            if ((inner.Consume("alpha") ?? server.Consume("alpha")) is { } alpha && KeepalivedGlobals.IsOn(alpha))
-                one.Set("init-state", "down");
             if (MaxConnectionsOf(inner) is { } max)
                 one.Set("maxconn", max);
-            real.Add((one, new RealServerCheckImport(server, inner, global, warnings).Read()));
+            var checker = new RealServerCheckImport(server, inner, global, warnings);
+            checker.WriteStateSettings(one);
+            real.Add((one, checker.Read(port)));
         }
 
         if (server.FindLast("sorry_server") is { } last)
@@ -131,7 +138,7 @@ internal sealed class VirtualServerImport(
 
         ImportWeights.ApplyDefaults(real.Select(each => each.Block));
         WriteChecks(backend, real, !servers.Has("sorry"));
-        WriteNotify(backend, ordered);
+        new RealServerNotifyImport(server, ordered, global, warnings).Write(backend, mail);
     }
 
     /// <summary>Returns the server's connection limit, or null if it has none.</summary>
@@ -156,45 +163,11 @@ internal sealed class VirtualServerImport(
     }
 
     /// <summary>
-    /// Imports the notify programs of real servers. A program that all servers share becomes the backend's notify program. A program that
-    /// only some servers have gets a warning, because the backend would run it for every server.
-    /// </summary>
-    private void WriteNotify(HoconBlock backend, KeepalivedBlock[] real)
-    {
-        var byMail = real.Where(each => each.Inner.Any(RealServerCheckImport.IsChecker)).ToLookup(mail.HasServerAlerts);
-        if (byMail.Count > 1)
-            warnings.AddNeedsAction(byMail[false].First().Head, "smtp_alert", "mail is sent for all servers of the backend.");
-        foreach (var keyword in new[] { "notify_up", "notify_down" })
-        {
-            var key = keyword.Replace('_', '-');
-            var programs = real.Select(each => each.ReadValue(keyword)).Distinct().ToArray();
-            if (programs is [{ Length: > 0 } program])
-            {
-                backend.SetList(key, Words(program));
-                global.WriteDefaultUser(backend, real[0].FindLast(keyword)!.Head);
-            }
-            else if (real.Select(each => each.FindLast(keyword)).FirstOrDefault(each => each is not null) is { } some)
-            {
-                warnings.AddNeedsAction(some.Head,
-                    $"not imported: all servers share one {key} program, which receives HA_SERVER and HA_ADDRESS.");
-            }
-
-            if (byMail.Contains(true))
-                backend.SetList(key, mail.BuildServerCommand(server.Head, [.. backend.GetItems(key).Select(word => word.Value)]));
-        }
-
-        static ImmutableArray<string> Words(string program)
-        {
-            var (command, arguments) = ProgramImport.FromCommandLine([.. program.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
-            return [command, .. arguments];
-        }
-    }
-
-    /// <summary>
     /// Writes a real server's address and port. With direct routing or tunnelling, the port is always that of the virtual server. With NAT,
     /// the virtual server's port is the default.
     /// </summary>
-    private void WriteAddress(HoconBlock block, Statement head)
+    /// <returns>The port.</returns>
+    private string WriteAddress(HoconBlock block, Statement head)
     {
         var keepsPort = head.Consume(3)[2] is "" or "0" || (!_forwarding.IsNat && server.Head[1] != "group");
         var text = (keepsPort ? server.Head : head)[2];
@@ -208,10 +181,17 @@ internal sealed class VirtualServerImport(
             }
             text = $"{_ports[0]}";
         }
+        else if (!_forwarding.IsDirect && server.Head[1] == "group" && (keepsPort || !_forwarding.IsNat))
+        {
+            text = _ports.Any(own => $"{own}" == text) ? text : $"{_ports[0]}";
+            if (_ports.Distinct().Count() > 1)
+                warnings.AddChanged(head, $"{head}", $"all ports of the group go to port {text}. Define a frontend for each port.");
+        }
 
         block.SetQuoted(
             "address", IPAddress.TryParse(head[1], out var address) && ushort.TryParse(text, out var port)
                 ? new IPEndPoint(address, port).ToString()
                 : head[1]);
+        return text;
     }
 }

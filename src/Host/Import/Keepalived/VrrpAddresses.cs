@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Net;
+using HaActors.Host.Config.Values;
 using HaActors.Host.Config.Vips;
 
 namespace HaActors.Host.Import.Keepalived;
@@ -13,17 +13,33 @@ internal static class VrrpAddresses
     /// </summary>
     private const int MaxAddresses = 20;
 
+    private const string OtherFamilyWarning = "not imported: keepalived also ignores this address, because the instance has the other "
+        + "address family. Move it to virtual_ipaddress_excluded to use it.";
+
     public static ImmutableArray<HoconItem> Read(KeepalivedBlock instance, ImportWarnings warnings)
     {
         instance.Consume("virtual_ipaddress", 1);
         instance.Consume("virtual_ipaddress_excluded", 1);
         var addresses = ImmutableArray.CreateBuilder<HoconItem>();
-        foreach (var head in instance.Inner
+        var isV6 = IsV6(instance);
+        var lines = instance.Inner
             .Where(inner => inner.Keyword is "virtual_ipaddress" or "virtual_ipaddress_excluded").OrderBy(inner => inner.Keyword.Length)
-            .SelectMany(block => block.Inner.Select(line => line.Head)))
+            .SelectMany(block => block.Inner.Select(line => (line.Head, IsAdvertised: block.Keyword == "virtual_ipaddress"))).ToArray();
+        if (lines.Length == 0 && byte.TryParse(instance.ReadValue("virtual_router_id"), out var id))
+        {
+            // Such an instance only elects a node for its programs. These ranges are reserved for documentation (RFC 5737, RFC 3849).
+            var placeholder = isV6 ? $"2001:db8::{id}/128" : $"203.0.113.{id}/32";
+            warnings.AddChanged(instance.Head, $"{instance.Head}", "the instance has no address, but a VIP needs one. Imported with the "
+                + $"placeholder {placeholder}. keepalived rejects these adverts, so migrate all nodes together.");
+            return [new HoconItem(placeholder, instance.Head)];
+        }
+
+        foreach (var (head, isAdvertised) in lines)
         {
             if (NormalizePrefix(head.Keyword) is not { } prefix)
                 warnings.AddChanged(head, "not imported: not an IP address.");
+            else if (isAdvertised && prefix.Contains(':') != isV6)
+                warnings.AddNeedsAction(head, OtherFamilyWarning);
             else if (addresses.Count == MaxAddresses)
                 warnings.AddChanged(head, $"not imported: a VIP has at most {MaxAddresses} addresses. Add this one to another VIP.");
             else
@@ -32,7 +48,7 @@ internal static class VrrpAddresses
 
         // HaActors also advertises the excluded addresses, and keepalived rejects adverts whose address list differs from its own.
         if (instance.FindLast("virtual_ipaddress_excluded") is { } excluded
-            && addresses.Any(address => excluded.Inner.Any(line => line.Head == address.At)
+            && addresses.Any(address => lines.Any(line => !line.IsAdvertised && line.Head == address.At)
                 && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
         {
             warnings.AddDifference(
@@ -65,9 +81,21 @@ internal static class VrrpAddresses
             vip.SetList("labels", labels);
     }
 
+    /// <summary>The first source, peer or advertised address in the file determines an instance's family (vrrp_data.c).</summary>
+    private static bool IsV6(KeepalivedBlock instance) => instance.Inner
+        .SelectMany(inner => inner.Keyword switch
+        {
+            "virtual_ipaddress" or "unicast_peer" => inner.Inner.Select(line => NormalizePrefix(line.Keyword)),
+            "unicast_src_ip" or "mcast_src_ip" => [NormalizePrefix(inner.Head[1])],
+            "native_ipv6" => ["::"],
+            _ => [],
+        })
+        .FirstOrDefault(address => address is not null)?.Contains(':') == true;
+
     /// <summary>In keepalived, an address without a prefix length is a host address.</summary>
     private static string? NormalizePrefix(string text) =>
-        text.Split('/') is [var host, .. var length] && IPAddress.TryParse(host, out var address)
+        text.Split('/') is [var host, .. var length]
+        && (Endpoints.TryParseIPv4(host, out var address) || Endpoints.TryParseIPv6(host, out address))
             ? $"{address}/{(length.Length > 0 ? length[0] : address.GetAddressBytes().Length * 8)}"
             : null;
 }

@@ -14,8 +14,15 @@ internal sealed class VrrpInstanceImport(
 
     public void Write(HoconBlock ha, ImportNames names)
     {
-        var vip = ha.GetOrAddBlock("vips").GetOrAddBlock(names.GetUniqueName(instance.Head[1]), instance.Head.Consume(2));
         var addresses = VrrpAddresses.Read(instance, warnings);
+        if (addresses.IsEmpty || instance.ReadNumber("virtual_router_id") is not (>= 1 and <= 255))
+        {
+            warnings.AddChanged(instance.ConsumeAll(),
+                "not imported: a VIP needs a valid address and a virtual_router_id of 1-255. If the file is a template, fill it in first.");
+            return;
+        }
+
+        var vip = ha.GetOrAddBlock("vips").GetOrAddBlock(names.GetUniqueName(instance.Head[1]), instance.Head.Consume(2));
         var isVersion3 =
             ResolveVersion3(instance.Consume("native_ipv6", 1) is not null || addresses is [var first, ..] && first.Value.Contains(':'));
         if (_link.Length > 0 && !ha.GetOrAddBlock("node").Has("interface"))
@@ -40,6 +47,8 @@ internal sealed class VrrpInstanceImport(
         VrrpPeers.Write(vip, instance, warnings);
         foreach (var inner in instance.Inner)
             inner.Head.Consume(WriteSetting(vip, inner, isVersion3));
+        WriteImplicitTracks(vip, hasOwnAddress: byLink.Contains(""));
+        WriteStrictMode(vip);
         VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail);
         group?.WriteGroupMembership(vip);
@@ -48,6 +57,40 @@ internal sealed class VrrpInstanceImport(
             var name = index == 0 && !byLink.Contains("") ? instance.Head[1] : $"{instance.Head[1]}-{other.Key}";
             WriteOtherInterface(vip, ha.GetOrAddBlock("vips").GetOrAddBlock(names.GetUniqueName(name), instance.Head), other);
         }
+    }
+
+    /// <summary>keepalived tracks the instance's interface even if no address is on it, and the interfaces of its routes.</summary>
+    private void WriteImplicitTracks(HoconBlock vip, bool hasOwnAddress)
+    {
+        if (!hasOwnAddress && _link.Length > 0 && instance.Consume("dont_track_primary", 1) is null)
+            Track(instance.Head, _link);
+        foreach (var (line, _) in instance.Inner.Where(inner => inner.Keyword == "virtual_routes").SelectMany(block => block.Inner))
+        {
+            if (!line.Words.Intersect(["no_track", "nexthop"]).Any()
+                && line.Words.SkipWhile(word => word is not ("dev" or "oif")).ElementAtOrDefault(1) is { } link && link != _link)
+            {
+                Track(line, link);
+            }
+        }
+
+        // The interface of a virtual MAC exists only on the owner, so tracking it would exclude every node.
+        void Track(Statement at, string link)
+        {
+            if (link == _link || !vip.Has("virtual-mac"))
+                AddTracks(vip, tracks.ImportInterfaceTrack(at.Rewrite(link), own: "lo", ignoresWeights: false));
+            else
+                warnings.AddChanged(at, $"dev {link}", "the interface is not tracked. Add a track unless it has the virtual MAC.");
+        }
+    }
+
+    private void WriteStrictMode(HoconBlock vip)
+    {
+        if (!IsStrict)
+            return;
+        vip.Set("garp-lower-prio-repeat", "0");
+        vip.Set("garp-lower-prio-delay", "0s");
+        if (vip.Has("unicast-peers"))
+            warnings.AddChanged(instance.Head, "unicast_peer", "the VIP uses these peers. keepalived rejects them in strict mode.");
     }
 
     /// <summary>
@@ -59,6 +102,7 @@ internal sealed class VrrpInstanceImport(
         if (other != vip && !vip.Has("together"))
             vip.Set("together", ImportNames.Sanitize(instance.Head[1]));
         vip.CopyTo(other, "id", "protocol", "advert-interval", "password", "accept", "together");
+        vip.CopyTo(other, [.. vip.Keys.Where(key => key.StartsWith("garp-", StringComparison.Ordinal))]);
         other.SetQuoted("interface", addresses.Key);
         other.SetList("addresses", addresses);
         VrrpAddresses.WriteLabels(other);
@@ -116,8 +160,12 @@ internal sealed class VrrpInstanceImport(
             case "vmac_xmit_base" when instance.FindLast("use_vmac") is not null:
                 vip.Set("virtual-mac-xmit-base", "true");
                 return 1;
+            case "no_accept" when _state.Priority == InitialState.OwnerPriority:
+                warnings.AddChanged(head, "not imported: keepalived ignores this setting at priority 255. All nodes now accept packets.");
+                return 1;
             case "no_accept":
-                vip.Set("accept", "false");
+                if (instance.Inner.Last(line => line.Keyword is "accept" or "no_accept").Keyword == "no_accept")
+                    vip.Set("accept", "false");
                 return 1;
             case "strict_mode":
                 if (IsStrict)
@@ -143,7 +191,7 @@ internal sealed class VrrpInstanceImport(
                 vip.Set("preempt-delay", ImportDurations.Format(delay));
                 return 2;
             case "track_script" or "track_process" or "track_file":
-                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(line.Head, vip, IgnoresWeights(inner))));
+                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(head.Keyword, line.Head, vip, IgnoresWeights(inner))));
                 return 1;
             case "track_interface":
                 AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportInterfaceTrack(line.Head, _link, IgnoresWeights(inner))));
@@ -156,12 +204,18 @@ internal sealed class VrrpInstanceImport(
     private bool IgnoresWeights(KeepalivedBlock block) =>
         _state.Priority == InitialState.OwnerPriority || group?.IgnoresWeightsOf(block) == true;
 
-    private bool IsStrict => instance.FindLast("strict_mode") is { } own ? KeepalivedGlobals.IsOn(own.Head) : global.IsStrict;
+    private bool IsStrict => global.IsStrict(instance);
 
     /// <summary><c>use_vmac [[name] NAME] [MAC] [netlink_notify_msg] [group ID]</c>.</summary>
     private void WriteVirtualMac(HoconBlock vip, Statement head)
     {
         vip.Set("virtual-mac", "true");
+        if (vip.Has("unicast-peers") && instance.FindLast("vmac_xmit_base") is null)
+        {
+            vip.Set("virtual-mac-xmit-base", "true");
+            warnings.AddChanged(head, head.Keyword, "unicast adverts use the interface's own MAC address, as with vmac_xmit_base.");
+        }
+
         string? name = null;
         for (var i = 1; i < head.Words.Length; i++)
         {
@@ -182,6 +236,8 @@ internal sealed class VrrpInstanceImport(
             name = $"{prefix}.{instance.ReadValue("virtual_router_id")}";
         if (name is not null)
             vip.SetQuoted("virtual-mac-interface", name);
+        else if (vip.GetItems("addresses")[0].Value.Contains(':'))
+            warnings.AddDifference(head, "the virtual MAC interface of an IPv6 VIP is named vrrp6.ID. Update scripts and firewall rules.");
     }
 
     private void WarnIfCustomMac(Statement head, string mac)

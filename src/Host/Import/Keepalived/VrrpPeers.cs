@@ -18,6 +18,7 @@ internal static class VrrpPeers
         ImmutableArray<HoconItem> others = [.. peers.Inner.Select(peer => new HoconItem(peer.Keyword.Split('/')[0], peer.Head.Consume(1)))];
         if (own.Length == 0)
             warnings.AddNeedsAction(peers.Head, "add this node's own address to unicast-peers, because all nodes share the list.");
+        warnings.AddDifference(peers.Head, "unicast adverts are accepted only from unicast-peers. List the source address of each router.");
         vip.SetList(
             "unicast-peers",
             own.Length == 0 || others.Any(peer => peer.Value == own) ? others : others.Insert(0, new HoconItem(own, peers.Head)));
