@@ -9,6 +9,7 @@ using HaActors.Net.Model.Tls;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
@@ -43,6 +44,9 @@ internal sealed partial class StatusPages : IAsyncDisposable
     /// itself.
     /// </summary>
     private static readonly TimeSpan RetireTimeout = TimeSpan.FromSeconds(30);
+
+    // Monitors often probe HAProxy's statistics page with HEAD.
+    private static readonly string[] ReadMethods = [HttpMethods.Get, HttpMethods.Head];
 
     private static readonly CommandResult NotInService = new(false, "this node is not in service yet");
 
@@ -177,19 +181,19 @@ internal sealed partial class StatusPages : IAsyncDisposable
         app.UseWhen(context => context.Request.Path != AlivePath, pages => pages.Use(CheckPageAccessAsync));
         app.Use(limiter.TrackRequestAsync);
         app.MapGet(AlivePath, () => Results.Text("alive\n"));
-        app.MapGet("/tables", ServePageAsync);
+        app.MapMethods("/tables", ReadMethods, ServePageAsync);
         MapLivePage(app, history);
         // Serve the statistics at HAProxy's usual CSV URLs. A request for /haproxy that does not ask for CSV is redirected to the live
         // page.
-        app.MapGet("/;csv", ServeCsvAsync);
-        app.MapGet("/stats;csv", ServeCsvAsync);
+        app.MapMethods("/;csv", ReadMethods, ServeCsvAsync);
+        app.MapMethods("/stats;csv", ReadMethods, ServeCsvAsync);
         app.MapGet(
             "/haproxy",
             context => context.Request.QueryString.Value == "?stats;csv"
                 ? ServeCsvAsync(context)
                 : Results.Redirect("/").ExecuteAsync(context));
-        app.MapGet("/proxies/{names}", ServeProxiesAsync);
-        app.MapGet("/metrics", ServeMetricsAsync);
+        app.MapMethods("/proxies/{names}", ReadMethods, ServeProxiesAsync);
+        app.MapMethods("/metrics", ReadMethods, ServeMetricsAsync);
         foreach (var subject in NodeConsole.Subjects)
             app.MapGet($"/{subject}.json", (RequestDelegate)(context => ServeTableAsync(context, subject)));
         app.Use(ServeAliasAsync);
@@ -214,7 +218,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
     {
         var target = context.Request.Path.Value + context.Request.QueryString.Value;
         var isAlias = _aliases.Any(alias => target.StartsWith(alias, StringComparison.Ordinal));
-        if (!isAlias || context.GetEndpoint() is not null || !HttpMethods.IsGet(context.Request.Method))
+        var hasOwnPage = context.GetEndpoint() is RouteEndpoint && context.Request.Path != "/haproxy";
+        if (!isAlias || hasOwnPage || !ReadMethods.Contains(context.Request.Method))
             return next(context);
         return target.Contains(";csv", StringComparison.Ordinal) ? ServeCsvAsync(context) : ServePageAsync(context);
     }

@@ -79,6 +79,22 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("GET", "/haproxy?stats", "/haproxy?stats")]
+    [InlineData("GET", "/", "/stats")]
+    [InlineData("HEAD", "/", "/")]
+    [InlineData("HEAD", "/stats", "/stats")]
+    [InlineData("HEAD", "/stats", "/metrics")]
+    public async Task Monitor_gets_status_200_without_a_redirect(string method, string alias, string target)
+    {
+        await using var pages = new StatusPages(AnyPort with { Aliases = [alias] }, "h1") { Console = Console() };
+        using var request = new HttpRequestMessage(new HttpMethod(method), new Uri(pages.Address!, target));
+
+        using var response = await _client.SendAsync(request);
+
+        Assert.Equal((HttpStatusCode.OK, target), (response.StatusCode, response.RequestMessage!.RequestUri!.PathAndQuery));
+    }
+
+    [Theory]
     [InlineData("/proxies/shop,mail", "<td>shop</td>")]
     [InlineData("/proxies/shop,mail;csv", "\nshop,")]
     public async Task Proxy_page_shows_only_the_named_proxies(string path, string row)
