@@ -2,7 +2,7 @@ namespace HaActors.Host.Import;
 
 internal enum WarningGrade
 {
-    /// <summary>Only logs, statistics or performance differ.</summary>
+    /// <summary>Only logs, statistics, performance or the form of equivalent messages differ.</summary>
     Cosmetic,
 
     /// <summary>The operator has to complete or confirm something.</summary>

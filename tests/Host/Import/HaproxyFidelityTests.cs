@@ -37,7 +37,16 @@ public sealed class HaproxyFidelityTests
     [InlineData(@"http-request set-path '%[path,regsub(a,\x62\.)]'", "", "regsub(a,b.)")]
     [InlineData("", "listen b\nmode tcp\nbind *:81\nuse_backend b if { req.ssl_alpn h2 }\nserver b 10.0.10.5:80", "\"alpn h2\"")]
     [InlineData("", "option httpchk\nhttp-check expect rstring [^[:upper:]]", "expect-regex = \"[^A-Z]\"")]
-    [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable", "{ bind = \"*:81\" }")]
+    [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable",
+        "{ bind = \"*:81\", hosts = [\"*\"], aliases = [\"/haproxy?stats\"] }")]
+    [InlineData("http-request use-service prometheus-exporter if { path /metrics }", "", "set-header Host 127.0.0.1:27099")]
+    [InlineData("http-request return status 404 if { path /a }", "", "return 404 if")]
+    [InlineData("http-request return status 404 default-errorfiles if { path /a }", "", "deny 404 if")]
+    [InlineData("http-request deny unless { path_dir / }", "", "rules = [\"deny\"]")]
+    [InlineData("bind :::81 v6only\noption forwardfor", "", "[::]:81")]
+    [InlineData("bind :::81 v4v6\nhttp-request deny if { src 10.0.0.1 }", "", "[::]:81")]
+    [InlineData("stick-table type ip size 1k store http_req_rate(9s)\ntcp-request connection track-sc0 src\nhttp-request track-sc0 src", "",
+        "rules = [\"track-src in 9s\"]")]
     [InlineData("mode tcp", "option forwardfor", "mode = http")]
     [InlineData("mode tcp\nmonitor-uri /alive", "", "monitor-uri = \"/alive\"")]
     [InlineData("mode tcp\ntimeout http-request 3s", "", "timeout-http-request = 3s")]
@@ -45,7 +54,7 @@ public sealed class HaproxyFidelityTests
     [InlineData(@"reqirep ^Host:\ www\.(.*) Host:\ \1", "", "replace-header Host ^www")]
     [InlineData(
         "", "global\nstats socket /run/haactors/a mode 660 level admin", "{ bind = \"/run/haactors/a\", mode = 660, level = admin }")]
-    [InlineData("", "listen stats\nbind *:81\nstats uri /lb", "{ bind = \"*:81\", aliases = [\"/lb\"] }")]
+    [InlineData("", "listen stats\nbind *:81\nstats uri /lb", "{ bind = \"*:81\", hosts = [\"*\"], aliases = [\"/lb\"] }")]
     public void Fully_supported_setting_is_imported_without_a_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);
@@ -63,6 +72,9 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "stick on dst", "balance = first")]
     [InlineData("", "resolvers r\nnameserver a 10.0.0.2:8600\nbackend b\nserver-template s 5 _a._tcp.test resolvers r check maxconn 9",
         "{ srv = \"_a._tcp.test\", name-servers = [\"10.0.0.2:8600\"] }")]
+    [InlineData("", "server b 0.0.0.0:81", "127.0.0.1:81")]
+    [InlineData("", "server b :81", "127.0.0.1:81")]
+    [InlineData("bind LOCALHOST:81", "", "127.0.0.1:81")]
     public void Partly_supported_setting_is_imported_with_one_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);
@@ -75,6 +87,16 @@ public sealed class HaproxyFidelityTests
     [Theory]
     [InlineData("server b 10.0.10.5:80 check check-ssl verify none crt /nowhere.pem", "no client certificate")]
     [InlineData("server b b.test:80 resolvers inner", "resolvers inner")]
+    [InlineData("server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "every 30s (HAProxy: every 1s)")]
+    [InlineData("option forwardfor\nfrontend b\nbind :::81 v4v6\ndefault_backend web", "::ffff:")]
+    [InlineData("listen b\nbind [::]:81\nserver b 10.0.10.5:80 send-proxy", "::ffff:")]
+    [InlineData("listen b\nbind *:82,ipv6@:81\nhttp-request set-header X-A %[src]\nserver b 10.0.10.5:80", "::ffff:")]
+    [InlineData("option httpclose", "client connections stay open")]
+    [InlineData("option nolinger", "not reset")]
+    [InlineData("option http-pretend-keepalive", "Connection: close")]
+    [InlineData("http-request set-path /a\nhttp-request set-header X-A %HU", "rewritten URI")]
+    [InlineData("http-request set-header X-A %[hdr(x-b,1)]", "another position")]
+    [InlineData("http-request track-sc0 src\nfrontend b\nbind *:81\nhttp-request track-sc0 src\ndefault_backend web", "already tracks")]
     [InlineData("server b 10.0.10.5:80 ws h1", "ws h1")]
     [InlineData("server b 10.0.10.5:80 proto h2", "proto h2")]
     [InlineData("stick on src table other", "table other")]
@@ -110,6 +132,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-request lua.gate\nhttp-request deny if { var(txn.blocked) -m bool }")]
     [InlineData("filter spoe engine waf config /nowhere\nhttp-request deny if { var(txn.waf.verdict) -m str block }")]
     [InlineData("http-request set-src hdr(x-real-ip)\nhttp-request deny if { src 192.0.2.9 }")]
+    [InlineData("http-request set-path /a\nhttp-request deny if { capture.req.uri -m beg /admin }")]
     [InlineData("http-request set-method PUT\nhttp-request deny if METH_PUT")]
     [InlineData("http-request deny if { cook_cnt(a) gt 2 }")]
     [InlineData("http-request deny if { env(IMPORT_TEST_NONE) -m str on }")]

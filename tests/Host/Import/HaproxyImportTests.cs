@@ -57,7 +57,7 @@ public sealed class HaproxyImportTests
         Assert.Contains("type = smtp", import.Text);
         Assert.Contains("helo = \"proxy\"", import.Text);
         Assert.Equal([false, true], backend.Servers.Select(server => server.Backup));
-        Assert.Contains("http { bind = \"*:9000\", auth = [\"admin:secret\"] }", import.Text);
+        Assert.Contains("http { bind = \"*:9000\", auth = [\"admin:secret\"], aliases = [\"/\"] }", import.Text);
         Assert.Contains("sessions { to = \"syslog:172.31.0.254:514\", facility = local2 }", import.Text);
     }
 

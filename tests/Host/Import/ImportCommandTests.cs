@@ -13,10 +13,10 @@ public sealed class ImportCommandTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Theory]
-    [InlineData("", 0, "changes behaviour 0, needs action 0, cosmetic 0")]
-    [InlineData("option dontlognull", 0, "changes behaviour 0, needs action 0, cosmetic 1")]
-    [InlineData("email-alert to root", 0, "changes behaviour 0, needs action 1, cosmetic 0")]
-    [InlineData("future-keyword", 1, "changes behaviour 1, needs action 0, cosmetic 0")]
+    [InlineData("", 0, "changes behaviour 0, needs action 1, cosmetic 1")]
+    [InlineData("option dontlognull", 0, "changes behaviour 0, needs action 1, cosmetic 2")]
+    [InlineData("email-alert to root", 0, "changes behaviour 0, needs action 2, cosmetic 1")]
+    [InlineData("future-keyword", 1, "changes behaviour 1, needs action 1, cosmetic 1")]
     public void Strict_import_fails_only_if_behaviour_changes(string line, int status, string summary)
     {
         var file = _files.Write("haproxy.cfg", Defaults + Site + line);
@@ -44,7 +44,9 @@ public sealed class ImportCommandTests : IDisposable
     {
         var (site, defaults) = (_files.Write("conf.d/20.cfg", Site), _files.Write("conf.d/10.cfg", Defaults));
         _files.Write("conf.d/30.cfg.old", "future-keyword");
-        var whole = Run("--haproxy", _files.Write("whole", Defaults + Site));
+        var single = _files.Write("whole", Defaults + Site);
+        var whole = Run("--haproxy", single);
+        whole.Errors = whole.Errors.Replace($"{single}:6:", $"{site}:1:");
 
         Assert.Equal(whole, Run("--haproxy", defaults, "--haproxy", site));
         Assert.Equal(whole, Run("--haproxy", Path.GetDirectoryName(site)!));

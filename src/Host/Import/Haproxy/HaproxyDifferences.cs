@@ -20,10 +20,20 @@ internal static partial class HaproxyDifferences
         {
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, warnings);
+            DualStackDifferences.Report(section, sections, warnings);
+            if (section.IsHttp)
+                HttpDifferences.Report(section, sections, warnings);
             if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)
                 warnings.AddDifference(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
+            if (section.FindLast("balance")?[1] is null or "roundrobin" or "static-rr" or "leastconn"
+                && section.Lines.Count(line => line.Keyword == "server") > 1)
+            {
+                warnings.AddDifference(
+                    section.Head, "servers get the same shares as in HAProxy, but not in the same order.", WarningGrade.Cosmetic);
+            }
+
             if (section.FindLast("balance")?[1] is null or ""
                 && section.Lines.Sum(line => line.Keyword switch { "server" => 1, "server-template" => 2, _ => 0 }) > 1)
             {
@@ -62,7 +72,8 @@ internal static partial class HaproxyDifferences
             case "acl" or "http-request" or "use_backend" or "use-server" or "redirect"
                 when section.IsHttp && line.WordsFrom(line.Keyword == "acl" ? 2 : 1).Any(PathKeywordPattern().IsMatch):
                 warnings.AddDifference(
-                    line, "rules read the normalized path, so //a and /%61 match /a. Set path-matching = raw for HAProxy's behaviour.");
+                    line, "rules read the normalized path, so //a and /%61 match /a, and servers receive /b/../a as /a. "
+                        + "Set path-matching = raw for HAProxy's behaviour.");
                 break;
             case "balance" when section.HasServers && line == section.FindLast("balance") && BalanceImport.IsHash(section):
                 warnings.AddDifference(
@@ -70,6 +81,10 @@ internal static partial class HaproxyDifferences
                 break;
             case "stick" when line[2] != "dst":
                 warnings.AddDifference(line, "stick tables start empty, so clients may change servers at the migration.");
+                break;
+            case "stick-table" when line.Words.Any(word => word.Contains("_rate(", StringComparison.Ordinal)):
+                warnings.AddDifference(line, "rules count rates on each node, for IPv4 and IPv6 clients. The table's type, size, expire "
+                    + "and peers do not apply to them. Use limits to count across nodes.");
                 break;
             case "timeout" when line[1] == "tunnel" && section.IsHttp && section.HasServers:
                 warnings.AddDifference(line, "timeout tunnel also applies to gRPC calls and server-sent events, not only to WebSockets.");

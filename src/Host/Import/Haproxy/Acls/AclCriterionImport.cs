@@ -73,6 +73,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
         if (isStale || files.Any(facts.Variables.IsModified))
             return unknown with { Reason = "the condition depends on a rule that is not imported" };
+        if (IsGuard && words[0].Split(',')[0] == StaleSample.OriginalUri && facts.StaleSamples.Contains(StaleSample.OriginalUri))
+            return unknown with { Reason = "the original URI is not available after the path is rewritten" };
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
         if (ReadsOtherMessage(words[0], fetch))
@@ -179,6 +181,13 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return converters.IsEmpty && values is [var comparison, var number] && int.TryParse(number, out var limit)
                 ? TranslateRate(rate, comparison, limit, test)
                 : null;
+        }
+
+        // HAProxy strips the delimiters from such a pattern, and an empty pattern never matches.
+        if (match == "dir" && values.Contains("/"))
+        {
+            var others = patterns.RemoveAll(pattern => pattern.Text == "/");
+            return others.IsEmpty ? Formula.False : TryTranslate(sample, match, others, test);
         }
 
         var isNumber = match == "int" && converters.IsEmpty && !values.IsEmpty;

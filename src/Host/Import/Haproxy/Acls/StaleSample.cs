@@ -8,6 +8,9 @@ namespace HaActors.Host.Import.Haproxy.Acls;
 /// </summary>
 internal static class StaleSample
 {
+    /// <summary>The URI as the client sent it, which rules cannot read after the path has been rewritten.</summary>
+    public const string OriginalUri = "capture.req.uri";
+
     public const string Source = "src";
     public const string ConnectionCounter = "connection counter";
 

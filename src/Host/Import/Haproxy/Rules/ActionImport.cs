@@ -86,8 +86,7 @@ internal static class ActionImport
             "deny" or "tarpit" or "reject" or "silent-drop" or "auth" or "return" =>
                 ResponseActionImport.Read(name, words.AsSpan()[1..], format),
             "redirect" => RedirectActionImport.Read(words.AsSpan()[1..], format),
-            "set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri" =>
-                PathActionImport.Read(words, format),
+            _ when PathActionImport.IsRewrite(name) => PathActionImport.Read(words, format),
             "use-service" when words is [_, "prometheus-exporter"] => new ImportedAction(ActionKind.Serve, MetricsBackend),
             "set-src" => new ImportedAction(ActionKind.Missing, "let the upstream proxy send a PROXY header, and set accept-proxy = true."),
             "normalize-uri" => new ImportedAction(ActionKind.Missing, "ACLs match the normalized path, but servers receive the original."),

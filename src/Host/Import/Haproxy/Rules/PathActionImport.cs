@@ -11,6 +11,9 @@ internal static class PathActionImport
     // A URI format with one of these endings keeps the query.
     private static readonly string[] QueryPreservingSuffixes = ["%[path]?%[query]", "%[pathq]", "%[url]", "%[capture.req.uri]"];
 
+    public static bool IsRewrite(string action) =>
+        action is "set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri";
+
     public static ImportedAction? Read(ImmutableArray<string> words, FormatImport format) => words switch
     {
         ["set-path", ['/' or '%', ..] path]

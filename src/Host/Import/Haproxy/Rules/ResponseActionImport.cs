@@ -74,7 +74,8 @@ internal static class ResponseActionImport
 
         var isError = name != "return"
             || (int.TryParse(status, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 400);
-        var isPage = body is null && headers.Count == 0 && isError && ErrorPages.Statuses.Any(known => $"{known}" == status);
+        var usesErrorPage = name != "return" || words.Contains("default-errorfiles") || words.Contains("errorfiles");
+        var isPage = body is null && headers.Count == 0 && usesErrorPage && ErrorPages.Statuses.Any(known => $"{known}" == status);
         ImmutableArray<string> rule = isPage ? status == "403" ? ["deny"] : ["deny", status]
             : [.. new[] { "return", status }, .. body is null ? [] : new[] { type, body }, .. headers];
         return new ImportedAction(

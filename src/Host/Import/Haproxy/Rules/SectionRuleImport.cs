@@ -19,6 +19,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private readonly SectionAcls _acls = new(section, new AclCriterionImport(facts, backend, isResponse: false));
     private readonly SectionAcls _guardAcls = new(section, new AclCriterionImport(facts, backend, isResponse: false) { IsGuard = true });
     private readonly FormatImport _format = new(facts, backend, isResponse: false);
+    private readonly Dictionary<string, Formula> _tracked = [];
     private Formula _allowed = Formula.False;
     private Formula _served = Formula.False;
     private bool _canEmitAllow;
@@ -140,6 +141,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var when = (imported.Kind is ActionKind.Guard or ActionKind.Allow ? _guardAcls : _acls).ParseIfOrUnless(condition, line);
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
         var full = Formula.And(Formula.Not(_allowed), when);
+        if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
+            full = ExcludeTracked(name, full);
         // A track action may also count connections, which needs a connection rule.
         if (facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
         {
@@ -193,6 +196,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var isReset = _isConnectionStage && action is ["silent-drop", ..];
         warnings.AddChanged(line, isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning);
         MarkDropped(action);
+    }
+
+    /// <summary>Only the first matching rule for a counter takes effect (HAProxy manual, track-sc0).</summary>
+    private Formula ExcludeTracked(string counter, Formula when)
+    {
+        var earlier = _tracked.GetValueOrDefault(counter, Formula.False);
+        _tracked[counter] = Formula.Or(earlier, when);
+        return Formula.And(when, Formula.Not(earlier));
     }
 
     private void AddUseBackendRule(Statement line, string name, Formula when)
@@ -249,6 +260,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         if (condition.IsExact)
         {
             Rules.Add(new ImportedRule(imported.Text, condition, line));
+            if (PathActionImport.IsRewrite(action[0]))
+                facts.StaleSamples.Add(StaleSample.OriginalUri);
             return;
         }
 

@@ -144,7 +144,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         var mode =
             proxy.FindEffective(line => line.Words is ["option", "http-server-close" or "httpclose" or "http-keep-alive"])?.Consume();
         if (mode?[1] == "httpclose" && proxy.IsHttp)
-            _warnings.AddCosmetic(mode, "server connections are closed after each request, but client connections stay open.");
+            _warnings.AddChanged(mode, "server connections are closed after each request, but client connections stay open.");
         return proxy.IsHttp && mode?[1] is "http-server-close" or "httpclose";
     }
 

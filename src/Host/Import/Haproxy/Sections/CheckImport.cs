@@ -77,7 +77,12 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         var text = check.GetValue("type") switch
         {
             "http" or "https" when !check.Has("host") =>
-                "HTTP checks use HTTP/1.1 and send the server's address as Host. Set check.host if the server needs a name.",
+                "HTTP checks use HTTP/1.1, add User-Agent and Accept, and send the server's address as Host. "
+                + "Set check.host if the server needs a name.",
+            "http" or "https" => "HTTP checks always use HTTP/1.1, and add User-Agent, Accept and Connection: close.",
+            "smtp" when option?[2] != "EHLO" => "SMTP checks greet with EHLO first. They send HELO only after a reply of 500 or 502.",
+            "redis" => "Redis checks send QUIT after PING, and fail unless the server confirms it.",
+            "mysql" when !check.Has("user") => "MySQL checks try to log in as haactors, whereas HAProxy only reads the greeting.",
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
                 "database checks pass even if the server rejects the user. Set check.password to require a login.",
@@ -222,6 +227,14 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     {
         if (!server.IsChecked)
             return;
+        if (server.Has("disabled"))
+            warnings.AddDifference(server.Line, "disabled servers still receive health checks.");
+        if (server.PeekOption("on-marked-down") is not null && server.PeekOption("init-state") is null)
+        {
+            warnings.AddDifference(server.Line,
+                "with on-marked-down, a server gets no traffic before its first check. Set init-state = up for HAProxy's behaviour.");
+        }
+
         if (!CanShareCheck(servers))
         {
             Write(block.GetOrAddBlock("check"), server);

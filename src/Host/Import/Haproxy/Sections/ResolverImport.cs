@@ -30,15 +30,23 @@ internal static class ResolverImport
     /// </summary>
     public static void ReadHostResolvers(ServerImport server, HaproxyFile file)
     {
-        if (FindResolversSection(server, file) is { } section && section.FindLast("nameserver") is null)
+        var section = FindResolversSection(server, file);
+        var usesSystem = section is not null && section.FindLast("nameserver") is null;
+        if (usesSystem)
+            Consume(section!, server);
+        if (server.GetOption("resolvers") is not { } name)
+            return;
+        if (!server.HasHostName)
         {
-            Consume(section, server);
+            file.Warnings.AddCosmetic(server.Line, $"resolvers {name}", "not imported: the server has no host name to resolve.");
+            return;
         }
-        else if (server.GetOption("resolvers") is { } name)
-        {
-            file.Warnings.AddChanged(
-                server.Line, $"resolvers {name}", "the system's name servers resolve this host. Check /etc/resolv.conf.");
-        }
+
+        var interval = ImportDurations.TryParse(section?.FindLast("timeout", "resolve")?[2] ?? "", 1) ?? TimeSpan.FromSeconds(1);
+        file.Warnings.AddChanged(server.Line, $"resolvers {name}",
+            $"this host is resolved every 30s (HAProxy: every {ImportDurations.Format(interval)}), preferring IPv4, and keeps its last "
+            + "address while lookups fail. Use discovery if addresses change often."
+            + (usesSystem ? "" : " The system's name servers are used. Check /etc/resolv.conf."));
     }
 
     private static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>

@@ -186,11 +186,12 @@ internal sealed class ServerImport
             host = $"[{address}]";
         if (host is "" or "*" or "0.0.0.0")
         {
-            _file.Warnings.AddChanged(
-                Line, $"server {Name} {_address}", "the address that the client connected to is not used. Set an address.");
+            (host, address) = ("127.0.0.1", IPAddress.Loopback);
+            _file.Warnings.AddChanged(Line, $"server {Name} {_address}",
+                "imported as 127.0.0.1. HAProxy uses the address that the client connected to. Check that the server listens on loopback.");
         }
 
-        if (address is null && host is not ("" or "*" or "localhost") && PeekOption("resolvers") is null)
+        if (address is null && host != "localhost" && PeekOption("resolvers") is null)
             _file.Warnings.AddDifference(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
 
         // HAProxy 2.6 reads the port with atoi, which stops at a slash.

@@ -22,6 +22,7 @@ internal static class StatsImport
         var serving = sections.Where(section => HasStats(section) || section.Lines.Any(IsExporter)).ToArray();
         if (serving.Length == 0)
             return sections;
+        ReportDifferences(serving, warnings);
         if (serving is [var only] && IsDedicated(only) && BindImport.Read(only.Binds.Single(), global, new(sections), warnings) is
             { ClosedBy: null, AcceptProxy: false, Endpoints: [var endpoint], Certificates: [] })
         {
@@ -31,9 +32,24 @@ internal static class StatsImport
         }
 
         ha.GetOrAddBlock("admin").GetOrAddBlock("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
-        var metrics =
-            CreateBackend(serving[0].Head, ActionImport.MetricsBackend, [serving[0].Head.Rewrite("http-request", "set-path", "/metrics")]);
+        var metrics = CreateBackend(serving[0].Head, ActionImport.MetricsBackend,
+        [
+            serving[0].Head.Rewrite("http-request", "set-path", "/metrics"),
+            serving[0].Head.Rewrite("http-request", "set-header", "Host", LocalEndpoint),
+        ]);
         return [.. sections.SelectMany(section => HasStats(section) ? AddStatsBackend(section, sections, warnings) : [section]), metrics];
+    }
+
+    private static void ReportDifferences(HaproxySection[] serving, ImportWarnings warnings)
+    {
+        if (Array.Find(serving, HasStats) is { } section)
+        {
+            warnings.AddDifference(section.Head, "the statistics page has another layout, and its refresh and login realm may differ. "
+                + "It supports ;csv, but not ;json or HAProxy's other options. Check the programs that read it.");
+        }
+
+        if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
+            warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported, at /metrics. Check dashboards and alerts.");
     }
 
     private static bool HasStats(HaproxySection section) => section.IsHttp && section.FindLast("stats") is not null;
@@ -72,8 +88,10 @@ internal static class StatsImport
         var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
         if (logins.Length > 0)
             pages.SetList(mayAct ? "auth" : "viewers", logins);
-        if (HasStats(section) && UriOf(section) is not ("/" or "/haproxy?stats") and var uri)
-            pages.SetList("aliases", [uri]);
+        else
+            AllowAllHosts(section, pages, warnings);
+        if (HasStats(section))
+            pages.SetList("aliases", [UriOf(section)]);
         if (!mayAct)
             WarnIfAdmin(section, warnings);
         admin?.Consume();
@@ -85,6 +103,13 @@ internal static class StatsImport
             if (IsExporter(line) || line.Keyword is "timeout" or "maxconn" or "log" or "errorfile" || line[1] is "httplog" or "tcplog")
                 line.Consume(IsExporter(line) || section.OwnLines.Contains(line) ? int.MaxValue : 0);
         }
+    }
+
+    private static void AllowAllHosts(HaproxySection section, HoconBlock pages, ImportWarnings warnings)
+    {
+        pages.SetList("hosts", ["*"]);
+        warnings.AddDifference(section.Head,
+            "the status pages accept every host name, as in HAProxy. To prevent DNS rebinding, list your names in admin.http.hosts.");
     }
 
     /// <summary>Returns the section and the backend that serves its statistics.</summary>
