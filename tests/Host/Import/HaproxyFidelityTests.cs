@@ -75,6 +75,9 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "server b 0.0.0.0:81", "127.0.0.1:81")]
     [InlineData("", "server b :81", "127.0.0.1:81")]
     [InlineData("bind LOCALHOST:81", "", "127.0.0.1:81")]
+    [InlineData("bind *:81", "server b 10.0.10.5", "10.0.10.5:80")]
+    [InlineData("bind *:81", "server b 10.0.10.5:+8000", "10.0.10.5:8081")]
+    [InlineData("", "listen b\nmode tcp\nbind *:81-82\nserver b 10.0.10.5", "use-backend b-82 if")]
     public void Partly_supported_setting_is_imported_with_one_warning(string frontend, string backend, string output)
     {
         var import = Import(frontend, backend);

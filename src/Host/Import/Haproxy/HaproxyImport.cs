@@ -15,7 +15,7 @@ internal static class HaproxyImport
         var global = new HaproxyGlobals(ha, warnings);
         foreach (var section in sections.Where(section => section.Head.Keyword == "global"))
             global.Read(section);
-        var served = StatsImport.Import(sections, ha, global, warnings);
+        var served = BackendsByPort.Expand(StatsImport.Import(sections, ha, global, warnings), warnings);
         var file = new HaproxyFile(served, ha, global, warnings);
         foreach (var section in served.Where(section => section.IsFrontend))
             new FrontendImport(section, file).Write(ha);
@@ -26,7 +26,7 @@ internal static class HaproxyImport
             new BackendImport(section, file)
                 .Write(
                     ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head),
-                    ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
+                    section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
         }
 
         foreach (var unused in sections.Where(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)))

@@ -42,6 +42,9 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     /// <summary>For a backend that the import generates, the name of the section that it was made from.</summary>
     public string? GeneratedFrom { get; init; }
 
+    /// <summary>For a backend that is copied for each port of its frontends, the port that this copy serves.</summary>
+    public string? ClientPort { get; init; }
+
     /// <summary>The URI of the statistics and the generated backend that serves them; null if the section has none.</summary>
     public (string Uri, string Backend, Statement Line)? Stats { get; init; }
 
