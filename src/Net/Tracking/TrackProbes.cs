@@ -70,7 +70,7 @@ internal static class TrackProbes
     {
         var check =
             new CheckSettings(script.Program, track.Interval, track.Interval, track.Interval, script.Timeout, track.Rise, track.Fall);
-        var probe = new ProgramProbe(check, script.Program, [$"HA_TRACK={track.Name}"], time);
+        var probe = new ProgramProbe(check with { MayExceedInter = true }, script.Program, [$"HA_TRACK={track.Name}"], time);
         return async cancel =>
         {
             var result = await probe.RunAsync(cancel).ConfigureAwait(false);

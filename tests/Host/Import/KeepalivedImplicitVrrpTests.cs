@@ -78,17 +78,6 @@ public sealed class KeepalivedImplicitVrrpTests
         Assert.Equal(isReported, import.Warnings.Any(warning => warning.Contains("prefer one node", StringComparison.Ordinal)));
     }
 
-    [Theory]
-    [InlineData("interval 3\ntimeout 10", true)]
-    [InlineData("timeout 2", true)]
-    [InlineData("interval 3\ntimeout 3", false)]
-    public void Script_timeout_above_the_interval_is_reported(string timing, bool isReported)
-    {
-        var import = ImportRun.Of($"vrrp_script s {{\nscript /bin/true\n{timing}\n}}\n" + Instance("track_script { s }"));
-
-        Assert.Equal(isReported, import.Warnings.Any(warning => warning.Contains("longer than interval", StringComparison.Ordinal)));
-    }
-
     [Fact]
     public void Instance_without_addresses_runs_its_programs_with_a_placeholder()
     {

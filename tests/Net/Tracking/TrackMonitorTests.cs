@@ -60,6 +60,15 @@ public sealed class TrackMonitorTests : IDisposable
     }
 
     [Fact]
+    public void Script_may_run_longer_than_the_interval_within_its_timeout()
+    {
+        var script = Shell("sleep 0.2") with { Timeout = TimeSpan.FromSeconds(30) };
+        using var board = Start(Track(script) with { Interval = TimeSpan.FromMilliseconds(10) });
+        Expect(new(true, 0), pending: true);
+        Expect(default);
+    }
+
+    [Fact]
     public void Track_changes_state_only_after_fall_failures_or_rise_successes()
     {
         var polls = Path.Combine(_folder, "looks");

@@ -190,12 +190,6 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
                 if (block.FindLast("timeout") is null && ImportDurations.TryParse(block.ReadValue("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
-                if (block.ReadDuration("timeout") > ImportDurations.TryParse(block.FindLast("interval")?.Head[1] ?? "1", 1000))
-                {
-                    warnings.AddChanged(block.FindLast("timeout")!.Head, "timeout",
-                        "a run also fails if it takes longer than interval. Raise interval if the script needs more time.");
-                }
-
                 if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
                 {
                     warnings.AddNeedsAction(
