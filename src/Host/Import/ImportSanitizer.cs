@@ -31,13 +31,16 @@ internal static class ImportSanitizer
         // Repeat until the configuration is valid, because removing a setting can invalidate others that depend on it.
         while (FindErrors(root) is { Length: > 0 } errors)
         {
-            var hasRemoved = false;
+            var removed = new List<string>();
             var weakened = new List<(string Kind, string Name)>();
             foreach (var error in errors)
             {
+                // Another error in a block that is already removed would remove the block's parent.
+                if (removed.Exists(block => $"{error.Path}.".StartsWith($"{block}.", StringComparison.Ordinal)))
+                    continue;
                 if (root.Remove(error.Path.Split('.'), error.Value) is not var (path, at))
                     continue;
-                hasRemoved = true;
+                removed.Add(path);
                 var text = error.Path == path ? "not imported." : $"{path} is not imported.";
                 if (WeakenedSection(path, guarded) is { } section && closed.Add(section))
                 {
@@ -51,7 +54,7 @@ internal static class ImportSanitizer
             }
 
             weakened.ForEach(section => DisableSection(ha, section.Kind, section.Name));
-            if (!hasRemoved)
+            if (removed.Count == 0)
                 return;
         }
     }

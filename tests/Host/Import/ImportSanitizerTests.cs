@@ -56,6 +56,20 @@ public sealed class ImportSanitizerTests
     }
 
     [Fact]
+    public void Entry_with_two_errors_is_removed_without_its_siblings()
+    {
+        var root = new HoconBlock();
+        var vips = root.GetOrAddBlock("ha").GetOrAddBlock("vips");
+        vips.GetOrAddBlock("incomplete").Set("preempt", "false");
+        vips.GetOrAddBlock("web").Set("id", "51");
+        vips.GetOrAddBlock("web").SetList("addresses", ["10.0.10.9/32"]);
+
+        ImportSanitizer.RemoveInvalidSettings(root, new ImportWarnings());
+
+        Assert.Equal(["web"], root.GetOrAddBlock("ha").GetOrAddBlock("vips").Keys);
+    }
+
+    [Fact]
     public void Frontend_with_an_unsupported_deny_rule_binds_to_loopback()
     {
         var import = ImportRun.Of(
