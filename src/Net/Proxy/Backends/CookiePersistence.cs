@@ -22,17 +22,38 @@ internal sealed class CookiePersistence(CookieSettings settings)
         RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend, scoped ref HeadWriter writer, ref HttpRecord record)
     {
         (record.ClientCookie, record.ServerCookie) = (RequestCookieState.None, ResponseCookieState.None);
-        if (!Cookies.TryFind(bytes, head, _name, out var field, out var value))
-            return null;
-        var bound = backend.FindByCookie(value);
-        record.ClientCookie = bound is null ? RequestCookieState.Invalid : RequestCookieState.Valid;
-        if (settings.Indirect)
+        LoopServer? bound = null;
+        foreach (ref var field in head.Fields)
         {
-            head.Fields[field].Dropped = true;
-            WriteOtherCookies(ref writer, head.GetValue(bytes, head.Fields[field]));
+            if (field.Name != FieldName.Cookie || field.Dropped || !TryRead(head.GetValue(bytes, field), backend, ref bound))
+                continue;
+            record.ClientCookie = bound is null ? RequestCookieState.Invalid : RequestCookieState.Valid;
+            if (settings.Indirect)
+            {
+                field.Dropped = true;
+                WriteOtherCookies(ref writer, head.GetValue(bytes, field));
+            }
         }
 
         return bound;
+    }
+
+    /// <summary>
+    /// Returns true if the list has the persistence cookie. A browser sends it several times if it was also set for another path or a
+    /// parent domain. As in HAProxy, the first value that names a server applies.
+    /// </summary>
+    private bool TryRead(ReadOnlySpan<byte> cookies, LoopBackend backend, ref LoopServer? bound)
+    {
+        var isPresent = false;
+        while (Cookies.TryReadNext(ref cookies, out var pair))
+        {
+            if (!IsPersistenceCookie(pair))
+                continue;
+            isPresent = true;
+            bound ??= backend.FindByCookie(pair[(_name.Length + 1)..]);
+        }
+
+        return isPresent;
     }
 
     /// <summary>Writes a Cookie header without the persistence cookie, or nothing if there are no other cookies.</summary>

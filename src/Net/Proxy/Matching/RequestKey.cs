@@ -26,7 +26,7 @@ internal sealed class RequestKey
     public bool TryRead(RequestHead head, ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> value)
     {
         if (_isCookie)
-            return Cookies.TryFind(bytes, head, _name, out _, out value);
+            return Cookies.TryFind(bytes, head, _name, out value);
         if (!head.TryGetValue(bytes, _name, out value, isLast: true))
             return false;
         if (!_isWhole)

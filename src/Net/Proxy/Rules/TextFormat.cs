@@ -175,7 +175,7 @@ public sealed class TextFormat
         if (message.Request is not { } request)
             return;
         var query = message.Query;
-        if (part == Part.Cookie && Cookies.TryFind(message.Bytes, request, name, out _, out var cookie))
+        if (part == Part.Cookie && Cookies.TryFind(message.Bytes, request, name, out var cookie))
             writer.Add(cookie);
         else if (part == Part.Parameter && QueryString.TryFindNext(ref query, name, out var parameter))
             writer.Add(parameter);

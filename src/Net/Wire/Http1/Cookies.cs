@@ -4,12 +4,10 @@ namespace HaActors.Net.Wire.Http1;
 internal static class Cookies
 {
     /// <summary>Finds a cookie in the fields that are not dropped.</summary>
-    /// <param name="field">The index of the field that contains it.</param>
-    public static bool TryFind(
-        ReadOnlySpan<byte> bytes, RequestHead head, ReadOnlySpan<byte> name, out int field, out ReadOnlySpan<byte> value)
+    public static bool TryFind(ReadOnlySpan<byte> bytes, RequestHead head, ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
         value = default;
-        for (field = 0; field < head.Fields.Length; field++)
+        for (var field = 0; field < head.Fields.Length; field++)
         {
             if (head.Fields[field].Name != FieldName.Cookie || head.Fields[field].Dropped)
                 continue;
