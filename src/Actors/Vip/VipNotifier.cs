@@ -17,7 +17,7 @@ public sealed class VipNotifier
 
     private readonly ConcurrentDictionary<string, string> _lastNotified = [];
 
-    /// <summary>Runs the notify programs for the stop of a VIP that no longer has an actor to receive the transition.</summary>
+    /// <summary>Runs the notify programs for the stop of a VIP, unless a transition has already reported it.</summary>
     public void NotifyStopped(NotifyQueues queues, string node, VipSettings vip, string cause) =>
         Notify(
             queues,

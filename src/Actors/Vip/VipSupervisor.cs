@@ -358,6 +358,10 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (!_isReleased || !_states.AreAllStopped)
             return;
 
+        // A VIP with a fault has already left the election, so no transition reports its stop.
+        foreach (var vip in _vipSettings.Values)
+            _services.VipPrograms.NotifyStopped(_services.Notify, _settings.Node.Name, vip, _releaseCause);
+
         _isReleased = false;
         _releaseRequester?.Tell(new VipMessages.VipsReleased(_releasedCount));
     }

@@ -43,4 +43,21 @@ public sealed class NotifyTests
             ]
             : [];
     }
+
+    [SkippableFact]
+    public void Stop_is_notified_for_a_vip_that_has_a_fault()
+    {
+        using var site = new SiteUnderTest(nodes: 1, addresses: 1);
+        var notes = Path.Combine(LabNetwork.StateFolder, "notes");
+        site.Lab.Configure($"""ha.vip-defaults.notify = ["/bin/sh", "-c", "echo $3 >> {notes}", "sh"]""");
+        var node = site.Lab.Nodes[0];
+        node.Start();
+        site.Await("h1 is the owner", () => File.Exists(notes) && File.ReadLines(notes).Contains("MASTER"));
+        LabNetwork.SetCable(node.Name, plugged: false);
+        site.Await("the fault", () => File.ReadLines(notes).Last() == "FAULT");
+
+        Assert.Equal(0, node.Stop());
+
+        Assert.Equal(["MASTER", "FAULT", "STOP"], File.ReadLines(notes).TakeLast(3));
+    }
 }
