@@ -1,4 +1,6 @@
+using System.Net;
 using HaActors.Host.Config.Values;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Config.Validation;
@@ -6,6 +8,9 @@ namespace HaActors.Host.Config.Validation;
 /// <summary>Validates the addresses of VIPs and their unicast peers against this machine's addresses.</summary>
 internal sealed class VipAddressValidator(ConfigValidationContext context)
 {
+    private readonly HashSet<IPAddress> _floating =
+        [.. context.Services.Vips.Where(vip => !vip.IsAddressOwner).SelectMany(vip => vip.Addresses).Select(each => each.Address)];
+
     public void Validate()
     {
         context.MustBeUnique(
@@ -31,7 +36,7 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
         var seeds = context.Settings.Cluster.Seeds.Select(seed => seed.Host).ToHashSet();
         foreach (var address in vip.Addresses)
         {
-            var networks = interfaces.AddressesOf(vip.Interface, address.Address.AddressFamily).ToArray();
+            var networks = interfaces.AddressesOf(vip.Interface, address.Address.AddressFamily).Where(IsPermanent).ToArray();
             if (vip.IsAddressOwner && interfaces.Has(vip.Interface) && !networks.Any(own => own.Address.Equals(address.Address)))
             {
                 context.Fail(path, address.ToString(), $"must be an address of {vip.Interface} when address-owner = true; the interface "
@@ -64,6 +69,9 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
             }
         }
     }
+
+    // A VIP that keepalived still holds disappears with its subnet before the node starts.
+    private bool IsPermanent(IpPrefix own) => own.Address.Equals(context.Services.Node.Address) || !_floating.Contains(own.Address);
 
     private void ValidatePeers(VipSettings vip)
     {

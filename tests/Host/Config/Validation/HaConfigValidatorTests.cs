@@ -66,6 +66,11 @@ public sealed class HaConfigValidatorTests
             "ha.vips.a.addresses", "must be in a subnet of eth1"
         },
         {
+            "a { id = 1, interface = eth1, addresses = [\"192.168.5.2/24\"] }",
+            "a { id = 1, interface = eth1, addresses = [\"192.168.5.1/24\"] }",
+            "ha.vips.a.addresses", "must be in a subnet of eth1"
+        },
+        {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], home = h2, eligible = [h1, h2] }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], home = h3, eligible = [h1, h2] }",
             "ha.vips.a.home", "must be one of the eligible nodes"
