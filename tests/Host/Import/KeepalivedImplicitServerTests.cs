@@ -90,6 +90,23 @@ public sealed class KeepalivedImplicitServerTests
         Assert.Equal(81, Assert.Single(Assert.Single(import.AssertValid().Backends).Servers).Port);
     }
 
+    [Fact]
+    public void Unknown_scheduler_keeps_direct_routing_like_the_default_scheduler()
+    {
+        var import = ImportRun.Of(Service("lb_algo loadbalance\nlb_kind DR", ""));
+
+        Assert.Contains("direct-routing = true", import.Text);
+        Assert.Contains(import.Warnings, warning => warning.Contains("lb_algo loadbalance", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("wlc", true)]
+    [InlineData("wrr", false)]
+    public void Possible_port_conflict_is_reported_only_for_the_proxy(string scheduler, bool isReported) => Assert.Equal(
+        isReported,
+        ImportRun.Of(Service($"lb_algo {scheduler}", "")).BuiltInDifferences
+            .Any(warning => warning.Contains("the proxy listens", StringComparison.Ordinal)));
+
     private static string Service(string service, string server) =>
         $"virtual_server 10.0.10.9 80 {{\nlb_algo rr\n{service}\nreal_server 10.0.10.4 8080 {{\n{server}\n}}\n}}\n";
 }

@@ -118,6 +118,12 @@ internal sealed class ForwardingImport
                 + "must accept the connections, and connection tracking sets the idle timeouts, regardless of lvs_timeouts.");
         }
 
+        if (!IsKernel)
+        {
+            warnings.AddDifference(_server.Head, "the proxy listens on the virtual server's port. A program on the node that uses this "
+                + "port must bind the node's own address instead of all addresses, or the node does not start.");
+        }
+
         if (_balance == "source")
             warnings.AddDifference(Scheduler, "the source hash differs from that of IPVS, so clients can change servers at the migration.");
         if (!IsDirect && (_method == "twos" || (!IsKernel && _method is "sed" or "nq" or "lblc" or "lblcr" or "dh")))

@@ -86,6 +86,8 @@ internal static class KeepalivedDifferences
         [
             "adverts carry priorities from the cluster, not from the file. A node can preempt a router with a higher priority in its "
                 + "file, and a track weight above 40 always outweighs the gap to the next node.",
+            "an IPv4 VIP is added as /32 with scope host and without a subnet route. ip addr and hostname -I list it before the node's "
+                + "own address. Check scripts that read them.",
         ],
         "HTTP_GET" or "SSL_GET" =>
         [

@@ -26,7 +26,7 @@ internal static class KeepalivedKeywords
         NoEffect(Global + "|vrrp_instance", "*check_unicast_src", "The source of a unicast advert is always checked."),
         NoEffect("vrrp_instance", "preempt, accept, debug ..., kernel_rx_buf_size *", "This is the default, or is internal to keepalived."),
         NoEffect("use_vmac", "netlink_notify_msg", "Works around a kernel problem that only keepalived has."),
-        NoEffect(AddressOptions, "scope global", "The default."),
+        NoEffect(AddressOptions, "scope global", "The default. The scope of VIPs is reported as a built-in difference."),
         NoEffect(Service, "sorry_server_inhibit", "Connections to a backup server are always kept."),
         NoEffect("TCP_CHECK", "nb_get_retry *", "keepalived ignores it outside of HTTP checks."),
         NoEffect(Service, "warmup *", "The first checks are always staggered."),

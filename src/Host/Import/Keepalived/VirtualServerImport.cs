@@ -39,7 +39,7 @@ internal sealed class VirtualServerImport(
 
     private readonly string _method = ReadScheduler(server);
     private readonly ForwardingImport _forwarding =
-        new(server, all, ReadScheduler(server), Balances.GetValueOrDefault(ReadScheduler(server), ""));
+        new(server, all, ReadScheduler(server), Balances.GetValueOrDefault(ReadScheduler(server), "leastconn"));
     private ImmutableArray<int> _ports = [];
 
     private bool UsesBalanceFirst => !_forwarding.IsKernel && Balances.GetValueOrDefault(_method) == "first";
