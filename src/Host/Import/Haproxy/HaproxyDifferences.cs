@@ -21,6 +21,8 @@ internal static partial class HaproxyDifferences
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, warnings);
             DualStackDifferences.Report(section, sections, warnings);
+            if (section.IsFrontend)
+                ReportTimeoutReset(section, warnings);
             if (section.IsHttp)
                 HttpDifferences.Report(section, sections, warnings);
             if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)
@@ -49,6 +51,11 @@ internal static partial class HaproxyDifferences
         }
     }
 
+    private static void ReportTimeoutReset(HaproxySection frontend, ImportWarnings warnings) => warnings.AddDifference(
+        frontend.Head,
+        $"a timeout {(frontend.IsHttp ? "of a WebSocket or another tunnel" : "in mode tcp")} resets both connections. "
+            + "HAProxy closes them normally. Check that idle clients reconnect after a reset, or raise timeout-tunnel.");
+
     private static void ReportLine(Statement line, HaproxySection section, ImportWarnings warnings)
     {
         if (section.IsHttp && SendsLatin1(line))
@@ -73,6 +80,8 @@ internal static partial class HaproxyDifferences
                 when section.IsHttp && line.WordsFrom(line.Keyword == "acl" ? 2 : 1).Any(PathKeywordPattern().IsMatch):
                 warnings.AddDifference(
                     line, "rules read the normalized path, so //a and /%61 match /a, and servers receive /b/../a as /a. "
+                        + "A path with a dot segment, even an encoded one, is forwarded normalized, including every %2F: "
+                        + "/d/x%2F. becomes /d/x/. "
                         + "Set path-matching = raw for HAProxy's behaviour.");
                 break;
             case "balance" when section.HasServers && line == section.FindLast("balance") && BalanceImport.IsHash(section):
