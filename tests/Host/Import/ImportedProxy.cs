@@ -42,11 +42,12 @@ internal sealed class ImportedProxy : IDisposable
 
     /// <param name="serverResponse">The response that the server sends.</param>
     /// <param name="clientResponse">The response that the client received.</param>
-    public string SendRequest(string path, string serverResponse, out string clientResponse)
+    /// <param name="headers">Additional request headers, each with its line ending.</param>
+    public string SendRequest(string path, string serverResponse, out string clientResponse, string headers = "")
     {
         using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
         client.Connect(_endpoint);
-        client.Send(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: www\r\nConnection: close\r\n\r\n"));
+        client.Send(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: www\r\n{headers}Connection: close\r\n\r\n"));
         List<Socket> ready = [client, .. _servers.Values];
         Socket.Select(ready, null, null, TestTimeout);
         if (ready.Count == 0 || ready.Contains(client))

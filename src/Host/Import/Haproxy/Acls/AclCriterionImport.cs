@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 
 namespace HaActors.Host.Import.Haproxy.Acls;
 
@@ -333,17 +332,11 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         if (!facts.Userlists.TryGetValue(fetch[0], out var list))
             return null;
         var users = list.Where(user => fetch.Name == "http_auth" || user.Groups.Intersect(groups).Any()).ToArray();
-        return Array.Exists(users, user => user.Password is null) ? HashedLogin?.Invoke(string.Join('-', [fetch[0], .. groups]), users)
-            : users.Length == 0 ? Formula.False
-            : test(
-                [
-                    new AclLine(
-                        "hdr(authorization)",
-                        false,
-                        [
-                            .. users.Select(user =>
-                                $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user.Name}:{user.Password}"))}"),
-                        ]),
-                ]);
+        if (Array.Exists(users, user => user.Password is null))
+            return HashedLogin?.Invoke(string.Join('-', [fetch[0], .. groups]), users);
+        var logins = new PlainLogins(users.Select(user => $"{user.Name}:{user.Password}"));
+        return users.Length == 0 ? Formula.False : Formula.And(
+            test([new AclLine("hdr(authorization)", IgnoreCase: true, logins.Headers)]),
+            test([new AclLine("hdr-end(authorization)", IgnoreCase: false, logins.Suffixes)]));
     }
 }

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Text;
+using HaActors.Host.Import.Haproxy.Acls;
 using HaActors.Host.Import.Haproxy.Rules;
 using HaActors.Host.Import.Haproxy.Syntax;
 
@@ -129,8 +129,13 @@ internal static class StatsImport
         if (LoginsOf(section) is { Length: > 0 } logins)
         {
             var realm = section.FindLast("stats", "realm")?[2] ?? "HAProxy Statistics";
-            var credentials = logins.Select(login => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(login))}");
-            rules.Add(at.Rewrite(["http-request", "auth", "realm", realm, "unless", "{", "req.fhdr(authorization)", .. credentials, "}"]));
+            var patterns = new PlainLogins(logins);
+            rules.Add(at.Rewrite(
+            [
+                "http-request", "auth", "realm", realm, "unless",
+                "{", "req.fhdr(authorization)", "-i", .. patterns.Headers, "}",
+                "{", "req.fhdr(authorization)", "-m", "end", .. patterns.Suffixes, "}",
+            ]));
         }
 
         var scope = ReadScope(section, all);
