@@ -15,6 +15,7 @@ internal static class HaproxyImport
         var global = new HaproxyGlobals(ha, warnings);
         foreach (var section in sections.Where(section => section.Head.Keyword == "global"))
             global.Read(section);
+        global.Stores.Read(sections);
         var served = BackendsByPort.Expand(StatsImport.Import(sections, ha, global, warnings), warnings);
         var file = new HaproxyFile(served, ha, global, warnings);
         foreach (var section in served.Where(section => section.IsFrontend))

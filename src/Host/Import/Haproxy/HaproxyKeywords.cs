@@ -76,7 +76,6 @@ internal static class HaproxyKeywords
         Changed("*", "fcgi-app|use-fcgi-app *, proto fcgi", "FastCGI is not supported. Put a web server in front of the application."),
         Changed("*", "resolvers *", "names are resolved by the system's name servers. "
             + "Add this section's name servers to /etc/resolv.conf."),
-        Changed(TopLevel, "crt-store ...", "list the files in tls.certificates, each with its key inside or in FILE.key."),
         Changed(TopLevel, "cache *", "responses are not cached."),
         Changed(Proxy, "filter ...", "filters are not supported. Rules that test their variables fail closed."),
         Changed(Proxy, "errorloc* ..., http-error ...", "add a complete response for this status to error-files."),

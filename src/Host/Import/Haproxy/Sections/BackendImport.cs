@@ -33,7 +33,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         StickImport.Write(section, block, file);
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
             block.Set("proto", "h2");
-        ServerTlsImport.Write(block, servers, _warnings);
+        ServerTlsImport.Write(block, servers, file.Global.Stores, _warnings);
         var check = new CheckImport(section, _warnings);
         check.Write(block, servers);
         var written = new List<HoconBlock>();

@@ -127,9 +127,11 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         return (rules.ClosedBy, rules.Backend);
     }
 
-    private static void WriteTls(HoconBlock tls, ImmutableArray<BindImport> binds)
+    private void WriteTls(HoconBlock tls, ImmutableArray<BindImport> binds)
     {
-        tls.SetList("certificates", binds.SelectMany(bind => bind.Certificates).Select(certificate => certificate.File).Distinct());
+        string[] certificates = [.. binds.SelectMany(bind => bind.Certificates).Select(certificate => certificate.File).Distinct()];
+        tls.SetList("certificates", certificates);
+        file.Global.Stores.WriteKey(tls, certificates);
         if (binds[0].Alpn is { } alpn)
             tls.SetList("alpn", alpn.Split(',', StringSplitOptions.RemoveEmptyEntries).Where(name => name != "h3"));
         if (binds[0].MinVersion == "1.3")

@@ -37,8 +37,10 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
     /// <summary>The defaults from <c>ssl-default-server-*</c>.</summary>
     public TlsOptionImport ServerTls { get; private set; } = new();
 
-    /// <summary>Returns the full path of a certificate file.</summary>
-    public string CertificatePath(string file) => Path.Combine(_crtBase, file);
+    public CertificateStores Stores { get; } = new(warnings);
+
+    /// <summary>Returns the full path of a certificate, given its file name or its name in a <c>crt-store</c>.</summary>
+    public string CertificatePath(string file) => Stores.Find(file) ?? Path.Combine(_crtBase, file);
 
     /// <summary>Returns the full path of a CA file. <c>@system-ca</c> stands for the system's CAs and is left unchanged.</summary>
     public string CaPath(string file) => file.StartsWith('@') ? file : Path.Combine(_caBase, file);

@@ -14,7 +14,7 @@ internal static partial class ServerTlsImport
     private static readonly string[] TlsOptions =
         ["verify", "ca-file", "sni", "verifyhost", "alpn", "crt", "ssl-min-ver", "crl-file", .. AlgorithmOptions];
 
-    public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
+    public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, CertificateStores stores, ImportWarnings warnings)
     {
         if (servers.Where(server => server.Has("ssl")).MinBy(server => server.GetOption("verify") == "none") is not { } first)
             return;
@@ -48,7 +48,11 @@ internal static partial class ServerTlsImport
         }
 
         if (first.GetOption("crt") is { } certificate)
+        {
             tls.SetQuoted("certificate", certificate);
+            stores.WriteKey(tls, certificate);
+        }
+
         if (first.GetOption("ssl-min-ver") is "SSLv3" or "TLSv1.0" or "TLSv1.1")
             warnings.AddChanged(first.Line, $"server {first.Name} … ssl-min-ver", "servers need at least TLS 1.2.");
         if (first.GetOption("ssl-min-ver") == "TLSv1.3" || first.Has("force-tlsv13"))
