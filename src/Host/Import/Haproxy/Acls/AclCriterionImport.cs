@@ -89,6 +89,12 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return Formula.False;
         var all =
             match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
+        if (sample is { Fetch.Name: "src", Converters: [] } && match == "ip" && !words.Contains("-n")
+            && ResolveHostNames(ref all, at) is { } unresolved)
+        {
+            return unknown with { Reason = $"{unresolved} cannot be resolved on this machine. Replace the name by its address" };
+        }
+
         var formula = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, ByFile(lines), at)) ?? unknown;
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
             || header.Equals("host", StringComparison.OrdinalIgnoreCase))
@@ -108,6 +114,21 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             lines is [var line] && patterns.File is { } file && line.Values.SequenceEqual(patterns.Values)
                 ? [line with { Values = ["-f", file] }]
                 : lines;
+    }
+
+    /// <summary>Replaces host names by their addresses. Returns the first pattern that cannot be resolved, or null on success.</summary>
+    private string? ResolveHostNames(ref ImmutableArray<AclPattern> patterns, Statement at)
+    {
+        var resolved = ImmutableArray.CreateBuilder<AclPattern>(patterns.Length);
+        foreach (var pattern in patterns)
+        {
+            if (facts.HostNames.TryResolveSource(pattern.Text, at) is not { } network)
+                return pattern.Text;
+            resolved.Add(pattern with { Text = network });
+        }
+
+        patterns = resolved.MoveToImmutable();
+        return null;
     }
 
     /// <summary>

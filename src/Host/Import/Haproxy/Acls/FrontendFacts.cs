@@ -18,7 +18,8 @@ namespace HaActors.Host.Import.Haproxy.Acls;
 internal sealed record FrontendFacts(
     string Name, bool IsHttp, bool? IsTls, ImmutableArray<string> Ports, ImmutableArray<string> Addresses, bool HasCertificate,
     Func<string, string?> BackendName, Func<string> ClosedBackend, IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists,
-    ImportedVariables Variables, RateImport Rates, HashSet<string> StaleSamples, Func<string, IEnumerable<string>, string> WriteUserlist)
+    ImportedVariables Variables, RateImport Rates, HashSet<string> StaleSamples, Func<string, IEnumerable<string>, string> WriteUserlist,
+    HostNameResolver HostNames)
 {
     /// <summary>True for the plain binds of a section whose TLS binds become another frontend.</summary>
     public bool HasTlsSibling { get; init; }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Net.Sockets;
 
 namespace HaActors.Host.Import.Haproxy.Sections;
 
@@ -173,7 +172,7 @@ internal static class BindAddresses
         var address = IPAddress.TryParse(host, out var parsed)
             ? parsed
             : host is "" or "*" ? isV6 ? IPAddress.IPv6Any : IPAddress.Any : host == "localhost" ? IPAddress.Loopback : null;
-        if (address is null && (address = TryResolve(host, isV6)) is not null)
+        if (address is null && (address = HostNameResolver.TryResolve(host, isV6)) is not null)
             warnings.AddNeedsAction(line, $"bind {text}", $"the name was resolved to {address}. Check this address on every node.");
         var hosts = address is null ? ImmutableArray<string>.Empty
             : address.Equals(IPAddress.Any) ? ["*"]
@@ -192,21 +191,6 @@ internal static class BindAddresses
         }
 
         return hosts.Select(each => first == last ? $"{each}:{first}" : $"{each}:{first}-{last}");
-    }
-
-    /// <summary>Resolves the host name of a bind once, as HAProxy does at its start. Returns null if the name has no address.</summary>
-    private static IPAddress? TryResolve(string host, bool isV6)
-    {
-        try
-        {
-            return Uri.CheckHostName(host) == UriHostNameType.Dns
-                ? Dns.GetHostAddresses(host, isV6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork).FirstOrDefault()
-                : null;
-        }
-        catch (Exception error) when (error is SocketException or ArgumentException)
-        {
-            return null;
-        }
     }
 
     /// <summary>

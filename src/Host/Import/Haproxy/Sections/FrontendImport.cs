@@ -80,7 +80,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var hasCertificate = kind is { Auth: { Verify: "required", CaFile: not null }, AuthByName: "" };
         var facts = new FrontendFacts(
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.AddPlaceholderBackend,
-            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist)
+            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist, file.HostNames)
         {
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],

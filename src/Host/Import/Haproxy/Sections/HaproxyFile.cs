@@ -20,6 +20,7 @@ internal sealed class HaproxyFile
     public HaproxyFile(ImmutableArray<HaproxySection> sections, HoconBlock ha, HaproxyGlobals global, ImportWarnings warnings)
     {
         (_ha, Global, Warnings) = (ha, global, warnings);
+        HostNames = new HostNameResolver(warnings);
         Sockets = new LocalSockets(sections);
         Userlists = sections.Where(section => section.Head.Keyword == "userlist")
             .DistinctBy(section => section.Name)
@@ -48,6 +49,8 @@ internal sealed class HaproxyFile
     public HaproxyGlobals Global { get; }
 
     public ImportWarnings Warnings { get; }
+
+    public HostNameResolver HostNames { get; }
 
     public LocalSockets Sockets { get; }
 
@@ -111,7 +114,7 @@ internal sealed class HaproxyFile
     /// <summary>Returns the facts that hold for a backend's connections regardless of the frontend.</summary>
     public FrontendFacts FactsOf(HaproxySection backend) => new(
         "", backend.IsHttp, null, [], [], false, BackendName, AddPlaceholderBackend, Userlists, Variables, Rates,
-        [.. FrontendsOf(backend).SelectMany(StaleSamplesOf)], WriteUserlist);
+        [.. FrontendsOf(backend).SelectMany(StaleSamplesOf)], WriteUserlist, HostNames);
 
     /// <summary>
     /// Returns the server lines of a backend with their imported names. HAProxy rejects duplicate names since version 1.8; earlier versions
