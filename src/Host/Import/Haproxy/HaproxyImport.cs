@@ -76,12 +76,6 @@ internal static class HaproxyImport
 
         foreach (var rule in section.Lines.Where(line => backends[true].Any() && (IsHttpRule(line) || line.Keyword == "monitor-uri")))
             warnings.AddChanged(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
-        foreach (var backend in backends[true])
-        {
-            warnings.AddChanged(backend.Head, backend.Title,
-                $"its HTTP settings do not apply to {section.Title}, which is in mode tcp. Forward to a frontend in mode http instead.");
-        }
-
         return section;
     }
 

@@ -7,8 +7,10 @@ namespace HaActors.Host.Import.Haproxy.Rules;
 /// Imports the rules of a TCP frontend. Access control becomes <c>connection-rules</c>. Backend selection becomes <c>server-names</c> if it
 /// depends only on SNI, and <c>connection-rules</c> if it does not. Access rules that cannot be imported fail closed.
 /// </summary>
+/// <param name="factsOf">Returns the facts with which a backend's own rules are imported.</param>
 internal sealed class TcpFrontendRuleImport(
-    HaproxySection section, FrontendFacts facts, IReadOnlyDictionary<string, HaproxySection> backends, ImportWarnings warnings)
+    HaproxySection section, FrontendFacts facts, IReadOnlyDictionary<string, HaproxySection> backends,
+    Func<HaproxySection, FrontendFacts> factsOf, ImportWarnings warnings)
 {
     // The ACL criteria that connection rules support. Each entry is the first word of a criterion, so "src" also covers src-rate.
     private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
@@ -48,9 +50,11 @@ internal sealed class TcpFrontendRuleImport(
                 break;
             }
 
-            chosen.Add(choice);
+            chosen.Add(CheckBackendMode(choice.Backend) ? choice : choice with { Backend = "" });
         }
 
+        if (defaultBackend is not null && !CheckBackendMode(defaultBackend))
+            defaultBackend = "";
         var byName = chosen.TrueForAll(choice => HostsOf(choice.When) is not null);
         foreach (var (line, backend, when) in chosen)
         {
@@ -74,6 +78,26 @@ internal sealed class TcpFrontendRuleImport(
             var isOwn = section.IsBackend && backend == section.Name;
             ReadUseServer(backends[backend], isOwn ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend), byName);
         }
+    }
+
+    /// <summary>
+    /// Warns about a backend in mode http. Returns false if the route must be closed, because connections would bypass the backend's rules
+    /// or the backend only generates responses.
+    /// </summary>
+    private bool CheckBackendMode(string name)
+    {
+        if (!backends.TryGetValue(name, out var backend) || !backend.IsHttp)
+            return true;
+
+        // The warnings about these rules are reported when the backend is written.
+        var rules = new SectionRuleImport(backend, factsOf(backend), name, new ImportWarnings());
+        rules.Read();
+        var isUsable = backend.HasServers && rules.Rules.Count == 0;
+        var effect = isUsable
+            ? $"its HTTP settings do not apply to {section.Title}, which is in mode tcp."
+            : $"its rules and responses need mode http, so the route from {section.Title}, which is in mode tcp, is closed.";
+        warnings.AddChanged(backend.Head, backend.Title, $"{effect} Serve this backend from a frontend in mode http.");
+        return isUsable;
     }
 
     /// <summary>Imports the access rules of a section and returns its ACLs.</summary>

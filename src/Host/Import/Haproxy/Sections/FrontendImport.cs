@@ -116,7 +116,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
 
     private (Statement? Closed, string? Backend) WriteTcp(HoconBlock block, FrontendFacts facts)
     {
-        var rules = new TcpFrontendRuleImport(section, facts, file.Backends, _warnings);
+        var rules = new TcpFrontendRuleImport(section, facts, file.Backends, file.FactsOf, _warnings);
         rules.Read();
         TimeoutImport.WriteClient(block, section, _warnings);
         new RuleWriter(block).Write("connection-rules", rules.Rules);
