@@ -30,6 +30,12 @@ public sealed class HaproxyMixedModeTests
     public void Http_settings_are_reported_only_for_backends_that_a_route_reaches(string routes, bool isReported) => Assert.Equal(
         isReported, Import(routes, Server).Warnings.Any(warning => warning.Contains("HTTP settings", StringComparison.Ordinal)));
 
+    [Theory]
+    [InlineData("HTTP")]
+    [InlineData("{ path_beg /disk }")]
+    public void Warning_about_an_http_condition_names_the_alternatives(string condition) => Assert.Contains(
+        "Serve HTTP on its own port", Assert.Single(Import($"use_backend web if {condition}\ndefault_backend plain", Server).Warnings));
+
     private static ImportRun Import(string routes, string web) =>
         ImportRun.Of(haproxy: $"frontend in\nbind *:80\n{routes}\nbackend plain\n{Server}backend web\nmode http\n{web}\n");
 }

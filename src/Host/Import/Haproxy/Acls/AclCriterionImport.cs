@@ -67,6 +67,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                     ? "ip"
                     : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.All.IsEmpty ? "bool" : "str");
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch));
+        if (!facts.IsHttp && fetch.Name == "req.proto_http")
+            return unknown with { Reason = "HTTP cannot be detected in mode tcp", NeedsHttp = true };
         var isStale =
             StaleSample.PartsReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
@@ -137,7 +139,11 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     /// </summary>
     private Formula ApproximateHttpTest(string sourceText, Statement at)
     {
-        var unknown = new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = "this condition needs mode http" };
+        var unknown = new Formula.Unknown(sourceText, IdentifiesClient: true)
+        {
+            Reason = "this condition needs mode http",
+            NeedsHttp = true,
+        };
         return facts.IsTls == false
             ? Formula.And(Formula.Not(Formula.AclTest.Create("", [new AclLine("ssl-hello", false, [])], at)), unknown)
             : unknown;

@@ -119,6 +119,9 @@ internal abstract record Formula
         /// <summary>Why the test cannot be imported, and what to do about it.</summary>
         public string Reason { get; init; } = "this condition is not supported";
 
+        /// <summary>True if the test parses HTTP in mode tcp.</summary>
+        public bool NeedsHttp { get; init; }
+
         public override string Key => $"? {SourceText}";
 
         public override IEnumerable<Unknown> Unknowns => [this];

@@ -34,9 +34,12 @@ internal sealed partial class UseBackendImport(
             // If the condition cannot be translated, traffic that might be meant for a restricted backend must not fall through to an
             // unrestricted one.
             var isGuard = choice.When.Unknowns.Any(unknown => unknown.IdentifiesClient) || backend is null || RestrictsAccess(backend);
+            var advice = choice.When.Unknowns.Any(unknown => unknown.NeedsHttp)
+                ? " Serve HTTP on its own port with a frontend in mode http, or route by sni, alpn or src in connection-rules."
+                : "";
             warnings.AddChanged(line, isGuard
-                ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match."
-                : $"not imported: {choice.When.UnknownReasons}.");
+                ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match.{advice}"
+                : $"not imported: {choice.When.UnknownReasons}.{advice}");
             if (isGuard)
                 yield return new BackendChoice(line, "", choice.When.Approximate(widen: true));
         }
