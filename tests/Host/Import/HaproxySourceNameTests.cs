@@ -2,6 +2,11 @@ namespace HaActors.Host.Tests.Import;
 
 public sealed class HaproxySourceNameTests
 {
+    private const string Label = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa.";
+
+    // The name is too long for DNS, so the lookup fails without a query.
+    private const string UnresolvableName = Label + Label + Label + Label + Label + "invalid";
+
     [Theory]
     [InlineData("localhost 192.0.2.9", "src 127.0.0.1 192.0.2.9")]
     [InlineData("localhost/8", "src 127.0.0.0/8")]
@@ -15,7 +20,7 @@ public sealed class HaproxySourceNameTests
     }
 
     [Theory]
-    [InlineData("missing.invalid 192.0.2.9", "missing.invalid cannot be resolved")]
+    [InlineData(UnresolvableName + " 192.0.2.9", ".invalid cannot be resolved")]
     [InlineData("-n localhost", "not supported")]
     public void Unresolved_name_closes_the_frontend(string patterns, string reason)
     {
