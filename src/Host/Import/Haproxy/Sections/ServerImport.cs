@@ -193,6 +193,11 @@ internal sealed class ServerImport
 
         if (address is null && host != "localhost" && PeekOption("resolvers") is null)
             _file.Warnings.AddDifference(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
+        if (address is null && host != "localhost")
+        {
+            _file.Warnings.AddDifference(
+                Line, "a starting node listens before it has resolved host names. Until then, clients get a reset or status 503.");
+        }
 
         // HAProxy 2.6 reads the port with atoi, which stops at a slash.
         if (port.Split('/') is [{ Length: > 0 } number, _, ..])
