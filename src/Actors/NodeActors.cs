@@ -76,6 +76,7 @@ internal static class NodeActors
             .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.NodeTraffic>()
+            .Receives<TrackMessages.TrackChanged>()
             .Receives<VipMessages.NodeDisconnected>()
             .Receives<VipMessages.ReleaseVips>()
             .Receives<ServerMessages.ServersReplaced>()

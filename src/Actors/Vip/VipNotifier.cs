@@ -2,8 +2,10 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health.Programs;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Vip;
 
@@ -16,6 +18,21 @@ public sealed class VipNotifier
     private const string Stopped = "STOP";
 
     private readonly ConcurrentDictionary<string, string> _lastNotified = [];
+
+    /// <summary>Runs the programs for a transition. A fault also keeps the rest of the VIP's group from starting.</summary>
+    public void OnStateChanged(NotifyQueues queues, ServiceSettings settings, VipSettings vip, VipMessages.VipStateChanged changed)
+    {
+        Notify(queues, settings.Node.Name, vip, changed);
+        if (vip.Together is { } group && changed is { State: VipState.Initialize, IsShutDown: false })
+            NotifyInitialFault(queues, settings, other => other.Together == group, $"{vip.Name}: {changed.Cause}");
+    }
+
+    /// <summary>Runs the fault programs of the VIPs that a failed track keeps from starting.</summary>
+    public void OnTrackChanged(NotifyQueues queues, ServiceSettings settings, TrackState track)
+    {
+        if (track is { IsPending: false, Effect.IsFault: true })
+            NotifyInitialFault(queues, settings, vip => vip.Track.Contains(track.Name), $"{track.Name}: {track.Detail}");
+    }
 
     /// <summary>Runs the notify programs for the stop of a VIP, unless a transition has already reported it.</summary>
     public void NotifyStopped(NotifyQueues queues, string node, VipSettings vip, string cause) =>
@@ -60,5 +77,16 @@ public sealed class VipNotifier
             environment,
             vip.Notify.Timeout,
             vip.Notify.User);
+    }
+
+    // A VIP that has a fault from the start never enters the election, so it has no priority and no transition reports the fault.
+    private void NotifyInitialFault(NotifyQueues queues, ServiceSettings settings, Func<VipSettings, bool> isAffected, string cause)
+    {
+        var node = settings.Node.Name;
+        foreach (var vip in settings.Vips.Where(isAffected))
+        {
+            if (!_lastNotified.ContainsKey(vip.Name) && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node)))
+                Notify(queues, node, vip, new VipMessages.VipStateChanged(vip.Name, VipState.Initialize, 0, default, cause));
+        }
     }
 }

@@ -70,6 +70,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
         Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
         Receive<TrafficMessages.NodeTraffic>(OnTrafficRead);
+        Receive<TrackMessages.TrackChanged>(changed => _services.VipPrograms.OnTrackChanged(_services.Notify, _settings, changed.State));
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
         Receive<PlanTimedOut>(_ => OnPlanTimeout());
@@ -157,7 +158,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
             _handover.Tell(changed);
             Context.Parent.Tell(changed);
-            _services.VipPrograms.Notify(_services.Notify, _settings.Node.Name, _vipSettings[step.Vip], changed);
+            if (before != changed.State)
+                _services.VipPrograms.OnStateChanged(_services.Notify, _settings, _vipSettings[step.Vip], changed);
         }
 
         vip.Tell(stepped);

@@ -73,6 +73,17 @@ public sealed class VipNotifierTests : IDisposable
             _programs.Environment);
     }
 
+    [Fact]
+    public void Fault_at_start_is_also_notified_for_the_rest_of_the_group()
+    {
+        var other = Samples.Vip("v2") with { Together = "group" };
+        var settings = Samples.Settings("h1", [Vip with { Together = "group" }, other]);
+
+        _vips.OnStateChanged(_queues, settings, other, new VipMessages.VipStateChanged("v2", VipState.Initialize, 100, default, "no link"));
+
+        Assert.Equal(["/f", "/any y INSTANCE v1 FAULT 0"], _programs.Take(2));
+    }
+
     private void Notify(VipState state, string cause, TransitionCause trigger = default, byte priority = 100) =>
         _vips.Notify(_queues, "h1", Vip, new VipMessages.VipStateChanged("v1", state, priority, default, cause) { Trigger = trigger });
 

@@ -44,6 +44,24 @@ public sealed class NotifyTests
             : [];
     }
 
+    [SkippableTheory]
+    [InlineData("/bin/false", "FAULT")]
+    [InlineData("/bin/true", "BACKUP")]
+    public void First_notification_follows_the_first_result_of_a_track(string script, string state)
+    {
+        using var site = new SiteUnderTest(nodes: 1, addresses: 1);
+        var notes = Path.Combine(LabNetwork.StateFolder, "notes");
+        site.Lab.Configure($$"""
+            ha.track.service { type = script, command = "{{script}}", timeout = 30s }
+            ha.vips.v1 { track = [service], notify = ["/bin/sh", "-c", "echo $3 >> {{notes}}", "sh"] }
+            """);
+
+        site.Lab.Nodes[0].Start();
+
+        site.Await("a notification", () => File.Exists(notes) && File.ReadLines(notes).Any());
+        Assert.Equal(state, File.ReadLines(notes).First());
+    }
+
     [SkippableFact]
     public void Stop_is_notified_for_a_vip_that_has_a_fault()
     {
