@@ -70,8 +70,10 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
         }
     }
 
-    // A VIP that keepalived still holds disappears with its subnet before the node starts.
-    private bool IsPermanent(IpPrefix own) => own.Address.Equals(context.Services.Node.Address) || !_floating.Contains(own.Address);
+    // A VIP that keepalived still holds disappears with its subnet before the node starts. A node address that is missing or equals a
+    // VIP has an error of its own.
+    private bool IsPermanent(IpPrefix own) =>
+        !_floating.Contains(own.Address) || !context.IsValid("ha.node.address") || own.Address.Equals(context.Services.Node.Address);
 
     private void ValidatePeers(VipSettings vip)
     {
