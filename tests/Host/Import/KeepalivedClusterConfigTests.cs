@@ -100,6 +100,23 @@ public sealed class KeepalivedClusterConfigTests
     }
 
     [Fact]
+    public void Include_skips_hidden_and_executable_files()
+    {
+        using var files = new TempFiles();
+        var folder = Path.GetDirectoryName(files.Write("conf.d/plain.conf", WithId(1)));
+        files.Write("conf.d/.hidden.conf", WithId(2));
+        File.SetUnixFileMode(files.Write("conf.d/program.conf", WithId(3)), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        var import = ImportRun.Of($"include {folder}/*.conf");
+
+        Assert.Equal("v1", Assert.Single(import.AssertValid().Vips).Name);
+        Assert.Single(import.Warnings, warning => warning.Contains("program.conf: not imported", StringComparison.Ordinal));
+
+        static string WithId(int id) =>
+            $"vrrp_instance v{id} {{\ninterface eth0\nvirtual_router_id {id}\nvirtual_ipaddress {{ 10.0.10.10{id}/16 }}\n}}\n";
+    }
+
+    [Fact]
     public void Definitions_sequences_and_includes_are_expanded()
     {
         using var files = new TempFiles();

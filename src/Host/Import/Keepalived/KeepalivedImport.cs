@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Import.Keepalived.VirtualServers;
 
 namespace HaActors.Host.Import.Keepalived;
 

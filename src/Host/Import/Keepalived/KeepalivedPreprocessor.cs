@@ -145,8 +145,16 @@ internal sealed partial class KeepalivedPreprocessor
                 ? Directory.Exists(directory) ? Directory.GetFiles(directory, name) : []
                 : File.Exists(full) ? [full] : [];
             Array.Sort(files, StringComparer.Ordinal);
-            foreach (var file in files)
+            // As in glob(3), a wildcard does not match a leading dot.
+            foreach (var file in files.Where(file => name.StartsWith('.') || !Path.GetFileName(file).StartsWith('.')))
             {
+                if ((File.GetUnixFileMode(file) & (UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) != 0)
+                {
+                    _warnings.AddChanged(
+                        ToStatement(line), $"include {file}", "not imported: keepalived 2 skips executable files. Run chmod -x to use it.");
+                    continue;
+                }
+
                 var text = ImportFile.Read(file);
                 if (TryAddWithinLimit(
                     ref _includedCharacters, text.Length + CostOfFile, MaxIncludedCharacters, line, "included files have"))

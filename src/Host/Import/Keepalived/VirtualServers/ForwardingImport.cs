@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 
-namespace HaActors.Host.Import.Keepalived;
+namespace HaActors.Host.Import.Keepalived.VirtualServers;
 
 /// <summary>
 /// Selects the mode for a <c>virtual_server</c>. <c>protocol UDP</c> always gets mode kernel, because the proxy does not support UDP.

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 
-namespace HaActors.Host.Import.Keepalived;
+namespace HaActors.Host.Import.Keepalived.VirtualServers;
 
 /// <summary>
 /// Writes a <c>virtual_server</c> as a frontend and a backend, either in mode tcp, where the proxy replaces IPVS, or in mode kernel

@@ -1,4 +1,4 @@
-namespace HaActors.Host.Import.Keepalived;
+namespace HaActors.Host.Import.Keepalived.VirtualServers;
 
 /// <summary>
 /// Writes the checker of a <c>real_server</c> as a <c>check</c>, including keepalived's defaults where they differ from those of HaActors

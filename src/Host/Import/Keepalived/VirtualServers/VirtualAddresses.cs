@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 
-namespace HaActors.Host.Import.Keepalived;
+namespace HaActors.Host.Import.Keepalived.VirtualServers;
 
 /// <summary>The endpoints of a <c>virtual_server</c>: one address and port, or those of a <c>virtual_server_group</c>.</summary>
 internal static class VirtualAddresses

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace HaActors.Host.Import.Keepalived;
+namespace HaActors.Host.Import.Keepalived.VirtualServers;
 
 /// <summary>Imports the programs and mail for the state changes of a virtual server's real servers.</summary>
 /// <param name="real">The real servers in file order, which determines their names.</param>
