@@ -23,6 +23,8 @@ internal static partial class HaproxyDifferences
             DualStackDifferences.Report(section, sections, warnings);
             if (section.IsFrontend)
                 ReportTimeoutReset(section, warnings);
+            if (section.FindLast("use-server") is { } selection)
+                warnings.AddDifference(selection, "use-server becomes a backend BACKEND-SERVER, with its own maxconn and statistics.");
             if (section.IsHttp)
                 HttpDifferences.Report(section, sections, warnings);
             if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)

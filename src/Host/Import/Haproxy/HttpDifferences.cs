@@ -41,7 +41,9 @@ internal static partial class HttpDifferences
             + "HTTP/1.1, and the node's own responses have other texts. Its error pages close the connection.", WarningGrade.Cosmetic);
         warnings.AddDifference(head, "HTTP/1.1 requests without Host and requests with bare line feeds get 400. Hop-by-hop headers such "
             + "as Keep-Alive are removed, and absolute URIs are sent as paths. A client that sends nothing gets no 408. "
-            + "HTTP/1.0 requests reach servers as HTTP/1.1. Check hand-written clients and probes.");
+            + "HTTP/1.0 requests reach servers as HTTP/1.1. Folded headers, a repeated Host, and Content-Length with chunked encoding "
+            + "get 400. A response with a control character in a header gets 502. Commas do not separate cookies. "
+            + "Check hand-written clients and probes.");
     }
 
     private static void ReportSetting(Statement line, ImportWarnings warnings)

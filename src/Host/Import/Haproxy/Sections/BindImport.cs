@@ -186,7 +186,9 @@ internal static class BindAddresses
             || last < first
             || last - first >= MaxPorts)
         {
-            warnings.AddChanged(line, $"bind {text}", $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.");
+            warnings.AddChanged(line, $"bind {text}", text.Split('@')[0] is "quic4" or "quic6"
+                ? "not imported: HTTP/3 is not supported. Remove any alt-svc header that advertises it."
+                : $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.");
             return [];
         }
 

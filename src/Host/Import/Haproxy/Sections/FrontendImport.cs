@@ -32,14 +32,18 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             .ThenBy(kind => kind.Key.Kind.ClientCa is not null)
             .ThenBy(kind => kind.Key.Kind.AcceptProxy)
             .ToArray();
+        var names = new string[kinds.Length];
         for (var i = 0; i < kinds.Length; i++)
         {
-            WriteFrontend(
-                ha,
-                file.Names.GetUniqueName(
-                    section.Name + (i == 0 ? "" : ChooseNameSuffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i))),
-                [.. kinds[i]],
-                kinds[i].Key.Kind);
+            names[i] = file.Names.GetUniqueName(
+                section.Name + (i == 0 ? "" : ChooseNameSuffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i)));
+            WriteFrontend(ha, names[i], [.. kinds[i]], kinds[i].Key.Kind);
+        }
+
+        if (names.Length > 1)
+        {
+            _warnings.AddDifference(section.Head, "the binds need different settings, so they become the frontends "
+                + $"{string.Join(", ", names)}. Each has its own maxconn, limits and statistics. Update dashboards and scripts.");
         }
 
         if (section.FindLast("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))

@@ -32,6 +32,8 @@ internal static class StatsImport
         }
 
         ha.GetOrAddBlock("admin").GetOrAddBlock("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
+        warnings.AddDifference(serving[0].Head, $"local users can read all status pages at {LocalEndpoint} without a login. "
+            + "To prevent that, list the logins of stats auth in admin.http.viewers.");
         var metrics = CreateBackend(serving[0].Head, ActionImport.MetricsBackend,
         [
             serving[0].Head.Rewrite("http-request", "set-path", "/metrics"),
