@@ -102,6 +102,7 @@ public sealed class ResourceTests
         Assert.Equal(1, plane.Www.Sessions);
 
         first.Dispose();
+        served.Close();
         using var server = Accept(listener);
         server.SendText("your turn");
         second.Expect("your turn");
