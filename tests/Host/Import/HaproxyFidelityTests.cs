@@ -317,6 +317,15 @@ public sealed class HaproxyFidelityTests
         Assert.Contains("{ certificates = [\"/d.pem\"] }", import.Text);
     }
 
+    [Fact]
+    public void Retries_above_the_maximum_become_the_maximum()
+    {
+        var import = Import("", "retries 999");
+
+        Assert.Contains("retries = 100", import.Text);
+        Assert.Contains("retries 999: imported as the maximum", Assert.Single(import.Warnings));
+    }
+
     private static ImportRun Import(string frontend, string backend) => ImportRun.Of(haproxy: $"""
         defaults
             mode http

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using HaActors.Host.Import.Haproxy.Acls;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Rules;
@@ -6,7 +7,7 @@ using HaActors.Net.Proxy.Rules;
 namespace HaActors.Host.Import.Haproxy.Rules;
 
 /// <summary>Imports <c>set-path</c> and <c>replace-path</c>, and their URI variants if they change only the path.</summary>
-internal static class PathActionImport
+internal static partial class PathActionImport
 {
     // A URI format with one of these endings keeps the query.
     private static readonly string[] QueryPreservingSuffixes = ["%[path]?%[query]", "%[pathq]", "%[url]", "%[capture.req.uri]"];
@@ -22,6 +23,8 @@ internal static class PathActionImport
         ["set-pathq" or "set-uri", ['/' or '%', ..] path]
             when QueryPreservingSuffixes.FirstOrDefault(path.EndsWith) is { } end
                 && format.TranslateFormat(path[..^end.Length] + "%[path]") is { } text => CreatePathAction(null, text),
+        ["set-pathq" or "set-uri", var uri] when PrefixSubstitutionPattern().Match(uri) is { Success: true, Groups: var parts } =>
+            Read(["replace-path", $"{parts["prefix"]}(.*)", $"{parts["replacement"]}\\1"], format),
         ["replace-path", var regex, var path]
             when !path.Contains('?') && format.TranslateFormat(path) is { } text && IsSupportedRegex(regex) =>
                 CreatePathAction(regex, text),
@@ -35,6 +38,10 @@ internal static class PathActionImport
             && IsSupportedRegex(expression) => CreatePathAction(expression, text),
         _ => null,
     };
+
+    // Replacing a literal prefix of the URI, as in %[url,regsub(^/api/,/)], cannot change the query.
+    [GeneratedRegex(@"^%\[(?:url|pathq),regsub\((?<prefix>\^/[\w/-]*),(?<replacement>[\w/-]*),?\)\]$")]
+    private static partial Regex PrefixSubstitutionPattern();
 
     /// <param name="regex">The pattern that the path must match; null to always replace it.</param>
     private static ImportedAction CreatePathAction(string? regex, string text) => regex is null

@@ -6,11 +6,19 @@ namespace HaActors.Host.Import.Haproxy.Sections;
 /// <summary>Imports <c>retries</c>, <c>retry-on</c> and <c>option redispatch</c>.</summary>
 internal static class RetryImport
 {
+    private const int MaxRetries = 100;
+
     /// <param name="backend">The backend, whose balance algorithm and cookie are already written.</param>
     public static void Write(HoconBlock backend, HaproxySection section, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
     {
         if (section.Consume("retries") is { } retries)
-            backend.Set("retries", retries[1], retries);
+        {
+            var isTooHigh = int.TryParse(retries[1], out var count) && count > MaxRetries;
+            backend.Set("retries", isTooHigh ? $"{MaxRetries}" : retries[1], retries);
+            if (isTooHigh)
+                warnings.AddChanged(retries, $"imported as the maximum, {MaxRetries}.");
+        }
+
         if (section.FindEffective(line => line.Keyword == "retry-on") is { } conditions)
             WriteConditions(backend, conditions, section.IsHttp, warnings);
         WriteRedispatch(backend, section, servers, warnings);
