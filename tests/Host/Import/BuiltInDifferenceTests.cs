@@ -79,6 +79,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("without a login", "stats auth a:b", "listen b\nmode http\nbind *:81\nstats auth a:b")]
     [InlineData("the frontends a, a-tls", Tls, "bind *:81")]
     [InlineData("BACKEND-SERVER", "use-server a if { path /a }", "")]
+    [InlineData("admin form", "listen b\nmode http\nbind *:81\nstats auth a:b\nstats admin if TRUE", "stats auth a:b")]
     [InlineData("another layout", "stats enable", "")]
     [InlineData("only some of", "http-request use-service prometheus-exporter", "stats enable")]
     [InlineData("DNS rebinding", "listen b\nmode http\nbind *:81\nstats enable", "listen b\nmode http\nbind *:81\nstats auth a:b")]
@@ -93,6 +94,7 @@ public sealed class BuiltInDifferenceTests
     }
 
     [Theory]
+    [InlineData("still runs keepalived", "track_interface { eth1 weight -50 }", "track_interface { eth1 }")]
     [InlineData("raised to 50", "track_interface { eth1 weight -5 }", "track_interface { eth1 weight -50 }")]
     [InlineData("cluster assigns", "notify /bin/true", "notify_master /bin/true")]
     [InlineData("notify-timeout", "notify_master /bin/true", "")]

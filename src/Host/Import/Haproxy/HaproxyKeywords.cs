@@ -87,7 +87,7 @@ internal static class HaproxyKeywords
         Changed(Proxy, "option http-buffer-request", "requests are forwarded without waiting for their bodies."),
         Changed(Proxy, "option originalto ...", "add the rule \"add-header X-Original-To %[dst]\"."),
         Changed(Proxy + "|" + Server, "source *", "the routing table selects the source address. Set it with src in ip route."),
-        Changed(Server, "redir *", "add the rule \"redirect prefix URL\"."),
+        Changed(Server, "redir *", "add the rule \"redirect prefix URL if { method GET HEAD }\"."),
         Changed(Server, "minconn|maxqueue *", "only maxconn and timeout-queue limit the load of a server."),
         Changed("cookie", "maxidle|maxlife *", "the cookie is valid until the browser closes."),
     ];

@@ -88,6 +88,8 @@ internal static class KeepalivedDifferences
                 + "file, and a track weight above 40 always outweighs the gap to the next node.",
             "an IPv4 VIP is added as /32 with scope host and without a subnet route. ip addr and hostname -I list it before the node's "
                 + "own address. Check scripts that read them.",
+            "a returning node preempts sooner than keepalived; set preempt-delay if it needs time. A VIP that is deleted from its "
+                + "interface is restored without an election or notify programs.",
         ],
         "HTTP_GET" or "SSL_GET" =>
         [

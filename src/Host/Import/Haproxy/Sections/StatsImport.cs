@@ -94,7 +94,9 @@ internal static class StatsImport
             AllowAllHosts(section, pages, warnings);
         if (HasStats(section))
             pages.SetList("aliases", [UriOf(section)]);
-        if (!mayAct)
+        if (mayAct)
+            warnings.AddDifference(admin!, "HAProxy's admin form is not supported. Scripts that post it must use /v1/lb/set-server.");
+        else
             WarnIfAdmin(section, warnings);
         admin?.Consume();
         section.Consume("stats", "enable", 0);
