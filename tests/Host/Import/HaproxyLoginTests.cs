@@ -39,6 +39,26 @@ public sealed class HaproxyLoginTests
         Assert.All(acls, acl => Assert.DoesNotContain(Credentials[..8], RuleSecrets.Hide("ha.frontends.in.acls.a", acl, true)));
     }
 
+    [Fact]
+    public void Local_status_pages_need_a_login_that_the_generated_backends_send()
+    {
+        const string Rule = "set-header Authorization \"Basic Ym9iOm90aGVy\"";
+        var import = Import($"{Stats}\nhttp-request use-service prometheus-exporter if {{ path /metrics }}");
+
+        import.AssertValid();
+        Assert.Contains("viewers = [\"bob:other\", \"ann:secret\"]", import.Text);
+        Assert.Equal(2, Regex.Count(import.Text.Replace("\\\"", "\""), Rule));
+        Assert.DoesNotContain("Ym9i", RuleSecrets.Hide("ha.backends.stats-in.rules[0]", Rule, true));
+    }
+
+    [Fact]
+    public void Allow_rule_does_not_let_other_clients_skip_the_login()
+    {
+        using var proxy = new ImportedProxy(Import($"{Stats}\nstats http-request allow if {{ src 10.0.0.1 }}").AssertValid());
+
+        Assert.StartsWith("HTTP/1.1 401", proxy.SendRequest("/"));
+    }
+
     private static ImportRun Import(string lines) =>
         ImportRun.Of(haproxy: $"listen in\nmode http\nbind *:80\nserver a 10.0.10.4:80\n{lines}\n");
 }

@@ -48,6 +48,6 @@ internal static class StatusPageReader
             };
     }
 
-    private static bool IsLogin(string text) =>
+    public static bool IsLogin(string text) =>
         text.IndexOf(':') is var colon and > 0 && colon < text.Length - 1 && !text.Any(char.IsControl);
 }

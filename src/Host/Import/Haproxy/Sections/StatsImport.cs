@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Nodes;
 using HaActors.Host.Import.Haproxy.Acls;
 using HaActors.Host.Import.Haproxy.Rules;
 using HaActors.Host.Import.Haproxy.Syntax;
@@ -31,15 +32,40 @@ internal static class StatsImport
             return sections.Remove(only);
         }
 
-        ha.GetOrAddBlock("admin").GetOrAddBlock("http", serving[0].Head).SetQuoted("bind", LocalEndpoint);
-        warnings.AddDifference(serving[0].Head, $"local users can read all status pages at {LocalEndpoint} without a login. "
-            + "To prevent that, list the logins of stats auth in admin.http.viewers.");
+        var login = WriteLocal(serving, ha.GetOrAddBlock("admin").GetOrAddBlock("http", serving[0].Head), warnings);
         var metrics = CreateBackend(serving[0].Head, ActionImport.MetricsBackend,
         [
             serving[0].Head.Rewrite("http-request", "set-path", "/metrics"),
-            serving[0].Head.Rewrite("http-request", "set-header", "Host", LocalEndpoint),
+            .. CreateHeaderRules(serving[0].Head, login),
         ]);
-        return [.. sections.SelectMany(section => HasStats(section) ? AddStatsBackend(section, sections, warnings) : [section]), metrics];
+        return [.. sections.SelectMany(each => HasStats(each) ? AddStatsBackend(each, sections, login, warnings) : [each]), metrics];
+    }
+
+    /// <summary>Writes the status pages on loopback. Returns the login that backends must send, or null if there is none.</summary>
+    private static string? WriteLocal(HaproxySection[] serving, HoconBlock pages, ImportWarnings warnings)
+    {
+        pages.SetQuoted("bind", LocalEndpoint);
+        string[] logins = [.. serving.Where(HasStats).SelectMany(LoginsOf).Where(StatusPageReader.IsLogin).Distinct()];
+
+        // Headers must be set before an allow rule. The rules from there on would then read this login instead of the client's.
+        if (logins.Length == 0 || serving.SelectMany(StatsLines).Any(line => line.Words is [_, "http-request", "allow", ..]))
+        {
+            warnings.AddDifference(serving[0].Head, $"local users can read all status pages at {LocalEndpoint} without a login. "
+                + "Check who can run programs on the nodes.");
+            return null;
+        }
+
+        pages.SetList("viewers", logins);
+        warnings.AddDifference(serving[0].Head, $"local users with a login of stats auth can read all status pages at {LocalEndpoint}. "
+            + "Change a password both in admin.http.viewers and in the rules.");
+        return logins[0];
+    }
+
+    private static IEnumerable<Statement> CreateHeaderRules(Statement at, string? login)
+    {
+        yield return at.Rewrite("http-request", "set-header", "Host", LocalEndpoint);
+        if (login is not null)
+            yield return at.Rewrite("http-request", "set-header", "Authorization", new PlainLogins([login]).Headers[0]);
     }
 
     private static void ReportDifferences(HaproxySection[] serving, ImportWarnings warnings)
@@ -117,7 +143,8 @@ internal static class StatsImport
     }
 
     /// <summary>Returns the section and the backend that serves its statistics.</summary>
-    private static HaproxySection[] AddStatsBackend(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
+    private static HaproxySection[] AddStatsBackend(
+        HaproxySection section, ImmutableArray<HaproxySection> all, string? login, ImportWarnings warnings)
     {
         var at = StatsLines(section).First();
         var (uri, name) = (UriOf(section), $"stats {(section.IsFrontend ? "" : "backend ")}{section.Name}");
@@ -165,7 +192,7 @@ internal static class StatsImport
         [
             at.Rewrite("http-request", "set-path", $"{page ?? "/"};csv", "if", "{", "url_sub", ";csv", "}"),
             at.Rewrite("http-request", "set-path", page ?? "/tables", "unless", "{", "url_sub", ";csv", "}"),
-            at.Rewrite("http-request", "set-header", "Host", LocalEndpoint),
+            .. CreateHeaderRules(at, login),
         ]);
         section.Consume("stats", "enable", 0);
         var content = scope is [_, ..] ? $"the counters of {string.Join(", ", scope)}" : "the status tables";
