@@ -34,6 +34,12 @@ namespace HaActors.Host.Cli;
 /// <summary><c>haactors node</c>: runs the node until it receives a stop signal.</summary>
 internal static partial class NodeCommand
 {
+    /// <summary>
+    /// How long the start waits for the servers' addresses, without which the first clients would fail. It is short because a name server
+    /// may be unreachable until this node owns a VIP.
+    /// </summary>
+    private static readonly TimeSpan FirstLookupTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(3);
 
     // The delay until free native memory is returned to the system. By then the JIT has compiled the hot paths and freed more than 10 MB,
@@ -99,6 +105,9 @@ internal static partial class NodeCommand
         var notify = new NotifyQueues(new ProgramRunner());
         try
         {
+            var names = new HostNames();
+            var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
+            var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
             log = SessionLogs.Open(reloader.Current);
             reloader.Reloaded += SessionLogs.CreateReloadHandler(log, reloader.Current, logger);
             signals.ReopenRequested += () => SessionLogs.Reopen(log, logger);
@@ -115,7 +124,6 @@ internal static partial class NodeCommand
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
             using var routes = new ProviderRoutes(engine, wire, TimeProvider.System);
             checks = new CheckScheduler();
-            var names = new HostNames();
             TemplateFile.Attach(names.Templates, logs.CreateLogger("templates"));
             var banFile = BanFile.OpenInStateFolder(problems, logs.CreateLogger("bans"));
             var services = new NodeServices(
@@ -143,6 +151,7 @@ internal static partial class NodeCommand
             _ = new DiskMonitor(problems, folders, () => log?.Dropped ?? 0, DiskMonitor.GetFreeBytes).RunAsync(signals.StopRequested);
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
+            Task.WaitAny(firstLookups, signals.StopRequested);
             return new NodeRunner(reloader, services, signals, rejectedPeers).RunAsync(errors).GetAwaiter().GetResult();
         }
         catch (Exception e) when (log is null && e is IOException)

@@ -175,6 +175,12 @@ public sealed record BackendSettings(
     ImmutableArray<ServerSettings> Servers)
     : BackendPolicy(Name, Balance)
 {
+    /// <summary>Also the default. Most server names are in /etc/hosts and never change.</summary>
+    public static readonly TimeSpan MaxResolveInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>The time between lookups of the servers' host names (HAProxy <c>timeout resolve</c>).</summary>
+    public TimeSpan ResolveInterval { get; init; } = MaxResolveInterval;
+
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;
 
@@ -203,7 +209,7 @@ public sealed record BackendSettings(
 
 /// <summary>One server of a backend.</summary>
 /// <param name="Name">Key of the entry, unique in its backend.</param>
-/// <param name="Host">IP address or host name; a name is resolved when the server is used, not at start.</param>
+/// <param name="Host">IP address or host name; a name that does not resolve is not a configuration error.</param>
 /// <param name="Port">1-65535.</param>
 /// <param name="Weight">0-256 (HAProxy <c>weight</c>); 0 takes no new connections.</param>
 /// <param name="Backup">Used only when no other server of the backend is usable.</param>

@@ -14,9 +14,6 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     /// <summary>The time between lookups while there is no address, for example at startup before the network is up.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    // The interval at which a resolved name is looked up again. Most server names are in /etc/hosts and never change.
-    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
-
     private readonly Lock _gate = new();
     private volatile HostAddress _current = HostAddress.Pending;
     private TaskCompletionSource<HostAddress>? _pending;
@@ -40,12 +37,13 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     }
 
     /// <summary>Starts a lookup if one is due.</summary>
+    /// <param name="maxAge">The age at which an address is looked up again.</param>
     /// <returns>The current state or, if that has no address, the result of the running lookup.</returns>
-    public Task<HostAddress> RenewAsync()
+    public Task<HostAddress> RenewAsync(TimeSpan maxAge)
     {
         lock (_gate)
         {
-            if (_pending is null && IsDue)
+            if (_pending is null && IsDue(maxAge))
             {
                 new Thread(LookUp) { Name = "ha-name", IsBackground = true }.Start();
                 _pending = new TaskCompletionSource<HostAddress>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -55,8 +53,8 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
         }
     }
 
-    private bool IsDue =>
-        _current.IsPending || time.GetElapsedTime(_endedAt) >= (_current.Address is null ? RetryInterval : RefreshInterval);
+    private bool IsDue(TimeSpan maxAge) =>
+        _current.IsPending || time.GetElapsedTime(_endedAt) >= (_current.Address is null ? RetryInterval : maxAge);
 
     private void LookUp()
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
+using HaActors.Net.Model;
 
 namespace HaActors.Net.Names;
 
@@ -36,12 +37,19 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     public async Task<HostAddress> FindAsync(string host)
     {
         if (ParseIpLiteral(host) is null)
-            await GetOrAddName(host).RenewAsync().ConfigureAwait(false);
+            await GetOrAddName(host).RenewAsync(BackendSettings.MaxResolveInterval).ConfigureAwait(false);
         return Find(host);
     }
 
-    public IDisposable Watch(IEnumerable<string> hosts, Action changed) =>
-        new Subscription([.. hosts.Where(host => ParseIpLiteral(host) is null).Select(GetOrAddName).Distinct()], changed, Templates, _time);
+    /// <summary>Looks up the hosts in parallel. Completes when all lookups have ended, or at the timeout while they continue.</summary>
+    public Task PrefetchAsync(IEnumerable<string> hosts, TimeSpan timeout) => Task.WhenAny(
+        Task.WhenAll(GetOrAddNames(hosts).Select(name => name.RenewAsync(BackendSettings.MaxResolveInterval))), Task.Delay(timeout, _time));
+
+    public IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed) =>
+        new Subscription(GetOrAddNames(hosts), interval, changed, Templates, _time);
+
+    private HostName[] GetOrAddNames(IEnumerable<string> hosts) =>
+        [.. hosts.Where(host => ParseIpLiteral(host) is null).Select(GetOrAddName).Distinct()];
 
     private HostName GetOrAddName(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
 
@@ -53,13 +61,16 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     private sealed class Subscription : IDisposable
     {
         private readonly HostName[] _names;
+        private readonly TimeSpan _maxAge;
         private readonly Action _changed;
         private readonly TemplateRegistry _templates;
         private readonly ITimer? _timer;
 
-        public Subscription(HostName[] names, Action changed, TemplateRegistry templates, TimeProvider time)
+        public Subscription(HostName[] names, TimeSpan interval, Action changed, TemplateRegistry templates, TimeProvider time)
         {
             (_names, _changed, _templates) = (names, changed, templates);
+            // A lookup ends just after a tick of the timer. Without this margin, the next one would be a whole tick late.
+            _maxAge = interval - (HostName.RetryInterval / 2);
             templates.Changed += OnReassigned;
             foreach (var name in names)
                 name.Changed += changed;
@@ -85,7 +96,7 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         private void Renew()
         {
             foreach (var name in _names)
-                _ = name.RenewAsync();
+                _ = name.RenewAsync(_maxAge);
         }
     }
 }

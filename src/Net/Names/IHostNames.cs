@@ -16,6 +16,7 @@ public interface IHostNames
     Task<HostAddress> FindAsync(string host);
 
     /// <summary>Keeps the hosts resolved until the result is disposed.</summary>
+    /// <param name="interval">The time between lookups, rounded to seconds. The shortest applies to a host with several watchers.</param>
     /// <param name="changed">Called when the state of a host changes. Must not block.</param>
-    IDisposable Watch(IEnumerable<string> hosts, Action changed);
+    IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed);
 }

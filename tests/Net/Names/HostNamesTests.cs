@@ -109,16 +109,39 @@ public sealed class HostNamesTests
         Assert.Equal(3, _lookups.Count);
     }
 
-    [Fact]
-    public void Subscriber_is_notified_of_changes_until_disposed()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Prefetch_ends_with_the_lookup_or_at_its_timeout(bool responds)
     {
+        var response = new TaskCompletionSource<string[]>();
+        _resolve = () => response.Task.WaitAsync(TestTimeout).Result;
+        var prefetch = _names.PrefetchAsync(["web.example", "10.0.0.1"], TimeSpan.FromSeconds(2));
+        Assert.False(prefetch.IsCompleted);
+
+        if (responds)
+            response.SetResult(["10.77.0.12"]);
+        else
+            _clock.Fire();
+        await prefetch.WaitAsync(TestTimeout);
+
+        Assert.Equal(responds ? new HostAddress(IPAddress.Parse("10.77.0.12"), "") : HostAddress.Pending, _names.Find("web.example"));
+        response.TrySetResult([]);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(30)]
+    public void Subscriber_is_notified_of_changes_at_its_interval_until_disposed(int seconds)
+    {
+        var (interval, lookupTime) = (TimeSpan.FromSeconds(seconds), TimeSpan.FromMilliseconds(20));
         using var changes = new BlockingCollection<string?>();
-        using (_names.Watch(["web.example", "10.0.0.1"], () => changes.Add(_names.Find("web.example").Address?.ToString())))
+        using (_names.Watch(["web.example", "10.0.0.1"], interval, () => changes.Add(_names.Find("web.example").Address?.ToString())))
         {
             _clock.Fire();
             Assert.Equal("10.77.0.12", Next());
             _resolve = () => ["10.77.0.13"];
-            _clock.Advance(Refresh);
+            _clock.Advance(interval - lookupTime);
             _clock.Fire();
             Assert.Equal("10.77.0.13", Next());
         }

@@ -23,7 +23,7 @@ public sealed class FakeHostNames : IHostNames
 
     public Task<HostAddress> FindAsync(string host) => Task.FromResult(Find(host));
 
-    public IDisposable Watch(IEnumerable<string> hosts, Action changed)
+    public IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed)
     {
         Changed += changed;
         return new Subscription(() => Changed -= changed);

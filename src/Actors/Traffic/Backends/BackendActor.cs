@@ -101,7 +101,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         var self = Self;
         using var previous = _names;
-        _names = _services.Names.Watch(_backend.Servers.Select(server => server.Lookup), () => self.Tell(AddressesChanged.Instance));
+        _names = _services.Names.Watch(
+            _backend.Servers.Select(server => server.Lookup), _backend.ResolveInterval, () => self.Tell(AddressesChanged.Instance));
     }
 
     private void UpdateServers(BackendSettings next)

@@ -242,6 +242,7 @@ internal static class TrafficReader
         servers)
         {
             Notify = NotifyReader.Read(section),
+            ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
             Timeouts = new ServerTimeouts(
                 section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),
                 section.GetDuration("timeout-server", TimeSpan.Zero, MaxTimeout),
