@@ -7,7 +7,6 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Backends;
-using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Proxy;
@@ -33,8 +32,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, IActorRef> _handlers = [];
     private readonly Dictionary<string, IActorRef> _listeners = [];
     private readonly BackendChildren _children = new(Context);
-    private readonly List<FrontendSettings> _waiting = [];
-    private readonly HashSet<string> _unchecked = [];       // backends with a server that awaits its first check
+    private readonly PendingListeners _pending = new();
     private readonly Dictionary<string, string?> _results = [];
     private readonly HashSet<string> _failedFrontends = [];        // frontends whose current listeners have failed at least once
     private readonly ResourceWarnings _resourceWarnings;
@@ -101,25 +99,21 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var backend in backends)
         {
             var name = backend.Name;
-            _unchecked.Add(name);
+            _pending.AddBackend(name);
             _backends[name] = _children.Start(
                 BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(name)), $"backend-{name}", name);
             _handlers[name] =
                 _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}", name);
         }
 
-        // On a port that is already open, the old frontend keeps serving until the new frontend's backends have been checked, so that no
-        // client is refused.
         var open = before.Frontends.Select(frontend => frontend.Frontend).ToHashSet();
         var ports = _services.DataPlane.Guard.Ports.Union(_services.DataPlane.Guard.ForwardedPorts);
-        foreach (var frontend in _settings.Frontends.Where(frontend =>
-            !_listeners.ContainsKey(frontend.Name) && !_waiting.Exists(each => each.Name == frontend.Name)))
+        foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name)))
         {
             _results.Remove(frontend.Name);
             _failedFrontends.Remove(frontend.Name);
-            if ((open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port))) && _unchecked.Any(frontend.Serves))
-                _waiting.Add(frontend);
-            else
+            var isPortOpen = open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port));
+            if (!_pending.TryHold(frontend, isPortOpen))
                 StartListener(frontend);
         }
 
@@ -136,7 +130,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _backends.Remove(backend);
             _handlers.Remove(backend);
             _read.Remove(backend);
-            _unchecked.Remove(backend);
+            _pending.RemoveBackend(backend);
         }
 
         // Restarts failed listeners too, so that the reload's reply lists everything that could not be applied.
@@ -177,24 +171,10 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
         Context.Parent.Tell(changed);
-        var isChecked = !changed.IsDiscoveryPending && changed.Servers.All(server => server.State != HealthState.Starting);
-        if (isChecked && _unchecked.Remove(changed.Backend))
-        {
-            foreach (var frontend in _waiting.Where(frontend => frontend.Serves(changed.Backend) && !_unchecked.Any(frontend.Serves))
-                .ToList())
-            {
-                _waiting.Remove(frontend);
-                StartListener(frontend);
-            }
-        }
+        _pending.Release(changed).ForEach(StartListener);
     }
 
-    private void StartWaitingListeners()
-    {
-        _waiting.ForEach(StartListener);
-        _waiting.Clear();
-        _unchecked.Clear();
-    }
+    private void StartWaitingListeners() => _pending.ReleaseAll().ForEach(StartListener);
 
     /// <summary>Forwards an agent's state to its backend and to the backends whose servers track that server.</summary>
     private void OnAgentStateChanged(HealthMessages.AgentStateChanged message)

@@ -16,12 +16,13 @@ namespace HaActors.Actors.Tests.Traffic;
 public sealed class TrafficSupervisorTests : ActorTest
 {
     [Fact]
-    public void Configured_frontend_is_opened_at_startup()
+    public void Configured_frontend_is_opened_at_startup_after_its_backend_has_a_pool()
     {
         Start(Traffic());
 
         Assert.Empty(Expect<TrafficMessages.ListenersReady>().Failures);
         Assert.Equal("www", Assert.Single(DataPlane.Frontends).Key);
+        Assert.False(DataPlane.HasOpenedWithoutPool);
     }
 
     [Fact]

@@ -29,11 +29,15 @@ public sealed class FakeDataPlane : IDataPlane
     /// <summary>If set, opening any frontend throws this exception.</summary>
     public ListenException? ListenError { get; set; }
 
+    /// <summary>True if a frontend was opened before its default backend had a pool.</summary>
+    public bool HasOpenedWithoutPool { get; private set; }
+
     public void OpenFrontend(FrontendSettings frontend)
     {
         if (ListenError is not null)
             throw ListenError;
 
+        HasOpenedWithoutPool |= !Pools.ContainsKey(frontend.Backend);
         Frontends[frontend.Name] = frontend;
     }
 
