@@ -8,6 +8,18 @@ namespace HaActors.Host.Tests.Import;
 public sealed class HaproxySemanticsTests
 {
     [Theory]
+    [InlineData(201, "Created")]
+    [InlineData(202, "Accepted")]
+    [InlineData(451, "Unavailable For Legal Reasons")]
+    public void Returned_status_has_its_standard_reason_phrase(int status, string reason)
+    {
+        var import = ImportRun.Of(haproxy: $"frontend a\nmode http\nbind *:80\nhttp-request return status {status}\n");
+        using var proxy = new ImportedProxy(import.AssertValid());
+
+        Assert.Equal($"HTTP/1.1 {status} {reason}", proxy.SendRequest("/"));
+    }
+
+    [Theory]
     [InlineData("server s1 10.0.10.4:80 weight 10\nserver s2 10.0.10.5:80", 10, 1)]
     [InlineData("default-server weight 5\nserver s1 10.0.10.4:80\nserver s2 10.0.10.5:80 weight 6", 5, 6)]
     [InlineData("server s1 10.0.10.4:80\nserver s2 10.0.10.5:80", 100, 100)]

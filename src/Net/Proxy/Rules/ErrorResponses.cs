@@ -13,25 +13,9 @@ namespace HaActors.Net.Proxy.Rules;
 /// <param name="files">Complete responses that replace the built-in ones, by status.</param>
 public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>> files)
 {
-    private static readonly Dictionary<int, string> Reasons = new()
-    {
-        [400] = "Bad Request",
-        [403] = "Forbidden",
-        [404] = "Not Found",
-        [405] = "Method Not Allowed",
-        [408] = "Request Timeout",
-        [410] = "Gone",
-        [414] = "URI Too Long",
-        [421] = "Misdirected Request",
-        [429] = "Too Many Requests",
-        [431] = "Request Header Fields Too Large",
-        [500] = "Internal Server Error",
-        [501] = "Not Implemented",
-        [502] = "Bad Gateway",
-        [503] = "Service Unavailable",
-        [504] = "Gateway Timeout",
-        [505] = "HTTP Version Not Supported",
-    };
+    private static readonly Dictionary<int, string> Reasons =
+        new[] { 400, 403, 404, 405, 408, 410, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505 }
+            .ToDictionary(status => status, ReasonPhrases.Get);
 
     private static readonly FrozenDictionary<int, byte[]> BuiltIn =
         Reasons.ToFrozenDictionary(each => each.Key, each => CreateBuiltInPage(each.Key, each.Value));

@@ -30,7 +30,7 @@ internal static class LocalResponses
         var length = reply.Status == 204 ? "" : $"Content-Length: {body.Length + fileLength}\r\n";
         return
         [
-            .. Encoding.Latin1.GetBytes($"HTTP/1.1 {reply.Status} {GetReasonPhrase(reply.Status)}\r\n{length}{type}{reply.Fields}"),
+            .. Encoding.Latin1.GetBytes($"HTTP/1.1 {reply.Status} {ReasonPhrases.Get(reply.Status)}\r\n{length}{type}{reply.Fields}"),
             .. "\r\n"u8,
             .. body,
         ];
@@ -74,19 +74,4 @@ internal static class LocalResponses
                 return 500;
         }
     }
-
-    private static string GetReasonPhrase(int status) => status switch
-    {
-        200 => "OK",
-        204 => "No Content",
-        400 => "Bad Request",
-        401 => "Unauthorized",
-        403 => "Forbidden",
-        404 => "Not Found",
-        410 => "Gone",
-        429 => "Too Many Requests",
-        500 => "Internal Server Error",
-        503 => "Service Unavailable",
-        _ => "Status",
-    };
 }
