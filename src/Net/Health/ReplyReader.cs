@@ -36,7 +36,9 @@ internal sealed class ReplyReader(ProbeConnection connection)
         }
         catch (ProbeFailure) when (_isEnded && HasBufferedData)
         {
-            return Encoding.Latin1.GetString(_bytes.AsSpan(_start, _end - _start));
+            var rest = Encoding.Latin1.GetString(_bytes.AsSpan(_start, _end - _start));
+            _start = _end;
+            return rest;
         }
     }
 

@@ -83,6 +83,12 @@ public sealed class ServiceProbeTests
             new ScriptProbeSettings([Expect("a"), Expect("a")], null), "ba", ProbeCode.L7RSP, "step 2, a: closed without a response");
     }
 
+    [Theory]
+    [InlineData("imok", ProbeCode.L7OK, "1 steps")]
+    [InlineData("busy", ProbeCode.L7RSP, "step 1, ^imok$: closed without a response")]
+    public async Task Last_line_needs_no_line_feed_if_the_server_closes(string reply, ProbeCode code, string detail) =>
+        await AssertResultAsync(new ScriptProbeSettings([ExpectLine("^imok$")], null), reply, code, detail);
+
     [Fact]
     public async Task Expected_bytes_are_found_across_reads()
     {

@@ -42,7 +42,7 @@ internal sealed class ScriptProbe(CheckSettings check, ScriptProbeSettings scrip
                 await reader.ReadUntilAsync(expect.Bytes.AsMemory(), cancel).ConfigureAwait(false);
                 break;
             case ExpectLineStep expect:
-                while (!expect.Pattern.IsMatch(await reader.ReadLineAsync(cancel).ConfigureAwait(false)))
+                while (!expect.Pattern.IsMatch(await reader.ReadLineOrRestAsync(cancel).ConfigureAwait(false)))
                 {
                 }
 
