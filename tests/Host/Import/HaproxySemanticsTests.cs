@@ -8,6 +8,39 @@ namespace HaActors.Host.Tests.Import;
 public sealed class HaproxySemanticsTests
 {
     [Theory]
+    [InlineData("", "algo gzip", "type text/css", false)]
+    [InlineData("", "algo gzip", "type text/html", true)]
+    [InlineData("", "type text/css", "algo gzip", false)]
+    [InlineData("compression type text/css", "type text/html", "algo gzip", false)]
+    [InlineData("compression algo gzip", "type text/css", "type text/html", true)]
+    public void Compression_combines_frontend_and_backend(string defaults, string frontend, string backend, bool compressesHtml)
+    {
+        var import = ImportRun.Of(haproxy: $"defaults\nmode http\n{defaults}\nfrontend a\nbind *:80\ncompression {frontend}\n"
+            + $"default_backend b\nbackend b\ncompression {backend}\nserver b 10.0.10.4:80\n");
+        using var proxy = new ImportedProxy(import.AssertValid());
+
+        proxy.SendRequest(
+            "/", "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\nContent-Length: 1\r\n\r\na", out var response, "Accept-Encoding: gzip\r\n");
+
+        Assert.Equal(compressesHtml, response.Contains("gzip", StringComparison.Ordinal));
+        Assert.Empty(import.Warnings);
+    }
+
+    [Theory]
+    [InlineData("compression offload", "", "del-header Accept-Encoding", false)]
+    [InlineData("compression offload", "compression algo gzip", "del-header Accept-Encoding", true)]
+    [InlineData("compression algo gzip", "compression algo identity", "Check both compression blocks", true)]
+    [InlineData("option forwardfor header X-Client", "", "add-header X-Client", true)]
+    [InlineData("option forwardfor header X-Client", "option forwardfor", "add-header X-Forwarded-For", true)]
+    public void Frontend_option_depends_on_the_backend(string frontend, string backend, string text, bool isExpected)
+    {
+        var import = ImportRun.Of(haproxy:
+            $"defaults\nmode http\nfrontend a\nbind *:80\n{frontend}\ndefault_backend b\nbackend b\n{backend}\nserver b 10.0.10.4:80\n");
+
+        Assert.Equal(isExpected, import.Warnings.Add(import.Text).Any(each => each.Contains(text, StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(201, "Created")]
     [InlineData(202, "Accepted")]
     [InlineData(451, "Unavailable For Legal Reasons")]

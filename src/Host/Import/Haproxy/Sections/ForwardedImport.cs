@@ -64,8 +64,8 @@ internal static class ForwardedImport
     {
         if (options is not [.., var at])
             return null;
-        var header = options.Select(line => line.ConsumeOption("header")).ToArray().LastOrDefault(name => name is not null)
-            ?? DefaultHeader;
+        // The backend's option decides the name, even if it names no header.
+        var header = options.Select(line => line.ConsumeOption("header")).ToArray()[^1] ?? DefaultHeader;
         var when = Formula.True;
         foreach (var line in options)
         {

@@ -17,7 +17,7 @@ internal static class HttpSectionImport
         HaproxyFile file)
     {
         var writer = new RuleWriter(block);
-        writer.Write("rules", [.. requests, .. WriteCompression(block, section, file.Warnings)]);
+        writer.Write("rules", [.. requests, .. WriteCompression(block, section, file)]);
         if (section.ConsumeOption("forwarded") is not null)
             block.Set("forwarded", "true");
         writer.Write("response-rules", responses);
@@ -32,31 +32,60 @@ internal static class HttpSectionImport
     }
 
     /// <summary><c>compression algo</c>, <c>type</c> and <c>offload</c>.</summary>
-    private static IEnumerable<ImportedRule> WriteCompression(HoconBlock block, HaproxySection section, ImportWarnings warnings)
+    private static IEnumerable<ImportedRule> WriteCompression(HoconBlock block, HaproxySection section, HaproxyFile file)
     {
-        // Compression settings inherited from defaults are imported for the frontend only, so a backend uses only its own lines.
-        var lines = (section.IsFrontend ? section.Lines : section.OwnLines).Where(line => line.Keyword == "compression").ToArray();
+        var lines = section.Lines.Where(line => line.Keyword == "compression").ToArray();
+        if (lines.Length == 0)
+            return [];
         foreach (var line in lines.Where(line => line[1] is "algo" or "algo-res" or "type" or "type-res" or "offload"))
             line.Consume();
-        string[] algorithms = [.. lines.Where(line => line[1] is "algo" or "algo-res").SelectMany(line => line.Words.Skip(2))];
-        if (algorithms.Contains("gzip"))
-            block.GetOrAddBlock("compression").SetList("algo", ["gzip"]);
-        else if (algorithms.Any(name => name != "identity"))
-            warnings.AddCosmetic(lines[0], "not imported: the algorithm is not supported. Set compression.algo = [gzip].");
-        if (algorithms.Contains("gzip") && algorithms.Any(name => name is not ("gzip" or "identity")))
-            warnings.AddDifference(lines[0], "responses are compressed only with gzip, not with deflate.", WarningGrade.Cosmetic);
-        if (algorithms.Contains("gzip")
-            && lines.Where(line => line[1] is "type" or "type-res").SelectMany(line => line.Words.Skip(2)).ToArray()
-                is { Length: > 0 } types)
+        var algorithms = CompressionValues(section, "algo") ?? [];
+        if (algorithms.Any(name => name is not ("gzip" or "identity")))
         {
-            block.GetOrAddBlock("compression").SetList("type", types);
+            if (algorithms.Contains("gzip"))
+                file.Warnings.AddDifference(lines[0], "responses are compressed only with gzip, not with deflate.", WarningGrade.Cosmetic);
+            else
+                file.Warnings.AddCosmetic(lines[0], "not imported: the algorithm is not supported. Set compression.algo = [gzip].");
         }
 
-        // HAProxy manual, compression offload: the line is ignored in defaults.
-        return lines.Intersect(section.OwnLines).Where(line => line[1] == "offload")
+        HaproxySection[] frontends = section.IsFrontend ? [] : [.. file.FrontendsOf(section)];
+        if (frontends.Length == 0 || frontends.Any(frontend => GzipTypes(frontend, section) != GzipTypes(frontend, frontend)))
+        {
+            var results = frontends.DefaultIfEmpty(section).Select(frontend => GzipTypes(frontend, section)).Distinct().ToArray();
+            if (results.FirstOrDefault(result => result is not null) is { } types)
+            {
+                block.GetOrAddBlock("compression").SetList("algo", ["gzip"]);
+                if (types.Length > 0)
+                    block.GetOrAddBlock("compression").SetList("type", types.Split('\n'));
+            }
+
+            if (frontends.Length > 0 && results is not [not null])
+            {
+                file.Warnings.AddChanged(section.Head, section.Title,
+                    "a backend's compression cannot depend on the frontend or turn the frontend's off. Check both compression blocks.");
+            }
+        }
+
+        // HAProxy ignores offload in defaults (manual, compression offload), and without an algorithm.
+        var hasAlgorithm = file.Backends.Values.Where(backend => section.MayUse(backend.Name)).Concat(frontends).Append(section)
+            .Any(other => CompressionValues(other, "algo") is not null);
+        return lines.Intersect(section.OwnLines).Where(line => line[1] == "offload" && hasAlgorithm)
             .Take(1)
             .Select(line => new ImportedRule("del-header Accept-Encoding", Formula.True, line));
     }
+
+    /// <summary>
+    /// Returns the types that HAProxy compresses with gzip, one per line: empty for all, null for none. The backend's algorithms and types
+    /// each replace the frontend's, even if they come from <c>defaults</c>.
+    /// </summary>
+    private static string? GzipTypes(HaproxySection frontend, HaproxySection backend) =>
+        (CompressionValues(backend, "algo") ?? CompressionValues(frontend, "algo") ?? []).Contains("gzip")
+            ? string.Join('\n', CompressionValues(backend, "type") ?? CompressionValues(frontend, "type") ?? [])
+            : null;
+
+    private static string[]? CompressionValues(HaproxySection section, string setting) =>
+        section.Lines.Where(line => line.Keyword == "compression" && (line[1] == setting || line[1] == $"{setting}-res"))
+            .SelectMany(line => line.WordsFrom(2)).ToArray() is { Length: > 0 } values ? values : null;
 
     /// <summary>Converts <c>http-error</c> to the equivalent <c>errorfile</c> line; null unless it serves a static HTML page.</summary>
     public static Statement? TryConvertHttpError(Statement line)
