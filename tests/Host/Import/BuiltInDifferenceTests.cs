@@ -7,6 +7,7 @@ public sealed class BuiltInDifferenceTests
     private const string Mailed = "smtp_alert\n}\nglobal_defs {\nnotification_email { root@example.org }\n";
     private const string Tls = "bind *:443 ssl crt /a.pem";
     private const string Tracked = "stick-table type ip size 1k store conn_cur\nhttp-request track-sc0 src\nhttp-request ";
+    private const string Rated = "stick-table type ip size 1k store conn_rate(9s)\ntcp-request connection track-sc0 src\n";
     private const string Routed = "mode tcp\nuse_backend a if { req.ssl_sni a.test }\n";
     private const string Checked = "server b 10.0.10.5:80 check\nbalance roundrobin\n";
 
@@ -68,7 +69,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("across commas", "http-request deny if { hdr_sub(a) b,c }", "http-request deny if { hdr_sub(a) b }")]
     [InlineData("status 500", @"http-request replace-path /a(.*) \1", @"http-request replace-path /a/(.*) /\1")]
     [InlineData("logged as a.b.c.d", "bind :::81", "bind ::1:81")]
-    [InlineData("on each node", "stick-table type ip size 1k store conn_rate(9s)", "stick-table type ip size 1k")]
+    [InlineData("on each node", Rated + "tcp-request connection reject if { sc0_conn_rate gt 9 }", Rated)]
     [InlineData("same order", Checked, "")]
     [InlineData("always use HTTP/1.1", Checked + "option httpchk\nhttp-check send hdr Host a", Checked)]
     [InlineData("EHLO first", Checked + "option smtpchk", Checked + "option smtpchk EHLO a.test")]

@@ -8,6 +8,20 @@ namespace HaActors.Host.Tests.Import;
 public sealed class HaproxySemanticsTests
 {
     [Theory]
+    [InlineData("global\nssl-default-bind-ciphers NO-SUCH-CIPHER", "bind *:443 ssl crt /a.pem", "NO-SUCH-CIPHER")]
+    [InlineData("global\nssl-default-server-ciphers NO-SUCH-CIPHER", "default-server ssl verify none", "NO-SUCH-CIPHER")]
+    [InlineData("resolvers r\nnameserver a 10.0.10.9:53\nhold valid 1s", "server b b.test:80 resolvers r", "section's name servers")]
+    [InlineData("defaults\nmode http\nerrorfile 425 /a.http\nbackend table\nstick-table type ip size 1k", "mode http", "errorfile")]
+    public void Unsupported_setting_is_reported_only_if_it_is_used(string setting, string use, string text)
+    {
+        Assert.Empty(Import("").Warnings);
+        Assert.Contains(Import(use).Warnings, warning => warning.Contains(text, StringComparison.Ordinal));
+
+        ImportRun Import(string line) =>
+            ImportRun.Of(haproxy: $"{setting}\nlisten a\nmode tcp\nbind *:80\n{line}\nserver a 10.0.10.4:80\n");
+    }
+
+    [Theory]
     [InlineData("", "algo gzip", "type text/css", false)]
     [InlineData("", "algo gzip", "type text/html", true)]
     [InlineData("", "type text/css", "algo gzip", false)]

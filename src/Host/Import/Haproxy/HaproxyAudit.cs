@@ -25,7 +25,8 @@ internal static class HaproxyAudit
     ];
 
     /// <param name="served">
-    /// All sections except the statistics section that became <c>admin.http</c>. The lines of <c>defaults</c> do not apply to that section.
+    /// All sections except unused backends and the statistics section that became <c>admin.http</c>. The lines of <c>defaults</c> do not
+    /// apply to those.
     /// </param>
     public static void ReportUnimported(
         ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)

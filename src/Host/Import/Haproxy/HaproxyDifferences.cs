@@ -16,10 +16,11 @@ internal static partial class HaproxyDifferences
     public static void Report(ImmutableArray<HaproxySection> sections, HoconBlock ha, ImportWarnings warnings)
     {
         Statement[] global = [.. sections.Where(section => section.Head.Keyword == "global").SelectMany(section => section.Lines)];
+        var readsRate = sections.SelectMany(section => section.Lines).SelectMany(line => line.Words).Any(RateSamplePattern().IsMatch);
         foreach (var section in sections.Where(section => section.GeneratedFrom is null && (section.IsFrontend || section.IsBackend)))
         {
             foreach (var line in section.Lines.Prepend(section.Head))
-                ReportLine(line, section, warnings);
+                ReportLine(line, section, readsRate, warnings);
             DualStackDifferences.Report(section, sections, warnings);
             if (section.IsFrontend)
                 ReportTimeoutReset(section, warnings);
@@ -58,7 +59,7 @@ internal static partial class HaproxyDifferences
         $"a timeout {(frontend.IsHttp ? "of a WebSocket or another tunnel" : "in mode tcp")} resets both connections. "
             + "HAProxy closes them normally. Check that idle clients reconnect after a reset, or raise timeout-tunnel.");
 
-    private static void ReportLine(Statement line, HaproxySection section, ImportWarnings warnings)
+    private static void ReportLine(Statement line, HaproxySection section, bool readsRate, ImportWarnings warnings)
     {
         if (section.IsHttp && SendsLatin1(line))
             warnings.AddChanged(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
@@ -93,7 +94,7 @@ internal static partial class HaproxyDifferences
             case "stick" when line[2] != "dst":
                 warnings.AddDifference(line, "stick tables start empty, so clients may change servers at the migration.");
                 break;
-            case "stick-table" when line.Words.Any(word => word.Contains("_rate(", StringComparison.Ordinal)):
+            case "stick-table" when readsRate && line.Words.Any(word => word.Contains("_rate(", StringComparison.Ordinal)):
                 warnings.AddDifference(line, "rules count rates on each node, for IPv4 and IPv6 clients. The table's type, size, expire "
                     + "and peers do not apply to them. Use limits to count across nodes.");
                 break;
@@ -167,6 +168,9 @@ internal static partial class HaproxyDifferences
 
     [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
     private static partial Regex PathKeywordPattern();
+
+    [GeneratedRegex(@"\b(?:src|sc\d?|table)_\w+_rate\b")]
+    private static partial Regex RateSamplePattern();
 
     [GeneratedRegex("^req[._](?:ssl_|len$)")]
     private static partial Regex PayloadKeywordPattern();

@@ -14,7 +14,7 @@ internal static class HaproxyImport
         ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, parsed, warnings))];
         var global = new HaproxyGlobals(ha, warnings);
         foreach (var section in sections.Where(section => section.Head.Keyword == "global"))
-            global.Read(section);
+            global.Read(section, sections);
         global.Stores.Read(sections);
         var served = BackendsByPort.Expand(StatsImport.Import(sections, ha, global, warnings), warnings);
         var file = new HaproxyFile(served, ha, global, warnings);
@@ -38,7 +38,9 @@ internal static class HaproxyImport
         }
 
         HaproxyDifferences.Report(served, ha, warnings);
-        HaproxyAudit.ReportUnimported(sections, served, warnings);
+        ResolverImport.ConsumeUnused(sections, file);
+        HaproxyAudit.ReportUnimported(
+            sections, served.RemoveAll(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)), warnings);
     }
 
     /// <summary>

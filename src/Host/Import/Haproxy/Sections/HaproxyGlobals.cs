@@ -45,8 +45,10 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
     /// <summary>Returns the full path of a CA file. <c>@system-ca</c> stands for the system's CAs and is left unchanged.</summary>
     public string CaPath(string file) => file.StartsWith('@') ? file : Path.Combine(_caBase, file);
 
-    public void Read(HaproxySection section)
+    public void Read(HaproxySection section, IEnumerable<HaproxySection> all)
     {
+        var tlsKeywords = all.SelectMany(other => other.Lines).Where(line => line.Words.Any(word => word is "ssl" or "check-ssl"))
+            .Select(line => line.Keyword).ToHashSet();
         foreach (var line in section.Lines)
         {
             switch (line.Keyword)
@@ -80,6 +82,9 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
                     foreach (var flag in line.Words.Where(word => TlsOptionImport.IsFlag(word) && line.ConsumeFlag(word)))
                         BindTls = BindTls.WithOption(flag, "", line, warnings);
                     continue;
+                case "ssl-default-bind-ciphers" when !tlsKeywords.Contains("bind"):
+                case "ssl-default-server-ciphers" when tlsKeywords.IsSubsetOf(["bind"]):
+                    break;
                 case "ssl-default-bind-ciphers" or "ssl-default-bind-ciphersuites" or "ssl-default-bind-curves":
                     BindTls = BindTls.WithOption(line.Keyword.Split('-')[^1], line[1], line, warnings);
                     break;

@@ -49,6 +49,19 @@ internal static class ResolverImport
             + (usesSystem ? "" : " The system's name servers are used. Check /etc/resolv.conf."));
     }
 
+    /// <summary>Marks the <c>resolvers</c> sections that no server refers to as handled.</summary>
+    public static void ConsumeUnused(IEnumerable<HaproxySection> sections, HaproxyFile file)
+    {
+        var lines = sections.SelectMany(section => section.Lines).ToArray();
+        foreach (var section in file.Resolvers.SelectMany(group => group).Where(section => !section.Head.IsConsumed(0)))
+        {
+            if (lines.Any(line => line.Words.Zip(line.Arguments).Contains(("resolvers", section.Name))))
+                continue;
+            section.Head.Consume();
+            section.ConsumeOwnLines();
+        }
+    }
+
     private static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>
         file.Resolvers[server.PeekOption("resolvers") ?? "default"].FirstOrDefault();
 
