@@ -89,6 +89,7 @@ public sealed class HaproxyFidelityTests
 
     [Theory]
     [InlineData("server b 10.0.10.5:80 check check-ssl verify none crt /nowhere.pem", "no client certificate")]
+    [InlineData("server b 10.0.10.5:80 check\noption tcp-check\ntcp-check send \\xff", "send-binary")]
     [InlineData("server b b.test:80 resolvers inner", "resolvers inner")]
     [InlineData("server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "every 30s (HAProxy: every 1s)")]
     [InlineData("option forwardfor\nfrontend b\nbind :::81 v4v6\ndefault_backend web", "::ffff:")]

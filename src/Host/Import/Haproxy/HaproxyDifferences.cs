@@ -21,6 +21,9 @@ internal static partial class HaproxyDifferences
         {
             foreach (var line in section.Lines.Prepend(section.Head))
                 ReportLine(line, section, readsRate, warnings);
+            ConnectionDifferences.Report(section, warnings);
+            BalancingDifferences.Report(section, exposesWeights: ha.Has("admin"), warnings);
+            CheckDifferences.Report(section, warnings);
             DualStackDifferences.Report(section, sections, warnings);
             if (section.IsFrontend)
                 ReportTimeoutReset(section, warnings);
@@ -33,6 +36,7 @@ internal static partial class HaproxyDifferences
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
             if (section.FindLast("balance")?[1] is null or "roundrobin" or "static-rr" or "leastconn"
+                && !BalancingDifferences.IsWeightedLeastConnections(section)
                 && section.Lines.Count(line => line.Keyword == "server") > 1)
             {
                 warnings.AddDifference(
@@ -45,6 +49,13 @@ internal static partial class HaproxyDifferences
                 warnings.AddDifference(
                     section.Head, "no balance algorithm is set, so round robin applies, as in HAProxy before 3.3.", WarningGrade.Cosmetic);
             }
+        }
+
+        if (global.FirstOrDefault(line => line.Words is ["stats", "socket", ..]) is { } socket)
+        {
+            warnings.AddDifference(socket,
+                "the socket lacks some commands, such as set maxconn, disable health, clear table and those for maps, ACLs and "
+                + "certificates. Proxy IDs and byte counts differ, and states have no (agent) suffix. Check the scripts that use it.");
         }
 
         if (ha.Has("frontends") && sections.FirstOrDefault(section => section.IsFrontend) is { } first)

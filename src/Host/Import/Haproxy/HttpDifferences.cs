@@ -15,6 +15,13 @@ internal static partial class HttpDifferences
             ReportForwarding(section.Head, warnings);
         var upstream = all.Where(other => other != section && other.IsFrontend && section.IsBackend && other.MayUse(section.Name)).ToList();
         var hasTls = upstream.Append(section).SelectMany(other => other.Binds).Any(bind => bind.Words.Contains("ssl"));
+        if (section.Binds.FirstOrDefault(OffersHttp2) is { } http2)
+        {
+            warnings.AddDifference(http2,
+                "with HTTP/2, rules and servers see a default port in Host, such as :443 from gRPC clients. HAProxy removes it. Add "
+                + "the port to host conditions, or set host-matching = normalized.");
+        }
+
         var rewrites = upstream.SelectMany(other => other.Lines).Any(RewritesPath);
         var firstRewrite = section.Lines.FirstOrDefault(RewritesPath)?.Sequence;
         foreach (var line in section.Lines)
@@ -33,6 +40,9 @@ internal static partial class HttpDifferences
         }
     }
 
+    private static bool OffersHttp2(Statement bind) => bind.Words.Any(word => word.Split(',').Contains("h2"))
+        || (bind.Words.Contains("ssl") && !bind.Words.Any(word => word is "alpn" or "no-alpn"));
+
     private static bool RewritesPath(Statement line) => line.Keyword == "http-request" && PathActionImport.IsRewrite(line[1]);
 
     private static void ReportForwarding(Statement head, ImportWarnings warnings)
@@ -44,6 +54,10 @@ internal static partial class HttpDifferences
             + "HTTP/1.0 requests reach servers as HTTP/1.1. Folded headers, a repeated Host, and Content-Length with chunked encoding "
             + "get 400. A response with a control character in a header gets 502. Commas do not separate cookies. "
             + "Check hand-written clients and probes.");
+        warnings.AddDifference(head,
+            "an invalid Host, a control character in a header, GET * and extra spaces in the request line get 400. Unknown "
+            + "versions get 505, and oversized requests 414 or 431 instead of 400. Responses with a leading empty line or with bare "
+            + "line feeds in chunks get 502. TE and Upgrade: h2c are removed.");
     }
 
     private static void ReportSetting(Statement line, ImportWarnings warnings)
@@ -65,6 +79,11 @@ internal static partial class HttpDifferences
                 && line[action.StartsWith("set-", StringComparison.Ordinal) ? 2 : 3] is not ['/', ..]:
                 warnings.AddDifference(
                     line, "a rewritten path that does not start with a slash gets status 500. HAProxy sends it to the server.");
+                break;
+            case ["compression", "algo" or "algo-res" or "offload", ..]:
+                warnings.AddDifference(line,
+                    "compression also applies to Mozilla/4 clients. Offloading removes Accept-Encoding even if it "
+                    + "does not list gzip.", WarningGrade.Cosmetic);
                 break;
             case ["unique-id-header", ..]:
                 warnings.AddDifference(line, "the request ID replaces a header of that name from the client. HAProxy sends both.");
