@@ -37,8 +37,12 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
 
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline =>
-        !Output.IsEmpty ? Socket.LastActive + _owner.Frontend.ClientTimeout
-        : _graceDeadline > 0 && !_isClosing ? _graceDeadline
+        Output.IsEmpty ? IdleDeadline
+        // Pending frames are usually sent at the end of this turn of the loop, which does not set the timer again.
+        : Math.Min(Socket.LastActive + _owner.Frontend.ClientTimeout, IdleDeadline > Loop.Now ? IdleDeadline : long.MaxValue);
+
+    private long IdleDeadline =>
+        _graceDeadline > 0 && !_isClosing ? _graceDeadline
         // While streams are open, keep moving the deadline forward. There is no notification when the last stream ends, so the timer polls
         // for that.
         : (StreamCount > 0 ? Loop.Now : IdleSince) + _owner.Http.KeepAliveTimeout;
