@@ -22,7 +22,6 @@ public sealed class BuiltInDifferenceTests
     [InlineData("new server connection", "http-reuse never", "")]
     [InlineData("running requests", "option abortonclose", "")]
     [InlineData("not status 502", "server b 10.0.10.5:80 check on-marked-down shutdown-sessions", Checked)]
-    [InlineData("highest weight", "balance leastconn\nserver b 10.0.10.5:80 weight 5", "balance leastconn")]
     [InlineData("weight 100", "global\nstats socket /run/a", "server b 10.0.10.5:80 weight 5\nglobal\nstats socket /run/a")]
     [InlineData("map-based", "balance source\noption redispatch", "balance source")]
     [InlineData("queued clients", "cookie a insert\nserver b 10.0.10.5:80 maxconn 5", "cookie a insert")]

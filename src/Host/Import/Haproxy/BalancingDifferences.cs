@@ -11,13 +11,6 @@ internal static class BalancingDifferences
         if (!section.HasServers)
             return;
         var redispatch = section.FindLast("option", "redispatch");
-        if (IsWeightedLeastConnections(section))
-        {
-            warnings.AddDifference(section.Head,
-                "with leastconn and little load, the server with the highest weight gets all sessions. HAProxy uses idle servers in "
-                + "turn, whatever their weights.");
-        }
-
         if (!HasOption(section, "weight") && (exposesWeights || HasOption(section, "agent-check")))
         {
             warnings.AddDifference(section.Head,
@@ -43,15 +36,6 @@ internal static class BalancingDifferences
                 "a new client sticks to its server before the first response. HAProxy balances its requests until then.");
         }
     }
-
-    public static bool IsWeightedLeastConnections(HaproxySection section) =>
-        section.FindLast("balance")?[1] == "leastconn"
-        && section.Lines.Where(line => line.Keyword is "server" or "server-template").Select(server => WeightOf(server, section))
-            .Distinct().Count() > 1;
-
-    private static string WeightOf(Statement server, HaproxySection section) =>
-        section.Lines.TakeWhile(line => line != server).Where(line => line.Keyword == "default-server").Append(server)
-            .LastOrDefault(line => line.Words.Contains("weight")) is { } found ? found[found.Words.IndexOf("weight") + 1] : "1";
 
     private static bool HasOption(HaproxySection section, string option) =>
         section.Lines.Any(line => line.Keyword is "server" or "server-template" or "default-server" && line.Words.Contains(option));

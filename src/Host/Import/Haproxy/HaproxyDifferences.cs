@@ -36,7 +36,6 @@ internal static partial class HaproxyDifferences
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
                 ReportTls(bind, section, global, warnings);
             if (section.FindLast("balance")?[1] is null or "roundrobin" or "static-rr" or "leastconn"
-                && !BalancingDifferences.IsWeightedLeastConnections(section)
                 && section.Lines.Count(line => line.Keyword == "server") > 1)
             {
                 warnings.AddDifference(

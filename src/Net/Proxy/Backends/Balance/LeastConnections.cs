@@ -2,7 +2,7 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 
 /// <summary>
 /// Picks the server with the fewest open sessions relative to its weight, counted across all event loops of the node. Ties are broken by
-/// round robin. HAProxy <c>leastconn</c>.
+/// round robin, and idle servers tie whatever their weights. HAProxy <c>leastconn</c>.
 /// </summary>
 internal sealed class LeastConnections(LoopServer[] servers, int next) : Balancer
 {
@@ -20,7 +20,7 @@ internal sealed class LeastConnections(LoopServer[] servers, int next) : Balance
             var server = servers[i];
             if (!IsEligible(server, failed, servers.Length))
                 continue;
-            var load = server.Load.Open + 1;
+            var load = server.Load.Open is > 0 and var open ? open + 1 : 0;
             if (best is not null && load * best.Weight >= bestLoad * server.Weight)
                 continue;
             (best, bestLoad, bestIndex) = (server, load, i);
