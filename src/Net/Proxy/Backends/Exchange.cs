@@ -297,7 +297,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         State = ExchangeState.Pausing;
         failed.Counters.Add(ServerCounter.Retries, 1);
         Search.Retries++;
-        SetTimer(Math.Min(RetryPolicy.PauseMilliseconds, this.ConnectTimeout()));
+        SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
     }
 
     private void Fail(SessionOutcome outcome)

@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Backends;
 
@@ -22,6 +23,10 @@ internal static class RetryPolicy
     /// HAProxy waits one second before retrying a server that has just refused a connection (doc/configuration.txt, "retries").
     /// </summary>
     public const long PauseMilliseconds = 1000;
+
+    /// <summary>The milliseconds before the same server is retried. An attempt that timed out has already waited.</summary>
+    public static long PauseAfter(SessionOutcome outcome, long connectTimeout) =>
+        outcome == SessionOutcome.ConnectTimeout ? 0 : Math.Min(PauseMilliseconds, connectTimeout);
 
     /// <param name="attempts">The attempts so far, including the failed one.</param>
     public static NextAttempt NextAttemptAfter(this BalanceSettings settings, int attempts) => settings.Redispatch switch
