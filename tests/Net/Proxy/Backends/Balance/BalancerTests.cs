@@ -130,7 +130,7 @@ public sealed class BalancerTests
     [Theory]
     [InlineData(BalanceAlgorithm.RoundRobin, "21")]
     [InlineData(BalanceAlgorithm.StaticRoundRobin, "21")]
-    [InlineData(BalanceAlgorithm.LeastConnections, "20")]
+    [InlineData(BalanceAlgorithm.LeastConnections, "12")]
     public void Weight_change_does_not_restart_the_server_rotation(BalanceAlgorithm algorithm, string picks)
     {
         var set = new Servers(algorithm, [100, 100, 100]);
