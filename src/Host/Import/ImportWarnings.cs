@@ -55,10 +55,13 @@ internal sealed class ImportWarnings
     public void Add(WarningGrade grade, Statement at, string subject, string text) =>
         _all.Add((at.File, at.Line, grade, $"{subject}: {text}".ReplaceLineEndings(@"\n")));
 
-    /// <summary>Writes the warnings as <c>FILE:LINE: [GRADE] SUBJECT: TEXT</c>, sorted by file and line.</summary>
+    /// <summary>
+    /// Writes the warnings as <c>FILE:LINE: [GRADE] SUBJECT: TEXT</c>. The most serious come last, where they stay visible in a terminal.
+    /// </summary>
     public void Write(TextWriter errors)
     {
-        var sorted = _all.OrderBy(w => w.File, StringComparer.Ordinal).ThenBy(w => w.Line).ThenBy(w => w.Text, StringComparer.Ordinal);
+        var sorted = _all.OrderBy(w => w.Grade).ThenByDescending(w => w.Text.StartsWith(BuiltInSubject, StringComparison.Ordinal))
+            .ThenBy(w => w.File, StringComparer.Ordinal).ThenBy(w => w.Line).ThenBy(w => w.Text, StringComparer.Ordinal);
         foreach (var (file, line, grade, text) in sorted)
             errors.WriteLine($"{file}:{line}: [{LabelOf(grade)}] {text}");
     }

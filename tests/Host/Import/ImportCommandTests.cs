@@ -27,6 +27,17 @@ public sealed class ImportCommandTests : IDisposable
         Assert.EndsWith($"Summary: {summary}.\n", strict.Errors);
     }
 
+    [Fact]
+    public void Most_serious_warnings_come_last()
+    {
+        var file = _files.Write("haproxy.cfg", $"{Defaults}future-keyword\nemail-alert to root\n{Site}option dontlognull");
+
+        var lines = Run("--haproxy", file).Errors.TrimEnd().Split('\n');
+
+        Assert.Contains("[needs action] email-alert", lines[^3]);
+        Assert.Contains("[changes behaviour] future-keyword", lines[^2]);
+    }
+
     [Theory]
     [InlineData("--haproxy", "")]
     [InlineData("--keepalived", "! a comment\r\n\r\n")]

@@ -49,9 +49,9 @@ public sealed class ImportSanitizerTests
 
         Assert.Collection(
             import.Warnings,
+            warning => Assert.StartsWith("haproxy.cfg:9: [cosmetic] backend old: not imported", warning),
             warning =>
                 Assert.Matches(@"^haproxy.cfg:7: \[changes behaviour\] ha.backends.app.check.rise = 99999: .*: not imported", warning),
-            warning => Assert.StartsWith("haproxy.cfg:9: [cosmetic] backend old: not imported", warning),
             warning => Assert.StartsWith("haproxy.cfg:10: [changes behaviour] server s1 abns@old: not imported", warning));
     }
 

@@ -48,7 +48,8 @@ internal static partial class HttpDifferences
     private static void ReportForwarding(Statement head, ImportWarnings warnings)
     {
         warnings.AddDifference(head, "responses without a Date header get one. Header names keep their case, responses have version "
-            + "HTTP/1.1, and the node's own responses have other texts. Its error pages close the connection.", WarningGrade.Cosmetic);
+            + "HTTP/1.1, and the node's own responses have other texts. Its error pages close the connection; its redirects may keep it "
+            + "open. Whitespace, the case of Connection values and Content-Length: 0 may differ.", WarningGrade.Cosmetic);
         warnings.AddDifference(head, "HTTP/1.1 requests without Host and requests with bare line feeds get 400. Hop-by-hop headers such "
             + "as Keep-Alive are removed, and absolute URIs are sent as paths. A client that sends nothing gets no 408. "
             + "HTTP/1.0 requests reach servers as HTTP/1.1. Folded headers, a repeated Host, and Content-Length with chunked encoding "
@@ -72,8 +73,8 @@ internal static partial class HttpDifferences
                 warnings.AddDifference(line, "temporary redirects have no Cache-Control: no-cache header.", WarningGrade.Cosmetic);
                 break;
             case ["cookie", ..] when line.Words.Contains("nocache"):
-                warnings.AddDifference(line, "nocache adds Cache-Control: private to every response that sets the cookie, "
-                    + "not only to cacheable ones.", WarningGrade.Cosmetic);
+                warnings.AddDifference(line, "nocache adds Cache-Control: private to every response that sets the cookie. "
+                    + "HAProxy may omit it.", WarningGrade.Cosmetic);
                 break;
             case ["http-request", var action, ..] when RewritesPath(line)
                 && line[action.StartsWith("set-", StringComparison.Ordinal) ? 2 : 3] is not ['/', ..]:

@@ -73,7 +73,8 @@ internal static class StatsImport
         if (Array.Find(serving, HasStats) is { } section)
         {
             warnings.AddDifference(section.Head, "the statistics page has another layout, and its refresh and login realm may differ. "
-                + "It supports ;csv, but not ;json or HAProxy's other options. Check the programs that read it.");
+                + "It supports ;csv, but not ;json or HAProxy's other options. The texts of checks and empty fields differ. "
+                + "Test the programs that read it.");
         }
 
         if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
