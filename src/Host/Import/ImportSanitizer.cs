@@ -104,10 +104,11 @@ internal static class ImportSanitizer
     private static ConfigError[] FindErrors(HoconBlock root) =>
     [
         .. new HaConfigReader(Interfaces.None, "import").ReadText(root + PlaceholderNode).Errors
-            .Where(error =>
-                error.Path.StartsWith("ha.", StringComparison.Ordinal) && !error.Path.Split('.', '[').Any(MachineSpecificKeys.Contains))
+            .Where(error => error.Path.StartsWith("ha.", StringComparison.Ordinal) && !IsMachineSpecific(error.Path.Split('.', '[')))
             .DistinctBy(error => error.Path)
             .Reverse()
             .OrderBy(error => !error.Path.EndsWith(']')),
     ];
+
+    private static bool IsMachineSpecific(string[] path) => path is [.., "tls", "key"] || path.Any(MachineSpecificKeys.Contains);
 }

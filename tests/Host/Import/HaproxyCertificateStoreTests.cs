@@ -46,4 +46,20 @@ public sealed class HaproxyCertificateStoreTests
 
         Assert.Contains(warning, Assert.Single(import.Warnings));
     }
+
+    [Fact]
+    public void Key_file_that_is_missing_on_this_machine_is_kept()
+    {
+        using var ca = new TestCa();
+        var import = ImportRun.Of(haproxy: $"""
+            crt-store web
+                load crt {ca.Issue("a.test").Certificate} key /nowhere/private alias site
+            listen in
+                bind *:443 ssl crt @web/site
+                server a 10.0.10.4:80
+            """);
+
+        Assert.Contains(import.Errors, error => error.Path == "ha.frontends.in.tls.key");
+        Assert.Empty(import.Warnings);
+    }
 }
