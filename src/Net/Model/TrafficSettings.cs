@@ -244,6 +244,9 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>The PROXY header sent before the client's data.</summary>
     public ProxyHeader SendProxy { get; init; }
 
+    /// <summary>True if traffic to this server is not encrypted although its backend uses TLS (HAProxy <c>no-ssl</c>).</summary>
+    public bool SkipsTls { get; init; }
+
     /// <summary>The value of the persistence cookie for this server; empty to use its name.</summary>
     public string Cookie { get; init; } = "";
 

@@ -80,8 +80,8 @@ public sealed class HaproxyServerTlsTests : IDisposable
     [InlineData(
         "ssl verify required sni str(a.test) verifyhost b.test",
         "server s1 … sni a.test: the server's certificate must match this SNI name, not b.test.")]
-    [InlineData("ssl verify none\n    server s2 10.0.10.5:443",
-        "server s2: this server now uses TLS, like s1. Move it to a separate backend.")]
+    [InlineData("ssl verify none alpn h2\n    server s2 10.0.10.5:443",
+        "server s2: this server now gets HTTP/2. Move it to a separate backend.")]
     [InlineData(
         "ssl verify none\n    server s2 10.0.10.5:443 ssl verify required verifyhost s2.test",
         "server s1: this server now uses the TLS settings of s2. Move it to a separate backend.")]
@@ -102,6 +102,15 @@ public sealed class HaproxyServerTlsTests : IDisposable
         var import = ImportRun.Of(haproxy: "backend app\n    server s1 10.0.10.4:80 verify none ca-file /nowhere.pem alpn h2\n");
 
         Assert.Null(Assert.Single(import.AssertValid().Backends).Tls);
+        Assert.Empty(import.Warnings);
+    }
+
+    [Fact]
+    public void Server_without_ssl_stays_plain_beside_a_tls_server()
+    {
+        var import = ImportRun.Of(haproxy: "backend app\nserver a 10.0.10.4:80 check\nserver b 10.0.10.5:443 check ssl verify none\n");
+
+        Assert.Equal([true, false], Assert.Single(import.AssertValid().Backends).Servers.Select(server => server.SkipsTls));
         Assert.Empty(import.Warnings);
     }
 }

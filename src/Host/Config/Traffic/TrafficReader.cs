@@ -322,6 +322,7 @@ internal static class TrafficReader
         Backup = section.GetBool("backup"),
         MaxConnections = section.GetInt("maxconn", 0, 1_000_000),
         SendProxy = section.GetChoice("send-proxy", ProxyHeaders),
+        SkipsTls = section.GetBool("no-ssl"),
         Cookie = HttpReader.ReadServerCookie(section),
         Disabled = section.GetBool("disabled"),
         Health = ServerHealthReader.Read(section),

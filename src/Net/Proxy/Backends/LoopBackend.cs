@@ -308,7 +308,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
             planned.Load.Locals[loop.Index] = server;
         }
 
-        server.Apply(planned.Settings, tls);
+        server.Apply(planned.Settings, planned.Settings.SkipsTls ? null : tls);
         server.StickId = planned.Number;
         server.InPool = true;
         server.AcceptsNewSessions = !planned.OnlyBound;

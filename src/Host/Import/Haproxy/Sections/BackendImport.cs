@@ -56,6 +56,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
                 server.Write(one, ResolveTrackedServer, clientPort);
             else
                 server.WriteOptions(one, ResolveTrackedServer);
+            ServerTlsImport.WriteExemption(block, one, server, _warnings);
             if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
                 one.Set("maxconn", UnlimitedConnections);
             check.WriteServerOverrides(server.SrvName is null ? one : block, server, servers);

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace HaActors.Host.Import.Haproxy.Sections;
 
 /// <summary>
-/// Builds the <c>tls</c> block of a backend from the <c>ssl</c> options of its servers, and adds TLS to its check. All servers of a
+/// Builds the <c>tls</c> block of a backend from the <c>ssl</c> options of its servers, and adds TLS to its check. The TLS servers of a
 /// HaActors backend share TLS settings, so the import uses the settings of the first server that verifies certificates.
 /// </summary>
 internal static partial class ServerTlsImport
@@ -18,11 +18,6 @@ internal static partial class ServerTlsImport
     {
         if (servers.Where(server => server.Has("ssl")).MinBy(server => server.GetOption("verify") == "none") is not { } first)
             return;
-        foreach (var server in servers.Where(server => !server.Has("ssl")))
-        {
-            warnings.AddChanged(server.Line, $"server {server.Name}", $"this server now uses TLS, like {first.Name}. "
-                + $"Move it to a separate backend.");
-        }
         foreach (var server in servers.Where(server =>
             server.Has("ssl") && TlsOptions.Count(word => server.GetOption(word) != first.GetOption(word)) > 0))
         {
@@ -62,6 +57,18 @@ internal static partial class ServerTlsImport
         AlgorithmOptions.Where(word => first.GetOption(word) is not null)
             .Aggregate(first.DefaultTlsOptions, (options, word) => options.WithOption(word, first.GetOption(word)!, first.Line, warnings))
             .Write(tls);
+    }
+
+    /// <summary>Exempts a server without <c>ssl</c> from the TLS of its backend.</summary>
+    public static void WriteExemption(HoconBlock backend, HoconBlock block, ServerImport server, ImportWarnings warnings)
+    {
+        if (!backend.Has("tls") || server.Has("ssl"))
+            return;
+        block.Set("no-ssl", "true");
+        if (backend.GetValue("proto") == "h2" && server.PeekOption("proto") != "h2")
+            warnings.AddChanged(server.Line, $"server {server.Name}", "this server now gets HTTP/2. Move it to a separate backend.");
+        if (server.IsChecked && server.Has("check-ssl"))
+            warnings.AddChanged(server.Line, $"server {server.Name}", "its check inherits verify, ca-file and sni from the TLS servers.");
     }
 
     /// <summary>True with <c>check-ssl</c>, or if the traffic uses TLS and the check has no separate address or port.</summary>
