@@ -10,6 +10,7 @@ internal static class RedirectActionImport
     {
         var (kind, to, code) = ("", (string?)null, "302");
         var (dropsQuery, loss) = (false, (string?)null);
+        var path = "%[path]";
         for (var i = 0; i < words.Length; i++)
         {
             var value = i + 1 < words.Length ? words[i + 1] : "";
@@ -30,6 +31,9 @@ internal static class RedirectActionImport
                     loss = $"{words[i]} is not imported. Let a server send this redirect.";
                     i++;
                     break;
+                case "append-slash" when words.Contains("drop-query"):
+                    path = "%[path,regsub(/?$,/)]";
+                    break;
                 case "append-slash" or "ignore-empty" or "keep-query":
                     loss = $"{words[i]} is not imported. Adjust the target of the redirect.";
                     break;
@@ -42,11 +46,11 @@ internal static class RedirectActionImport
             return null;
         // In HAProxy, a prefix of "/" alone keeps the request's path.
         if (kind == "prefix")
-            (kind, to) = dropsQuery ? ("location", $"{(to == "/" ? "" : to)}%[path]") : ("prefix", to == "/" ? "" : to);
+            (kind, to) = dropsQuery ? ("location", $"{(to == "/" ? "" : to)}{path}") : ("prefix", to == "/" ? "" : to);
         if (kind == "scheme" && to is not ("http" or "https"))
             return null;
         if (kind == "scheme" && dropsQuery)
-            (kind, to) = ("location", $"{to}://%[host]%[path]");
+            (kind, to) = ("location", $"{to}://%[host]{path}");
         ImmutableArray<string> rule = ["redirect", kind, to, .. code == "302" ? [] : new[] { "code", code }];
         return new ImportedAction(ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote))) { LossWarning = loss };
     }

@@ -92,7 +92,8 @@ internal sealed class TcpFrontendRuleImport(
         // The warnings about these rules are reported when the backend is written.
         var rules = new SectionRuleImport(backend, factsOf(backend), name, new ImportWarnings());
         rules.Read();
-        var isUsable = backend.HasServers && rules.Rules.Count == 0;
+        var isUsable = backend.HasServers && rules.Rules.Count == 0
+            && !backend.Lines.Any(line => line.Keyword is "server" or "default-server" && line.Words.Contains("redir"));
         var effect = isUsable
             ? $"its HTTP settings do not apply to {section.Title}, which is in mode tcp."
             : $"its rules and responses need mode http, so the route from {section.Title}, which is in mode tcp, is closed.";

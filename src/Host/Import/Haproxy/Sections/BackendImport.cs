@@ -20,10 +20,11 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("disabled", "true");
         var servers = ReadServers();
         var forwarding = section.IsHttp || file.FrontendsOf(section).Any() ? ForwardedImport.WriteBackend(block, section, file) : [];
+        ImportedRule[] lastRules = [.. forwarding, .. ReadRedirect(servers)];
         if ((section.IsHttp || file.FrontendsOf(section).Any()) && file.HasOwnRules(section))
-            WriteRules(block, forwarding, isEmpty: servers.IsEmpty);
+            WriteRules(block, lastRules, isEmpty: servers.IsEmpty);
         else
-            new RuleWriter(block).Write("rules", forwarding);
+            new RuleWriter(block).Write("rules", lastRules);
         if (servers.IsEmpty)
             return;
         BalanceImport.Write(block, section, _warnings);
@@ -65,10 +66,19 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         ImportWeights.ApplyDefaults(written);
     }
 
-    private void WriteRules(HoconBlock block, ImportedRule[] forwarding, bool isEmpty)
+    private ImportedRule[] ReadRedirect(ImmutableArray<ServerImport> servers)
+    {
+        if (!section.IsHttp || servers.Select(server => server.PeekOption("redir")).Distinct().ToArray() is not [{ } prefix])
+            return [];
+        foreach (var server in servers)
+            server.GetOption("redir");
+        return [ServerRedirectImport.CreateRule(prefix, file.BackendName(section.Name)!, servers[0].Line)];
+    }
+
+    private void WriteRules(HoconBlock block, ImportedRule[] lastRules, bool isEmpty)
     {
         var facts = file.FactsOf(section);
-        var rules = new SectionRuleImport(section, facts, section.Name, _warnings) { HasLaterRules = forwarding.Length > 0 };
+        var rules = new SectionRuleImport(section, facts, section.Name, _warnings) { HasLaterRules = lastRules.Length > 0 };
         rules.Read();
         if (section.IsFrontend && rules.Rules.Count > 0)
         {
@@ -78,7 +88,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         }
 
         HttpSectionImport.Write(
-            block, section, [.. rules.Rules, .. forwarding], ResponseRuleImport.Read(section, facts, section.Name, _warnings), file);
+            block, section, [.. rules.Rules, .. lastRules], ResponseRuleImport.Read(section, facts, section.Name, _warnings), file);
         // Without servers, HAProxy responds with 503.
         if (isEmpty && !block.Has("rules"))
             block.SetList("rules", ["deny 503"]);

@@ -21,7 +21,7 @@ internal sealed class ServerImport
     private static readonly string[] OptionsWithValue =
     [
         .. CheckOptions, .. AgentOptions, .. TlsOptions, "weight", "maxconn", "cookie", "track", "slowstart", "on-marked-down", "id",
-        "resolvers", "init-addr", "init-state", "proto", "namespace", "interface", "guid", "proxy-v2-options",
+        "resolvers", "init-addr", "init-state", "proto", "namespace", "interface", "guid", "proxy-v2-options", "redir",
     ];
 
     private readonly HaproxyFile _file;
