@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Import.Haproxy.Acls;
 
@@ -184,6 +185,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 : null;
         }
 
+        // No valid message has a header with an invalid name.
+        if (fetch is { Name: "hdr" or "fhdr" or "hdr_ip", Arguments: [{ Length: > 0 } header] } && !HttpNames.IsToken(header))
+            return Formula.False;
+
         if (converters is [.. var before, { Name: "not" }])
             return TryTranslate(sample with { Converters = [.. before] }, match, patterns, test) is { } inner ? Formula.Not(inner) : null;
         if (converters is [{ Name: var map } call]
@@ -207,6 +212,12 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return converters.IsEmpty && values is [var comparison, var number] && int.TryParse(number, out var limit)
                 ? TranslateRate(rate, comparison, limit, test)
                 : null;
+        }
+
+        if (converters.IsEmpty && match is "str" or "int" or "bool"
+            && facts.Rates.GeneralCounters.TryEvaluate(fetch, values, backend.Length > 0 ? backend : facts.Name) is { } counter)
+        {
+            return counter;
         }
 
         // HAProxy strips the delimiters from such a pattern, and an empty pattern never matches.

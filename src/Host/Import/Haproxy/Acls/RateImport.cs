@@ -28,6 +28,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
                !line.Words.Any(word => word is "if" or "unless")),
     ];
 
+    public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
+
     /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
     public string? ToRequestRule(ImmutableArray<string> action, string section) =>
         FindTrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period

@@ -48,6 +48,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 
     public void Read()
     {
+        facts.Rates.GeneralCounters.Report(section, warnings);
         _isConnectionStage = backend.Length == 0;
         foreach (var line in section.Lines.Where(IsUnsupportedGuard))
         {

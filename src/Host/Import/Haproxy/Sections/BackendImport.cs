@@ -80,6 +80,9 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         var facts = file.FactsOf(section);
         var rules = new SectionRuleImport(section, facts, section.Name, _warnings) { HasLaterRules = lastRules.Length > 0 };
         rules.Read();
+
+        // Rules always see the complete request head, so they need no delay.
+        section.Consume("tcp-request", "inspect-delay");
         if (section.IsFrontend && rules.Rules.Count > 0)
         {
             _warnings.AddChanged(
