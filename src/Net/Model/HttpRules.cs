@@ -89,6 +89,17 @@ public abstract record HttpCondition
     /// </summary>
     public sealed record FirstBytes(bool IsClientHello) : HttpCondition;
 
+    /// <summary>A condition on the data that a client in mode tcp sends first, decrypted if the frontend terminates TLS.</summary>
+    public abstract record Content : HttpCondition;
+
+    /// <summary>One of the values is at this byte offset (HAProxy <c>req.payload</c>).</summary>
+    /// <param name="Values">Bytes in hexadecimal.</param>
+    public sealed record Payload(int Offset, ImmutableArray<string> Values) : Content;
+
+    /// <summary>The data starts with the head of an HTTP request (HAProxy <c>req.proto_http</c>).</summary>
+    /// <param name="Test">A condition that this request must also match; null for none.</param>
+    public sealed record FirstRequest(HttpCondition? Test) : Content;
+
     /// <summary>The client connection uses TLS (HAProxy <c>ssl_fc</c>).</summary>
     public sealed record Tls : HttpCondition;
 

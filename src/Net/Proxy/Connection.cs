@@ -146,7 +146,10 @@ internal unsafe class Connection(EventLoop loop, uint token)
     public ReadOnlySpan<byte> TlsServerName => IsSecure ? OpenSsl.RequestedServerName(Tls) : default;
 
     /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
-    public bool HasNegotiatedHttp2 => _tls != 0 && OpenSsl.SelectedProtocol(_tls).SequenceEqual("h2"u8);
+    public bool HasNegotiatedHttp2 => NegotiatedProtocol.SequenceEqual("h2"u8);
+
+    /// <summary>The protocol that the TLS handshake has selected by ALPN, or empty.</summary>
+    public ReadOnlySpan<byte> NegotiatedProtocol => _tls != 0 ? OpenSsl.SelectedProtocol(_tls) : default;
 
     /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
     public ClientAuthPolicy? ClientAuth => ((_transport ?? this)._tlsContext as TlsTerminator)?.PolicyOf(Tls);

@@ -39,6 +39,9 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>Mode tcp: whether the client sent data during inspection, and whether that data was a TLS ClientHello.</summary>
     public (bool Exist, bool IsClientHello) FirstBytes { get; protected set; }
 
+    /// <summary>True if a connection rule with the action <c>accept</c> has matched.</summary>
+    public bool IsAcceptedByRule { get; set; }
+
     /// <summary>True if the proxy terminates TLS for the client.</summary>
     public virtual bool IsTls => Client.IsSecure;
 
@@ -120,8 +123,7 @@ internal abstract class Session : WheelTimer, IResumable
     public LimitDecision LimitDecision { get; private set; }
 
     /// <summary>Applies the frontend's limits and connection rules. Returns false if the client is rejected.</summary>
-    /// <param name="name">The TLS server name; empty if unknown.</param>
-    protected bool TryAdmit(ReadOnlySpan<byte> name, ReadOnlySpan<byte> protocols = default)
+    protected bool TryAdmit(in ClientPreface preface)
     {
         _limits = Frontend.Limits;
         LimitDecision = _limits.OnConnection(this, out _entered);
@@ -134,7 +136,7 @@ internal abstract class Session : WheelTimer, IResumable
         var backend = Exchange.Backend;
         if (Frontend.Rules is not { } rules)
             return true;
-        var isAdmitted = rules.TryAdmit(this, name, ref backend, protocols: protocols);
+        var isAdmitted = rules.TryAdmit(this, preface, ref backend);
         Exchange.Backend = backend;
         if (!isAdmitted)
             Frontend.Counters.Add(FrontendCounter.Denied, 1);

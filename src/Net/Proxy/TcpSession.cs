@@ -6,6 +6,7 @@ using HaActors.Net.Native.Tls;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Preface;
+using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Tls;
 
@@ -24,6 +25,7 @@ namespace HaActors.Net.Proxy;
 /// <item>Inspecting, over a limit: Held for a tarpit, otherwise Free. Held, on the timer: Free.</item>
 /// <item>Pausing (the greeting delay), on the timer: Connecting; Free if the client sends before the server.</item>
 /// <item>Greeting, after the handshake: Connecting. No server is contacted before the client has completed TLS.</item>
+/// <item>Decrypting follows Greeting if rules test decrypted data. With enough data or on timeout: Connecting; Free if rejected.</item>
 /// <item>Connecting: Relaying once connected, and only then is the client's payload read; Free if no server is available.</item>
 /// <item>Relaying, at the end: Free.</item>
 /// <item>Any phase, on client failure or timeout: Free.</item>
@@ -38,13 +40,19 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Held,
         Pausing,
         Greeting,
+        Decrypting,
         Connecting,
         Relaying,
     }
 
     private readonly Exchange _exchange;
     private readonly Tunnel _tunnel;
+    private readonly Pump _upstream = new();
     private Phase _phase;
+    private ReadAheadBuffer _readAhead;
+
+    // The rules that admitted the client, if some of them are deferred. A reload during the handshake does not replace them.
+    private ConnectionRules? _deferredRules;
 
     // The client authentication policy for the server name that selected the backend. It differs from the policy of the TLS handshake if
     // the ClientHello arrived too late or was too large to be inspected.
@@ -56,7 +64,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         : base(new Connection(loop, EventLoop.CreateToken(TokenKind.TcpClient, index)))
     {
         _exchange = new Exchange(this, this, reuse: null);
-        _tunnel = new Tunnel(_exchange, new Pump(), new Pump());
+        _tunnel = new Tunnel(_exchange, _upstream, new Pump());
     }
 
     public override Exchange Exchange => _exchange;
@@ -64,7 +72,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
     public override SessionPhase? CurrentPhase => _phase switch
     {
         Phase.Free => null,
-        Phase.Inspecting or Phase.Held or Phase.Pausing or Phase.Greeting => SessionPhase.Request,
+        Phase.Inspecting or Phase.Held or Phase.Pausing or Phase.Greeting or Phase.Decrypting => SessionPhase.Request,
         Phase.Connecting => _exchange.Phase,
         _ => _tunnel.Phase,
     };
@@ -114,7 +122,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
         if (Loop.Now < deadline)
             Loop.Wheel.Set(this, deadline);
         else if (_phase == Phase.Inspecting && Endpoints.IsResolved)
-            Admit(default);
+            InspectFirstBytes(isLate: true);
+        else if (_phase == Phase.Decrypting)
+            InspectDecryptedData(isLate: true);
         else if (_phase == Phase.Held)
             End(SessionOutcome.BadRequest);
         else if (_phase == Phase.Pausing)
@@ -140,6 +150,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
             case Phase.Greeting:
                 Handshake();
                 break;
+            case Phase.Decrypting:
+                InspectDecryptedData();
+                break;
             case Phase.Connecting when _exchange.Failure is { } failure:
                 End(failure);
                 break;
@@ -155,7 +168,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
     }
 
     /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>
-    private unsafe void InspectFirstBytes()
+    /// <param name="isLate">True if the inspect timeout has expired.</param>
+    private unsafe void InspectFirstBytes(bool isLate = false)
     {
         if (!Endpoints.IsResolved && ReadProxyHeader(out var fault) is var state and not PrefaceState.Complete)
         {
@@ -164,40 +178,82 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        ReadOnlySpan<byte> name = default, protocols = default;
-        if (Frontend.NeedsServerName)
+        if (!Frontend.NeedsServerName)
         {
-            var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
-            if (received < 0)
-            {
-                if (!Connection.WouldBlock())
-                    End(SessionOutcome.ClientReset);
-                return;
-            }
-
-            // If the client has closed or the buffer is full, decide with the data received so far.
-            var hello = ClientHello.Read(new ReadOnlySpan<byte>(Loop.Memory.Input, received), out name, out protocols);
-            FirstBytes = (received > 0, hello == PrefaceState.Complete);
-            if (hello == PrefaceState.Incomplete && received > 0 && received < Loop.Memory.BufferSize && !Client.HungUp)
-                return;
-            if (hello != PrefaceState.Complete)
-                name = protocols = default;
+            Admit(default);
+            return;
         }
 
-        Admit(name, protocols);
+        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
+        if (received < 0)
+        {
+            if (!Connection.WouldBlock())
+                End(SessionOutcome.ClientReset);
+            else if (isLate)
+                Admit(default);
+            return;
+        }
+
+        var content = new Span<byte>(Loop.Memory.Input, received);
+        var hello = ClientHello.Read(content, out var name, out var protocols);
+        FirstBytes = (received > 0, hello == PrefaceState.Complete);
+        var needsMore = hello == PrefaceState.Incomplete
+            || (Frontend.Rules is { HasDeferredRules: false, Inspector: { } inspector } && inspector.NeedsMore(content));
+
+        // If the client has closed or the buffer is full, decide with the data received so far.
+        if (needsMore && !isLate && received > 0 && received < Loop.Memory.BufferSize && !Client.HungUp)
+            return;
+        if (hello != PrefaceState.Complete)
+            name = protocols = default;
+        Admit(new ClientPreface { ServerName = name, Protocols = protocols, Content = content });
+    }
+
+    /// <summary>Reads decrypted data, and applies the deferred rules once it is sufficient.</summary>
+    private void InspectDecryptedData(bool isLate = false)
+    {
+        if (!_readAhead.TryFill(Client, out var isFinal))
+        {
+            End(SessionOutcome.ClientReset);
+            return;
+        }
+
+        if (!isLate && !isFinal && _deferredRules!.Inspector!.NeedsMore(_readAhead.Content))
+            return;
+        var protocol = Client.NegotiatedProtocol;
+        Span<byte> protocols = stackalloc byte[1 + protocol.Length];
+        protocols[0] = (byte)protocol.Length;
+        protocol.CopyTo(protocols[1..]);
+        var preface = new ClientPreface
+        {
+            ServerName = TlsServerName,
+            Protocols = protocols[..(protocol.IsEmpty ? 0 : protocols.Length)],
+            Content = _readAhead.Content,
+        };
+        var backend = _exchange.Backend;
+        if (!_deferredRules!.TryAdmitDecrypted(this, preface, ref backend))
+        {
+            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            End(SessionOutcome.BadRequest);
+            return;
+        }
+
+        _exchange.Backend = backend ?? Frontend.ServerNames?.Find(TlsServerName);
+        AcquireServer();
     }
 
     /// <summary>Applies the frontend's limits and rules, once the client address and any required server name are known.</summary>
-    private void Admit(ReadOnlySpan<byte> name, ReadOnlySpan<byte> protocols = default)
+    private void Admit(in ClientPreface preface)
     {
-        if (!TryAdmit(name, protocols))
+        if (!TryAdmit(preface))
         {
             RejectOrTarpit();
             return;
         }
 
-        _exchange.Backend ??= Frontend.ServerNames?.Find(name);
-        _routedPolicy = Frontend.NeedsServerName ? Frontend.Tls?.PolicyFor(name) : null;
+        _deferredRules = Frontend.Rules is { HasDeferredRules: true } rules ? rules : null;
+        if (_deferredRules is null)
+            _exchange.Backend ??= Frontend.ServerNames?.Find(preface.ServerName);
+        _routedPolicy = Frontend.NeedsServerName ? Frontend.Tls?.PolicyFor(preface.ServerName) : null;
         if (Frontend.GreetingDelay == 0)
             StartTlsOrConnect();
         else
@@ -266,6 +322,11 @@ internal sealed class TcpSession : Session, IExchangeOwner
             case TlsResult.Done when _routedPolicy?.IsSatisfiedBy(Client.ClientAuth) == false:
                 End(SessionOutcome.HandshakeFailed);
                 break;
+            case TlsResult.Done when _deferredRules is not null:
+                _phase = Phase.Decrypting;
+                SetTimer(Frontend.InspectTimeout);
+                InspectDecryptedData();
+                break;
             case TlsResult.Done:
                 AcquireServer();
                 break;
@@ -294,6 +355,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
         _tunnel.Begin();
+        _readAhead.MoveTo(_upstream, Loop.Memory);
         // The client's first data has usually arrived by now. Reading it before the socket is registered with epoll saves one event per
         // session.
         Process();
@@ -321,6 +383,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Client.Close(abort);
         _exchange.Disconnect(abort);
         _tunnel.Release();
+        _readAhead.Release(Loop.Memory);
+        _deferredRules = null;
         Loop.Wheel.Cancel(this);
         if (_phase == Phase.Relaying)
         {

@@ -15,6 +15,9 @@ namespace HaActors.Host.Config.Routing;
 /// </summary>
 internal static class ConditionTable
 {
+    /// <summary>Makes a condition in mode tcp test the first HTTP request of the connection.</summary>
+    public const string FirstRequestPrefix = "first.";
+
     private const string MatchSuffix = "[-MATCH]";
 
     /// <summary>HAProxy's other names for the keywords.</summary>
@@ -151,6 +154,16 @@ internal static class ConditionTable
             "req-content",
             call => call is { Argument: null, Values: [] } ? new HttpCondition.FirstBytes(IsClientHello: false) : null),
         new(
+            "req-http",
+            "Tests whether the client starts with an HTTP request, in connection-rules of mode tcp.",
+            "req-http",
+            call => call is { Argument: null, Values: [] } ? new HttpCondition.FirstRequest(null) : null),
+        new(
+            "payload(OFFSET) HEX...",
+            "Compares the bytes at an offset in the client's data, in connection-rules of mode tcp.",
+            "payload(0) 5353482d",
+            ParsePayload),
+        new(
             "nbsrv(BACKEND) lt NUMBER",
             "Compares the number of a backend's usable servers.",
             "nbsrv(app) lt 1",
@@ -177,6 +190,8 @@ internal static class ConditionTable
     {
         if (words.Length == 0)
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
+        if (words[0].StartsWith(FirstRequestPrefix, StringComparison.Ordinal))
+            return ParseFirstRequest([words[0][FirstRequestPrefix.Length..], .. words[1..]], onFile);
         var call = new ConditionSyntax(words, onFile);
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
@@ -199,6 +214,23 @@ internal static class ConditionTable
         from entry in Entries
         from suffix in entry.Syntax.Contains(MatchSuffix) ? new[] { "", "-beg", "-end", "-sub", "-reg" } : [""]
         select entry.Name + suffix;
+
+    private static HttpCondition.FirstRequest ParseFirstRequest(string[] words, Action<string> onFile) =>
+        words[0].Split('-', '_', '(', ',')[0] is "path" or "url" or "query" or "cookie" or "method" or "hdr" or "fhdr"
+            ? new HttpCondition.FirstRequest(Parse(words, onFile))
+            : throw new FormatException($"{FirstRequestPrefix}{words[0]}: expected path, url, query, cookie, method, hdr or fhdr");
+
+    private static HttpCondition.Payload? ParsePayload(ConditionSyntax call)
+    {
+        if (call is not { Argument: { } offset, Values: [_, ..] values }
+            || !values.All(value => value.Length > 0 && value.Length % 2 == 0 && value.All(char.IsAsciiHexDigit)))
+        {
+            return null;
+        }
+
+        var maxOffset = NodeSettings.MinBufferSize - values.Max(value => value.Length / 2);
+        return new HttpCondition.Payload(RuleTokenizer.ParseNumber(offset, 0, maxOffset), values);
+    }
 
     private static HttpCondition? ParseHostName(ConditionSyntax call)
     {

@@ -30,6 +30,8 @@ internal static class RuleReader
             throw new FormatException("alpn: available only in connection-rules of mode tcp");
         if (condition is HttpCondition.FirstBytes && kind != RuleKind.Connection)
             throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
+        if (condition is HttpCondition.Content && kind != RuleKind.Connection)
+            throw new FormatException("req-http, payload and first.CONDITION: available only in connection-rules of mode tcp");
         if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)
         {
             throw new FormatException(

@@ -66,7 +66,7 @@ internal static partial class RuleSecrets
         if (values is [] or [{ Value: "-f" }, _])
             return [];
         var (fetch, name) = RuleTokenizer.SplitCall(TextFormat.SplitAtCommas(words[0].Value.TrimStart('!', '(', '{'))[0]);
-        if (name is null && fetch.Split('-', '_')[0] is "url" or "query" && !onlyKnownSecrets)
+        if (name is null && fetch.Split('.')[^1].Split('-', '_')[0] is "url" or "query" && !onlyKnownSecrets)
         {
             return from value in values
                    let start = value.Value.IndexOf('=', StringComparison.Ordinal) + 1
@@ -104,7 +104,7 @@ internal static partial class RuleSecrets
         @"\.(?:(?<acl>acls\.[^\[]+)|(?<condition>if|monitor-fail|connection-rules)|(?<response>response-)?rules)(?:\[\d+\])?\z")]
     private static partial Regex ListPathPattern();
 
-    [GeneratedRegex(@"^[!({]*(?:re[qs]\.)?(?:f?hdr|cook|var|url|query)[\w-]*\(")]
+    [GeneratedRegex(@"^[!({]*(?:re[qs]\.|first\.)?(?:f?hdr|cook|var|url|query)[\w-]*\(")]
     private static partial Regex SecretConditionPattern();
 
     [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|percent|.*hdr[-_]cnt)\z")]

@@ -6,6 +6,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
+using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
@@ -30,6 +31,8 @@ internal abstract class CompiledCondition
         HttpCondition.Connections open => new ConnectionCountCondition(loop.Rates.GetConnectionCounts(open.Table), open.Above),
         HttpCondition.Stopping => new NodeStoppingCondition(loop),
         HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
+        HttpCondition.Payload payload => new PayloadCondition(payload),
+        HttpCondition.FirstRequest first => new FirstRequestCondition(first.Test is null ? null : Compile(first.Test, loop)),
         HttpCondition.Tls => new TlsCondition(),
         HttpCondition.Port port => new PortCondition(port.First, port.Last),
         HttpCondition.Status status => new StatusCondition(status.First, status.Last),
@@ -128,6 +131,13 @@ internal abstract class CompiledCondition
     {
         public override bool Evaluate(in MessageView message) =>
             isClientHello ? message.FirstBytes.IsClientHello : message.FirstBytes.Exist;
+    }
+
+    private sealed class FirstRequestCondition(CompiledCondition? test) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => test is null
+            ? HttpDetector.Read(message.Preface.Content) == PrefaceState.Complete
+            : message.Request is not null && test.Evaluate(message);
     }
 
     private sealed class TlsCondition : CompiledCondition

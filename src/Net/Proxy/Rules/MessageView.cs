@@ -1,10 +1,11 @@
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
-/// The input of rules: one message and its client. For connection rules, the TLS server name takes the place of the message.
+/// The input of rules: one message and its client. For connection rules, the message is the first request, if a rule tests it.
 /// </summary>
 /// <param name="request">Null for a response.</param>
 /// <param name="status">The status of a response; otherwise 0.</param>
@@ -49,8 +50,8 @@ internal readonly ref struct MessageView(
 
     public (bool Exist, bool IsClientHello) FirstBytes => session.FirstBytes;
 
-    /// <summary>The ALPN list of the ClientHello. Available only to connection rules.</summary>
-    public ReadOnlySpan<byte> OfferedProtocols { get; init; }
+    /// <summary>Available only to connection rules.</summary>
+    public ClientPreface Preface { get; init; }
 
     /// <summary>The request's path as the client or a rule wrote it.</summary>
     public ReadOnlySpan<byte> RawPath => changes is { HasTarget: true } ? changes.Path : Request!.Path(Bytes);

@@ -75,9 +75,9 @@ internal sealed class TextCondition : CompiledCondition
         HttpSubject.Method => message.Request is { } request && _asWritten.Matches(request.MethodText(message.Bytes)),
         HttpSubject.Variable => (message.TryGetVariable(_name, out var value) && _asWritten.Matches(value))
             || (message.TryGetNormalizedVariable(_name, out var normalized) && _asWritten.Matches(normalized)),
-        HttpSubject.ServerName => MatchesServerName(message.Bytes),
+        HttpSubject.ServerName => MatchesServerName(message.Preface.ServerName),
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
-        HttpSubject.Alpn => MatchesProtocol(message.OfferedProtocols),
+        HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => message.Request is not null && MatchesQuery(message),

@@ -32,7 +32,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
     {
         if (frontend.IsClosed)
             return "The connection is refused, because the frontend is closed.";
-        if (frontend.Rules?.TryAdmit(_session, _session.TlsServerName, ref _backend, OnRule) == false)
+        if (frontend.Rules is { } rules && !IsAdmitted(rules))
             return "The connection is rejected.";
         if (frontend.Http is { } http && (ParseHead(http) ?? ApplyRules(http)) is { } response)
             return response;
@@ -49,6 +49,15 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
             1 => $"The request goes to the only usable server of backend {backend.Name}.",
             var count => $"The request goes to one of the {count} usable servers of backend {backend.Name}.",
         };
+    }
+
+    private bool IsAdmitted(ConnectionRules rules)
+    {
+        // Rules cannot read a request inside TLS that is passed through.
+        var isReadable = (!_session.IsTls || rules.HasDeferredRules) && _bytes.Length <= NodeSettings.MinBufferSize;
+        var content = isReadable ? _bytes : [];
+        return rules.TryAdmit(_session, new() { ServerName = _session.TlsServerName, Content = content }, ref _backend, OnRule)
+            && rules.TryAdmitDecrypted(_session, new() { ServerName = _session.TlsServerName, Content = content }, ref _backend, OnRule);
     }
 
     /// <returns>The result if the request does not reach the rules, otherwise null.</returns>

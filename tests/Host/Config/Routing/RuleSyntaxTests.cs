@@ -35,6 +35,9 @@ public sealed class RuleSyntaxTests
     [InlineData("redirect schema https", "schema: unexpected word; did you mean scheme?")]
     [InlineData("reject", "reject: available only in connection-rules")]
     [InlineData("deny if { req.ssl_alpn h2 }", "alpn: available only in connection-rules of mode tcp")]
+    [InlineData("deny if { first.path /a }", "available only in connection-rules of mode tcp")]
+    [InlineData("deny if { first.auth-user a }", "first.auth-user: expected path")]
+    [InlineData("deny if { payload(0) 535 }", "expected payload(OFFSET) HEX...")]
     [InlineData("return 200 file /a", "the content type is missing")]
     [InlineData("return 200 text/html file /dev/zero", "exceeds 1 MB")]
     [InlineData("basic-auth staf", "did you mean staff?")]
@@ -117,6 +120,7 @@ public sealed class RuleSyntaxTests
     [Theory]
     [InlineData("rules[0]", "deny unless { hdr(X-Pin) -m beg 4711 } { path /a }", "deny unless { hdr(X-Pin) -m beg (hidden) } { path /a }")]
     [InlineData("rules[0]", "allow if {cookie(pin) 4711}", "allow if {cookie(pin) (hidden)")]
+    [InlineData("acls.a", "first.url /a?pin=4711", "first.url /a?pin=(hidden)")]
     [InlineData("limits.a.if", "!{ url_param(pin),lower 4711 }", "!{ url_param(pin),lower (hidden) }")]
     [InlineData("rules[0]", "basic-auth /etc/htpasswd if admin", "basic-auth /etc/htpasswd if admin")]
     public void Only_secret_values_are_redacted_in_inline_conditions(string key, string value, string shown) =>
