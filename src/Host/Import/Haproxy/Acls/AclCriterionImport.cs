@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Routing;
 using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Import.Haproxy.Acls;
@@ -61,7 +62,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var (fetch, kind) = SplitMatchSuffix(sample.Fetch);
         sample = sample with { Fetch = fetch };
         if (!facts.IsHttp && HttpFetches.Contains(fetch.Name.Split('_')[0]))
-            return ApproximateHttpTest(sourceText, at);
+            return TryTranslateFirstRequest(name, words, fetch, at) ?? ApproximateHttpTest(sourceText, at);
         var match = patterns.Match
             ?? kind
                 ?? (fetch.Name is "src" or "dst" or "hdr_ip"
@@ -69,7 +70,12 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                     : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.All.IsEmpty ? "bool" : "str");
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch));
         if (!facts.IsHttp && fetch.Name == "req.proto_http")
-            return unknown with { Reason = "HTTP cannot be detected in mode tcp", NeedsHttp = true };
+        {
+            return facts.InspectsContent && words.Length == 1 && sample.Converters.IsEmpty
+                ? CreateHttpTest(at)
+                : unknown with { Reason = "detecting HTTP needs inspect-delay and a tcp-request content rule", NeedsHttp = true };
+        }
+
         var isStale =
             StaleSample.PartsReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
@@ -85,6 +91,13 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             {
                 Reason = $"this test reads the {(isResponse ? "request" : "response")}, so it never matches here in HAProxy",
             };
+        }
+
+        if (facts.InspectsContent && fetch.Name is "req.payload" or "payload")
+        {
+            return PayloadImport.TryTranslate(sample, patterns.Match, patterns.All) is { } payload
+                ? Formula.AclTest.Create(name, [payload], at)
+                : unknown;
         }
 
         // A connection without TLS has no TLS samples, so no test of them matches.
@@ -134,9 +147,28 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         return null;
     }
 
+    private static Formula CreateHttpTest(Statement at) => Formula.AclTest.Create("", [new AclLine("req-http", false, [])], at);
+
+    /// <summary>Translates an HTTP test in mode tcp, where it reads the first request. Returns null if no single ACL is exact.</summary>
+    private Formula? TryTranslateFirstRequest(string name, ImmutableArray<string> words, SampleCall fetch, Statement at)
+    {
+        // Conditions cannot read a CONNECT request or an absolute URI.
+        if (!facts.InspectsContent || words.Contains("CONNECT", StringComparer.OrdinalIgnoreCase)
+            || (fetch.Name == "url" && words.Any(word => word.Contains("://", StringComparison.Ordinal))))
+        {
+            return null;
+        }
+
+        var http = new AclCriterionImport(facts with { IsHttp = true }, backend, isResponse) { IsGuard = IsGuard };
+        return http.Read(name, words, at) is Formula.AclTest { Acl.Lines: var lines }
+            ? Formula.AclTest.Create(
+                name, [.. lines.Select(line => line with { Criterion = ConditionTable.FirstRequestPrefix + line.Criterion })], at)
+            : null;
+    }
+
     /// <summary>
-    /// Approximates an HTTP test in mode tcp. HAProxy can test the first HTTP request of a connection there, but HaActors connection rules
-    /// cannot, so the test fails closed. The exception is TLS passthrough, where the test never matches in HAProxy either.
+    /// Approximates an HTTP test in mode tcp that cannot be translated, so that it fails closed. The exception is TLS passthrough, where
+    /// the test never matches in HAProxy either.
     /// </summary>
     private Formula ApproximateHttpTest(string sourceText, Statement at)
     {

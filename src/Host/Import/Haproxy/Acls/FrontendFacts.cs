@@ -24,6 +24,9 @@ internal sealed record FrontendFacts(
     /// <summary>True for the plain binds of a section whose TLS binds become another frontend.</summary>
     public bool HasTlsSibling { get; init; }
 
+    /// <summary>True for a frontend in mode tcp in which HAProxy waits for the client's data before it selects a backend.</summary>
+    public bool InspectsContent { get; init; }
+
     /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Routing;
 
 namespace HaActors.Host.Import.Haproxy.Acls;
 
@@ -14,6 +15,12 @@ internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray
 
     /// <summary>The part of the request that is tested, such as <c>path</c> or <c>hdr(name)</c>.</summary>
     public string Subject => MatchSuffix.Length == 0 ? Criterion : Criterion.Replace(MatchSuffix, "");
+
+    /// <summary>True if the line tests the first HTTP request of a connection in mode tcp.</summary>
+    public bool ReadsFirstRequest => Criterion.StartsWith(ConditionTable.FirstRequestPrefix, StringComparison.Ordinal);
+
+    /// <summary>True if the line tests data that a frontend in mode tcp forwards to the server.</summary>
+    public bool ReadsContent => ReadsFirstRequest || Criterion.Split('(')[0] is "payload" or "req-http";
 
     public override string ToString() =>
         string.Join(' ', [Criterion, .. IgnoreCase ? ["-i"] : ImmutableArray<string>.Empty, .. Values.Select(RuleText.Quote)]);

@@ -140,6 +140,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             ? new ImportedAction(ActionKind.Change, counts)
             : ActionImport.Read(action, _format, isResponse: false);
         var when = (imported.Kind is ActionKind.Guard or ActionKind.Allow ? _guardAcls : _acls).ParseIfOrUnless(condition, line);
+        if (line[1] is "connection" or "session" && when.Acls.SelectMany(acl => acl.Lines).Any(test => test.ReadsContent))
+            when = new Formula.Unknown(line[1], IdentifiesClient: true) { Reason = "the client's data is not available at this stage" };
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
         var full = Formula.And(Formula.Not(_allowed), when);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))

@@ -78,6 +78,26 @@ internal sealed class TcpFrontendRuleImport(
             var isOwn = section.IsBackend && backend == section.Name;
             ReadUseServer(backends[backend], isOwn ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend), byName);
         }
+
+        Rules.ForEach(ReportInspection);
+    }
+
+    private void ReportInspection(ImportedRule rule)
+    {
+        var tests = rule.When.Acls.SelectMany(acl => acl.Lines).ToArray();
+        if (tests.Any(test => test.ReadsContent))
+        {
+            warnings.AddDifference(rule.At, "connections wait up to inspect-timeout until every test of their data has a result. "
+                + "HAProxy stops waiting when a tcp-request content rule accepts them.");
+        }
+
+        if (tests.Any(test => test.Criterion == "req-http"))
+            warnings.AddDifference(rule.At, "the ACL HTTP also matches requests with invalid header values, such as a bad Content-Length.");
+        if (tests.Any(test => test.ReadsFirstRequest))
+        {
+            warnings.AddDifference(rule.At, "HTTP conditions in mode tcp reset a connection whose first request is invalid in mode http, "
+                + "such as CONNECT, RTSP or HTTP/1.1 without Host. They read an absolute URI as a path.");
+        }
     }
 
     /// <summary>
@@ -160,7 +180,8 @@ internal sealed class TcpFrontendRuleImport(
     /// <summary>True if connection-rules support every criterion in the condition.</summary>
     private static bool IsSupported(Formula when) =>
         when.IsExact
-        && when.Acls.SelectMany(test => test.Lines).All(line => SupportedCriteria.Contains(line.Criterion.Split('(', ' ', '-')[0]));
+        && when.Acls.SelectMany(test => test.Lines)
+            .All(line => line.ReadsContent || SupportedCriteria.Contains(line.Criterion.Split('(', ' ', '-')[0]));
 
     /// <summary>Returns the host names if the condition only tests whether the SNI is one of those names; otherwise null.</summary>
     private static IEnumerable<string>? HostsOf(Formula when)

@@ -87,6 +87,8 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist, file.HostNames)
         {
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
+            InspectsContent = !section.IsHttp
+                && section.FindLast("tcp-request", "inspect-delay") is not null && section.FindLast("tcp-request", "content") is not null,
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
         var block = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, section.Head);
