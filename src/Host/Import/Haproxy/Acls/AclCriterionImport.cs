@@ -298,6 +298,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 return test([new AclLine("ssl-fc", false, [])]);
             case "dst_port" when isNumber:
                 return TranslateNumber("dst-port", 1, ushort.MaxValue, values, test);
+            case "capture.req.hdr" when isResponse && converters.IsEmpty && facts.CaptureVariableOf(fetch) is { } variable:
+                return TranslateText(new SampleLocation($"var({variable})"), match, patterns, test);
             case "var" when !facts.Variables.IsAvailable(fetch[0]) || fetch.Arguments.Length > 1:
                 return null;
             case "var" when match == "bool" && converters.IsEmpty:

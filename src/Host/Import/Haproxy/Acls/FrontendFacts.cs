@@ -30,6 +30,11 @@ internal sealed record FrontendFacts(
     /// <summary>The ALPN protocols of the binds, in order of preference.</summary>
     public ImmutableArray<string> Protocols { get; init; } = [];
 
+    public ImmutableArray<CapturedHeader> Captures { get; init; } = [];
+
+    /// <summary>Returns the variable that holds the captured header that a fetch reads; null for other fetches.</summary>
+    public string? CaptureVariableOf(SampleCall fetch) => Captures.FirstOrDefault(capture => capture.Fetch == $"{fetch}")?.Variable;
+
     /// <summary>
     /// Returns the value of a sample that is the same for all connections, or null if it is not known. Booleans are 1 and 0.
     /// </summary>

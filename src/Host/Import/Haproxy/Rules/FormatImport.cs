@@ -92,6 +92,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             ("src" or "src_port" or "dst" or "dst_port" or "ssl_fc" or "ssl_fc_sni", _) => fetch.Name,
             ("unique-id", 0) => "unique_id",
             ("var", 1) when facts.Variables.IsAvailable(fetch[0]) => $"var({fetch[0]})",
+            _ when isResponse && facts.CaptureVariableOf(fetch) is { } variable => $"var({variable})",
             ("fhdr", >= 1) => $"fhdr({fetch[0]})",
             // If a header has several values, HaActors format strings can read only the last one.
             ("hdr", >= 1) when fetch[1] is "" or "-1" || !SampleLocation.IsListHeader(fetch[0]) =>

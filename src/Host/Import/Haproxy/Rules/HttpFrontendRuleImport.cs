@@ -37,7 +37,7 @@ internal sealed class HttpFrontendRuleImport(
     {
         var own = new SectionRuleImport(section, facts, "", warnings);
         own.Read();
-        RequestRules.AddRange(own.Rules);
+        RequestRules.AddRange([.. facts.Captures.Select(StoreCapture), .. own.Rules]);
         ConnectionRules.AddRange(own.ConnectionRules);
         ClosedBy = own.ClosedBy;
         foreach (var fail in section.Lines.Where(line => line.Words is ["monitor", "fail", ..]))
@@ -72,6 +72,14 @@ internal sealed class HttpFrontendRuleImport(
         // The first matching use-backend rule wins.
         RequestRules.AddRange([.. _useServerRules, .. _useBackendRules]);
         ResponseRules.AddRange(ResponseRuleImport.Read(section, facts, "", warnings));
+    }
+
+    private ImportedRule StoreCapture(CapturedHeader capture)
+    {
+        warnings.AddDifference(capture.Line, "response rules read the whole captured header. HAProxy truncates it to len.");
+        var header = $"fhdr({capture.Name})";
+        var exists = Formula.AclTest.Create("", [new AclLine(header, false, [])], capture.Line);
+        return new ImportedRule($"set-var {capture.Variable} %[{header}]", exists, capture.Line);
     }
 
     private void ReadUseBackend(SectionAcls acls)

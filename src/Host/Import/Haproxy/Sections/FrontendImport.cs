@@ -89,6 +89,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             InspectsContent = !section.IsHttp
                 && section.FindLast("tcp-request", "inspect-delay") is not null && section.FindLast("tcp-request", "content") is not null,
+            Captures = CapturedHeader.FindAll(section, file.Backends.Values),
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
         var block = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, section.Head);
