@@ -78,7 +78,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("does not wait", Routed, Routed + "tcp-request inspect-delay 5s\ntcp-request content accept if { req.ssl_hello_type 1 }")]
     [InlineData("at most 61439 bytes", "global\ntune.bufsize 65536", "global\ntune.bufsize 32768")]
     [InlineData("every 30 seconds", "server b b.test:80", "server b localhost:80")]
-    [InlineData("before it has resolved", "server b b.test:80", "server b 10.0.10.5:80")]
+    [InlineData("if a lookup fails", "server b b.test:80", "server b 10.0.10.5:80")]
     [InlineData("become dashes", "server b.c 10.0.10.5:80", "server b_c 10.0.10.5:80")]
     [InlineData("not negotiated", "backend b\nserver b 10.0.10.5:80 ssl alpn h2,http/1.1", "backend b\nserver b 10.0.10.5:80 ssl alpn h2")]
     [InlineData("all status pages", "listen b\nmode http\nbind *:81\nstats uri /lb", "")]

@@ -72,6 +72,8 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "stick on dst", "balance = first")]
     [InlineData("", "resolvers r\nnameserver a 10.0.0.2:8600\nbackend b\nserver-template s 5 _a._tcp.test resolvers r check maxconn 9",
         "{ srv = \"_a._tcp.test\", name-servers = [\"10.0.0.2:8600\"] }")]
+    [InlineData("", "server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "resolve-interval = 1s")]
+    [InlineData("", "server b b.test:80 resolvers r\nresolvers r\ntimeout resolve 5000", "resolve-interval = 5s")]
     [InlineData("", "server b 0.0.0.0:81", "127.0.0.1:81")]
     [InlineData("", "server b :81", "127.0.0.1:81")]
     [InlineData("bind LOCALHOST:81", "", "127.0.0.1:81")]
@@ -91,7 +93,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("server b 10.0.10.5:80 check check-ssl verify none crt /nowhere.pem", "no client certificate")]
     [InlineData("server b 10.0.10.5:80 check\noption tcp-check\ntcp-check send \\xff", "send-binary")]
     [InlineData("server b b.test:80 resolvers inner", "resolvers inner")]
-    [InlineData("server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "every 30s (HAProxy: every 1s)")]
+    [InlineData("server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "keeps its last address")]
     [InlineData("option forwardfor\nfrontend b\nbind :::81 v4v6\ndefault_backend web", "::ffff:")]
     [InlineData("listen b\nbind [::]:81\nserver b 10.0.10.5:80 send-proxy", "::ffff:")]
     [InlineData("listen b\nbind *:82,ipv6@:81\nhttp-request set-header X-A %[src]\nserver b 10.0.10.5:80", "::ffff:")]
@@ -325,6 +327,15 @@ public sealed class HaproxyFidelityTests
 
         Assert.Contains("retries = 100", import.Text);
         Assert.Contains("retries 999: imported as the maximum", Assert.Single(import.Warnings));
+    }
+
+    [Fact]
+    public void Long_resolve_interval_is_capped_with_a_warning()
+    {
+        var import = Import("", "server b b.test:80 resolvers r\nresolvers r\ntimeout resolve 5m");
+
+        Assert.Equal(TimeSpan.FromSeconds(30), import.AssertValid().Backends.Single().ResolveInterval);
+        Assert.Single(import.Warnings, warning => warning.Contains("whole seconds up to 30", StringComparison.Ordinal));
     }
 
     private static ImportRun Import(string frontend, string backend) => ImportRun.Of(haproxy: $"""

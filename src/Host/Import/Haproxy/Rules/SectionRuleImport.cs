@@ -91,8 +91,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         }
     }
 
-    public static Formula StatsCondition(string uri, Statement at) =>
-        Formula.AclTest.Create("stats", [new AclLine("url-beg", false, [uri])], at);
+    public static Formula StatsCondition(string uri, Statement at) => Formula.And(
+        Formula.AclTest.Create("stats", [new AclLine("url-beg", false, [uri])], at),
+        Formula.AclTest.Create("stats-method", [new AclLine("method", false, ["GET", "HEAD", "POST"])], at));
 
     /// <summary>True if the line may deny access in a way that no request rule can express.</summary>
     private bool IsUnsupportedGuard(Statement line) => line.Words switch

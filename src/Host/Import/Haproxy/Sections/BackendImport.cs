@@ -31,6 +31,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         WriteSettings(block, servers);
         RetryImport.Write(block, section, servers, _warnings);
         TimeoutImport.WriteServer(block, section, _warnings);
+        ResolverImport.WriteInterval(block, servers, file);
         StickImport.Write(section, block, file);
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
             block.Set("proto", "h2");

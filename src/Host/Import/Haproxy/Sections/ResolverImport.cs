@@ -1,4 +1,5 @@
 using HaActors.Host.Import.Haproxy.Syntax;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Import.Haproxy.Sections;
 
@@ -20,7 +21,8 @@ internal static class ResolverImport
         }
 
         file.Warnings.AddNeedsAction(template.Line, template.SrvName!,
-            "imported as discovery. Servers are named after their records. Check that the name servers accept TCP.");
+            "imported as discovery. Servers are named after their records. Check that the name servers accept TCP, "
+            + "and set discovery.interval.");
         return backend.GetOrAddBlock("server-defaults", template.Line);
     }
 
@@ -42,10 +44,8 @@ internal static class ResolverImport
             return;
         }
 
-        var interval = ImportDurations.TryParse(section?.FindLast("timeout", "resolve")?[2] ?? "", 1) ?? TimeSpan.FromSeconds(1);
         file.Warnings.AddChanged(server.Line, $"resolvers {name}",
-            $"this host is resolved every 30s (HAProxy: every {ImportDurations.Format(interval)}), preferring IPv4, and keeps its last "
-            + "address while lookups fail. Use discovery if addresses change often."
+            "this host prefers IPv4, and keeps its last address while lookups fail."
             + (usesSystem ? "" : " The system's name servers are used. Check /etc/resolv.conf."));
     }
 
@@ -60,6 +60,27 @@ internal static class ResolverImport
             section.Head.Consume();
             section.ConsumeOwnLines();
         }
+    }
+
+    /// <summary>Writes the shortest <c>timeout resolve</c> of the servers' resolvers. HAProxy's default is one second.</summary>
+    public static void WriteInterval(HoconBlock backend, IEnumerable<ServerImport> servers, HaproxyFile file)
+    {
+        var intervals = servers.Where(server => server is { HasHostName: true, SrvName: null })
+            .Where(server => server.PeekOption("resolvers") is not null)
+            .Select(server => ReadInterval(FindResolversSection(server, file)?.FindLast("timeout", "resolve")))
+            .ToArray();
+        if (intervals.Length > 0)
+            backend.Set("resolve-interval", $"{intervals.Min()}s");
+    }
+
+    /// <summary>Returns the nearest supported number of seconds, and consumes the line if that is its exact value.</summary>
+    private static int ReadInterval(Statement? timeout)
+    {
+        var given = ImportDurations.TryParse(timeout?[2] ?? "", 1);
+        var seconds = (int)Math.Clamp(Math.Round(given?.TotalSeconds ?? 1), 1, BackendSettings.MaxResolveInterval.TotalSeconds);
+        if (given == TimeSpan.FromSeconds(seconds))
+            timeout!.Consume(3);
+        return seconds;
     }
 
     private static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>

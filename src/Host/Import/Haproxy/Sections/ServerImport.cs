@@ -191,12 +191,10 @@ internal sealed class ServerImport
                 "imported as 127.0.0.1. HAProxy uses the address that the client connected to. Check that the server listens on loopback.");
         }
 
-        if (address is null && host != "localhost" && PeekOption("resolvers") is null)
-            _file.Warnings.AddDifference(Line, "host names of servers are resolved every 30 seconds, not only at the start.");
         if (address is null && host != "localhost")
         {
-            _file.Warnings.AddDifference(
-                Line, "a starting node listens before it has resolved host names. Until then, clients get a reset or status 503.");
+            _file.Warnings.AddDifference(Line, "host names of servers are resolved again at least every 30 seconds. A node also starts "
+                + "if a lookup fails or takes more than 2 seconds, and does not use that server meanwhile.");
         }
 
         // HAProxy 2.6 reads the port with atoi, which stops at a slash.
