@@ -20,7 +20,7 @@ internal static class RankPriority
     // The maximum priority difference between consecutive ranks. It makes the Skew_Times of two Backups differ by 40/256 of the
     // advertisement interval (RFC 9568 section 6.1). At an interval of 50 ms that is 7.8 ms, which is long enough for the first Backup's
     // advert to stop the second from becoming Master.
-    private const int MaxStep = 40;
+    private const int MaxStep = OwnerPriority.MaxRankStep;
 
     /// <summary>Returns the priority for a rank in a plan: 254 for the first rank, and between 248 and 101 for the other ranks.</summary>
     /// <param name="rank">From 0.</param>

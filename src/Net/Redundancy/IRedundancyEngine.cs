@@ -36,7 +36,7 @@ public interface IRedundancyEngine : IDisposable
 
     /// <summary>
     /// Sets the number of other nodes in the cluster. Once heartbeats arrive from all of them, adverts may slow to
-    /// <see cref="VipSettings.ThrottledInterval"/>.
+    /// <see cref="VipSettings.ThrottledInterval"/>. With 0, a VIP whose weighted tracks have failed yields to any other router.
     /// </summary>
     void ExpectNodes(int others);
 

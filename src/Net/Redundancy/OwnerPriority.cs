@@ -44,4 +44,7 @@ public static class OwnerPriority
 
     /// <summary>Upper bound for all other backups.</summary>
     public const byte MaxBackup = 248;
+
+    /// <summary>The largest priority difference between consecutive ranks of a placement plan.</summary>
+    public const int MaxRankStep = 40;
 }

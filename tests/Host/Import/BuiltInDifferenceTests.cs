@@ -125,7 +125,6 @@ public sealed class BuiltInDifferenceTests
     }
 
     [Theory]
-    [InlineData("still runs keepalived", "track_interface { eth1 weight -50 }", "track_interface { eth1 }")]
     [InlineData("raised to 50", "track_interface { eth1 weight -5 }", "track_interface { eth1 weight -50 }")]
     [InlineData("cluster assigns", "notify /bin/true", "notify_master /bin/true")]
     [InlineData("notify-timeout", "notify_master /bin/true", "")]

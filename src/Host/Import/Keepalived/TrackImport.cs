@@ -169,12 +169,6 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                     + "Lower the weight of any track whose failure must not move the VIP.");
         }
 
-        if (size != 0)
-        {
-            warnings.AddDifference(at, "a weight is subtracted from priority 254, so a failure may not move the VIP to a machine that "
-                + "still runs keepalived. Set weight = 0 until all machines are migrated.");
-        }
-
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
         if (weight.Reverse)

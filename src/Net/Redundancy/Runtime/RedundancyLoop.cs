@@ -39,6 +39,7 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly HeartbeatMonitor _peers;
     private readonly IsolationDetector _isolation;
     private readonly SyncGroupMonitor _syncGroups;
+    private readonly SoleNodeMonitor _soleNode;
     private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
@@ -76,6 +77,7 @@ internal sealed class RedundancyLoop : IDisposable
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
         _observer = new SegmentObserver(_vips, notifier, wire ?? new SegmentMonitor(TimeProvider.System));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
+        _soleNode = new SoleNodeMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
         VipLinks = new VipLinks(_vips, _stepper, addresses, background, find);
         Links = new LinkStateHandler(
@@ -169,6 +171,7 @@ internal sealed class RedundancyLoop : IDisposable
             _renewal.Renew();
         _demotion.RestoreIfDue(now);
         _peers.Poll();
+        _soleNode.Poll(isSoleMember: Throttle.ExpectedPeers == 0);
         FireTimers();
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);

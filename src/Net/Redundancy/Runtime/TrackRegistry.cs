@@ -1,4 +1,5 @@
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy.Runtime.Timing;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
@@ -37,7 +38,10 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
 
         if (weight != machine.TrackWeight)
             machine.Reason = $"track weights add {weight} to the priority {machine.PlannedPriority}, {worst}";
+        var wasDegraded = machine.IsDegraded;
         machine.TrackWeight = weight;
+        if (wasDegraded && !machine.IsDegraded && machine.State.State == VipState.Backup)
+            StartRecoveryDelay(machine);
         if (fault is not null && !machine.IsFaulted)
         {
             machine.IsFaulted = true;
@@ -51,6 +55,19 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
                 stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.FaultCleared));
         }
 
-        stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned));
+        ApplyPriority(machine, isPlanned);
+    }
+
+    /// <summary>
+    /// Passes the effective priority to the state machine. A planned promotion usually skips the preempt delay, but not after the recovery
+    /// of weighted tracks: the plan still ranks this node first, so the actors repeat the promotion every few seconds.
+    /// </summary>
+    public void ApplyPriority(VipMachine machine, bool isPlanned) => stepper.Step(
+        machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned && Ticks.Now >= machine.RecoveryDelayEndsAt));
+
+    private static void StartRecoveryDelay(VipMachine machine)
+    {
+        machine.RecoveryDelayEndsAt = Ticks.Now + (machine.Parameters.PreemptDelay * Ticks.PerMicrosecond);
+        machine.State = machine.State with { IsPreemptDelayOver = false };
     }
 }

@@ -54,7 +54,7 @@ internal sealed class VipControl(
             return;
         machine.Reason = cause;
         machine.PlannedPriority = priority;
-        stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned: true));
+        _tracks.ApplyPriority(machine, isPlanned: true);
     }
 
     public void SuspectOwner(string vip)

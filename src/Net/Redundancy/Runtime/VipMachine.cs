@@ -34,6 +34,15 @@ internal sealed class VipMachine
     /// <summary>The sum of the weights of the VIP's tracks.</summary>
     public int TrackWeight { get; set; }
 
+    /// <summary>True if the track weights are large enough to move the VIP to the next node.</summary>
+    public bool IsDegraded => TrackWeight < -OwnerPriority.MaxRankStep;
+
+    /// <summary>Stopwatch time when the preempt delay ends that began with the recovery of weighted tracks; 0 for none.</summary>
+    public long RecoveryDelayEndsAt { get; set; }
+
+    /// <summary>True if no other node can take the VIP, although a router outside the cluster may.</summary>
+    public bool IsSoleNode { get; set; }
+
     /// <summary>A track of the VIP has failed.</summary>
     public bool IsFaulted { get; set; }
 
@@ -44,10 +53,11 @@ internal sealed class VipMachine
 
     /// <summary>
     /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight never
-    /// raises a backup to the high priorities that are reserved for the VIP's current holder (see <see cref="OwnerPriority"/>).
+    /// raises a backup to the high priorities that are reserved for the VIP's current holder (see <see cref="OwnerPriority"/>). A degraded
+    /// sole node uses the lowest priority, because other routers usually have priorities that are more than a weight below its own.
     /// </summary>
-    public byte EffectivePriority => Vip.IsAddressOwner
-        ? byte.MaxValue
+    public byte EffectivePriority => Vip.IsAddressOwner ? byte.MaxValue
+        : IsDegraded && IsSoleNode ? RedundancyMachine.MinPriority
         : (byte)Math.Clamp(PlannedPriority + TrackWeight, RedundancyMachine.MinPriority, MaxPriority);
 
     private int MaxPriority =>

@@ -1,5 +1,7 @@
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
+using HaActors.Net.Wire;
 using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
@@ -104,6 +106,61 @@ public sealed class TrackLoopTests : IDisposable
         _test.Vips.SetTrack("uplink", Fault, "");
         _test.Vips.Open(Vip(), 100, _test.Link);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
+    }
+
+    [Theory]
+    [InlineData(0, -41, 2)]
+    [InlineData(0, -40, 60)]
+    [InlineData(1, -41, 59)]
+    [InlineData(int.MaxValue, -41, 59)]
+    public void Weight_above_the_rank_step_gives_the_lowest_priority_only_without_other_nodes(int others, int weight, byte advertised)
+    {
+        _test.Loop.Throttle.ExpectedPeers = others;
+        BecomeMaster("a");
+
+        _test.Vips.SetTrack("a", new(false, weight), "");
+        Assert.Equal(advertised, _test.LastAdvert[36]);
+        Assert.NotEmpty(_test.Held);
+
+        _test.Vips.SetTrack("a", default, "");
+        Assert.Equal(100, Priority());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Degraded_sole_node_returns_to_its_weighted_priority_when_another_node_appears(bool isMember)
+    {
+        BecomeMaster("a");
+        _test.Vips.SetTrack("a", new(false, -50), "");
+        _test.Loop.Throttle.ExpectedPeers = 0;
+        _test.RunUntil(() => Priority() == 2);
+
+        var frame = new byte[Heartbeat.MaxFrameLength];
+        var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.HashClusterName("test"), 7, [0x0a4d000c]);
+        Heartbeat.Update(frame, 1, 0, Heartbeat.Group);
+        if (isMember)
+            _test.Loop.Throttle.ExpectedPeers = 1;
+        else
+            _test.IncomingHeartbeats.Enqueue(frame[..length]);
+
+        _test.RunUntil(() => Priority() == 50);
+    }
+
+    [Theory]
+    [InlineData(0, FastTakeoverReason.Preempting)]
+    [InlineData(600, FastTakeoverReason.None)]
+    public void Repeated_promotion_does_not_skip_the_preempt_delay_after_a_weighted_track_recovers(int delay, FastTakeoverReason expected)
+    {
+        _test.Vips.SetTrack("a", new(false, -100), "");
+        _test.Vips.Open(Vip() with { Track = ["a"], PreemptDelay = TimeSpan.FromSeconds(delay) }, 214, _test.Link);
+        _test.ReceiveAdvert(200, interval: 4000);
+        _test.Vips.SetPriority("web", OwnerPriority.Claiming, "plan");
+
+        _test.Vips.SetTrack("a", default, "");
+        _test.Vips.SetPriority("web", OwnerPriority.Planned, "plan");
+
+        Assert.Equal(expected, _test.Link.ByVrid[51]!.State.FastTakeoverReason);
     }
 
     private int Priority() => _test.Link.ByVrid[51]!.State.Priority;
