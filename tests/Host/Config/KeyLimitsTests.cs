@@ -52,6 +52,7 @@ public sealed class KeyLimitsTests
             "[h2]|[\"224.0.0.18\"]|[\"fe80::1%eth0\"]|[\"10.77.0.12:112\"]"
         },
         { "ha.vip-defaults.unicast-min-ttl", "1|255", "0|256" },
+        { "ha.vip-defaults.advertised-addresses", "1|255", "0|256" },
         { "ha.vip-defaults.checksum", "pseudo-header|message", "as-v2" },
         { "ha.vip-defaults.interface", "eth1|br-lan.5", "\"a/b\"|sixteen-chars-16|\"eth0\\n\"" },
         { "ha.vip-defaults.eligible", "[]|[h1, h2]|h1", "[\"a b\"]|{ }" },

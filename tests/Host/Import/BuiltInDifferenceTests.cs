@@ -129,7 +129,6 @@ public sealed class BuiltInDifferenceTests
     [InlineData("cluster assigns", "notify /bin/true", "notify_master /bin/true")]
     [InlineData("notify-timeout", "notify_master /bin/true", "")]
     [InlineData("default account", "notify_master /bin/true", "notify_master /bin/true nobody")]
-    [InlineData("adverts also list", "virtual_ipaddress_excluded { 10.0.10.8 }", "virtual_ipaddress_excluded { 2001:db8::8 }")]
     [InlineData("shell syntax", "notify_master \"/bin/echo a > /run/a\"", "notify_master \"/bin/echo 'a b'\"")]
     [InlineData("without a url", Real + "HTTP_GET { } }", Real + "HTTP_GET { url { path / } } }")]
     [InlineData("no smtp_server", Mailed, Mailed + "smtp_server 127.0.0.1")]

@@ -87,6 +87,18 @@ public sealed class KeepalivedImplicitVrrpTests
         Assert.Contains("placeholder 203.0.113.7/32", Assert.Single(import.Warnings));
     }
 
+    [Theory]
+    [InlineData("10.0.10.7", "10.0.10.8\n10.0.10.9", 2, false)]
+    [InlineData("2001:db8::7", "10.0.10.9", 255, false)]
+    [InlineData("10.0.10.7", "", 255, true)]
+    public void Excluded_addresses_are_advertised_only_if_there_are_no_others(string excluded, string addresses, int count, bool isReported)
+    {
+        var import = ImportRun.Of(Instance($"virtual_ipaddress_excluded {{ {excluded} }}", addresses));
+
+        Assert.Equal(count, Assert.Single(import.AssertValid().Vips).AdvertisedAddresses);
+        Assert.Equal(isReported, import.BuiltInDifferences.Any(text => text.Contains("list excluded", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Invalid_instance_does_not_remove_the_others() =>
         Assert.Single(ImportRun.Of(Instance("") + Instance("", "ADDRESS", 300)).AssertValid().Vips);

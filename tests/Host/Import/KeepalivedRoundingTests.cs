@@ -99,11 +99,11 @@ public sealed class KeepalivedRoundingTests
     {
         var import = ImportRun.Of(keepalived: Instance(
             "virtual_ipaddress_excluded {\n 10.0.10.99\n 10.0.10.100\n }",
-            string.Join('\n', Enumerable.Range(2, 19).Select(host => $"10.0.10.{host}"))));
+            string.Join('\n', Enumerable.Range(1, 254).Select(host => $"10.0.11.{host}"))));
 
-        Assert.Equal(20, Assert.Single(import.AssertValid().Vips).Addresses.Length);
+        Assert.Equal(255, Assert.Single(import.AssertValid().Vips).Addresses.Length);
         Assert.Equal(
-            "keepalived.conf:6: [changes behaviour] 10.0.10.100: not imported: a VIP has at most 20 addresses. "
+            "keepalived.conf:6: [changes behaviour] 10.0.10.100: not imported: a VIP has at most 255 addresses. "
             + "Add this one to another VIP.", Assert.Single(import.Warnings));
     }
 

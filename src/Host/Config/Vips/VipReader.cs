@@ -11,9 +11,6 @@ namespace HaActors.Host.Config.Vips;
 /// <summary>Reads <c>ha.vips</c> with <c>ha.vip-defaults</c> as its defaults.</summary>
 internal static class VipReader
 {
-    /// <summary>The maximum number of addresses per VIP. keepalived has the same limit for the advert of one VRRP instance.</summary>
-    private const int MaxAddresses = 20;
-
     private static readonly Dictionary<string, RedundancyProtocol> Protocols = new()
     {
         ["vrrp3"] = RedundancyProtocol.Vrrp3,
@@ -89,6 +86,7 @@ internal static class VipReader
             AdvertInterval = AdvertIntervals.Read(section, protocol),
             ThrottledInterval = AdvertIntervals.ReadThrottled(section, protocol),
             Password = ReadPassword(section),
+            AdvertisedAddresses = section.GetInt("advertised-addresses", 1, VipSettings.MaxAddresses),
             UnicastPeers = ReadPeers(section),
             UnicastMinTtl = (byte)section.GetInt("unicast-min-ttl", 1, 255),
             Checksum = section.GetChoice("checksum", Checksums),
@@ -209,8 +207,8 @@ internal static class VipReader
     private static ImmutableArray<IpPrefix> ReadAddresses(Section section)
     {
         var texts = section.GetList("addresses");
-        if (section.Find("addresses") is ConfigList { Items.Length: 0 or > MaxAddresses } list)
-            section.Reading.Fail(list, $"must be a list of 1-{MaxAddresses} addresses");
+        if (section.Find("addresses") is ConfigList { Items.Length: 0 or > VipSettings.MaxAddresses } list)
+            section.Reading.Fail(list, $"must be a list of 1-{VipSettings.MaxAddresses} addresses");
         var addresses = ImmutableArray.CreateBuilder<IpPrefix>();
         foreach (var text in texts)
         {

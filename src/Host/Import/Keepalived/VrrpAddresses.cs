@@ -1,17 +1,14 @@
 using System.Collections.Immutable;
 using HaActors.Host.Config.Values;
 using HaActors.Host.Config.Vips;
+using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>Reads the addresses of a <c>vrrp_instance</c>, the advertised ones first.</summary>
 internal static class VrrpAddresses
 {
-    /// <summary>
-    /// The most addresses that a HaActors VIP can have. keepalived allows more, because it also moves addresses that do not fit into an
-    /// advert.
-    /// </summary>
-    private const int MaxAddresses = 20;
+    private const int MaxAddresses = VipSettings.MaxAddresses;
 
     private const string OtherFamilyWarning = "not imported: keepalived also ignores this address, because the instance has the other "
         + "address family. Move it to virtual_ipaddress_excluded to use it.";
@@ -46,16 +43,25 @@ internal static class VrrpAddresses
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }
 
-        // HaActors also advertises the excluded addresses, and keepalived rejects adverts whose address list differs from its own.
-        if (instance.FindLast("virtual_ipaddress_excluded") is { } excluded
-            && addresses.Any(address => lines.Any(line => !line.IsAdvertised && line.Head == address.At)
-                && address.Value.Contains(':') == addresses[0].Value.Contains(':')))
+        return addresses.ToImmutable();
+    }
+
+    /// <summary>Keeps excluded addresses out of adverts, because keepalived rejects an address list that differs from its own.</summary>
+    public static void WriteAdvertisedCount(HoconBlock vip, KeepalivedBlock instance, ImportWarnings warnings)
+    {
+        var addresses = vip.GetItems("addresses");
+        var excluded = instance.Inner.Where(inner => inner.Keyword == "virtual_ipaddress_excluded").SelectMany(block => block.Inner);
+        var isExcluded = addresses.Where(address => address.Value.Contains(':') == addresses[0].Value.Contains(':'))
+            .ToLookup(address => excluded.Any(line => line.Head == address.At));
+        if (!isExcluded.Contains(false))
         {
             warnings.AddDifference(
-                excluded.Head, "adverts also list these addresses, so keepalived rejects the adverts. Migrate all nodes together.");
+                addresses[0].At!, "adverts list excluded addresses if there are no others. Migrate all nodes together.");
         }
-
-        return addresses.ToImmutable();
+        else if (isExcluded.Contains(true))
+        {
+            vip.Set("advertised-addresses", $"{isExcluded[false].Count()}");
+        }
     }
 
     /// <summary>

@@ -49,6 +49,7 @@ internal sealed class VrrpInstanceImport(
             inner.Head.Consume(WriteSetting(vip, inner, isVersion3));
         WriteImplicitTracks(vip, hasOwnAddress: byLink.Contains(""));
         WriteStrictMode(vip);
+        VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail);
         group?.WriteGroupMembership(vip);

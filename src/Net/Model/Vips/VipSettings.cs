@@ -37,7 +37,7 @@ public enum VipSpread
 /// <param name="Name">Key of the entry, unique in the cluster.</param>
 /// <param name="Id">Virtual router id (vrid), 1-255, unique per interface and family.</param>
 /// <param name="Addresses">
-/// 1-20 addresses. The first determines the family of the virtual router. Adverts carry the addresses of that family, and addresses of the
+/// 1-255 addresses. The first determines the family of the virtual router. Adverts carry the addresses of that family, and addresses of the
 /// other family move with them (keepalived's virtual_ipaddress_excluded).
 /// </param>
 /// <param name="Interface">Name of the network interface that carries the addresses on this node.</param>
@@ -70,6 +70,9 @@ public sealed record VipSettings(
     ImmutableArray<string> Requires,
     GarpSettings Garp)
 {
+    /// <summary>The maximum number of addresses. A VRRP advert counts them in one byte (RFC 9568 section 5.2.5).</summary>
+    public const int MaxAddresses = 255;
+
     /// <summary>
     /// The longer advert interval that is used while all nodes receive each other's heartbeats, because heartbeats then detect a lost owner
     /// sooner than adverts do. If zero, <see cref="AdvertInterval"/> is always used.
@@ -81,6 +84,11 @@ public sealed record VipSettings(
 
     /// <summary>The labels of some IPv4 addresses (keepalived's label): <c>INTERFACE:NAME</c>, up to 15 characters.</summary>
     public ImmutableArray<(IPAddress Address, string Label)> Labels { get; init; } = [];
+
+    /// <summary>
+    /// How many addresses a VRRP advert lists at most, 1-255. The others move with them (keepalived's virtual_ipaddress_excluded).
+    /// </summary>
+    public int AdvertisedAddresses { get; init; } = MaxAddresses;
 
     /// <summary>Names of the tracks that it depends on.</summary>
     public ImmutableArray<string> Track { get; init; } = [];

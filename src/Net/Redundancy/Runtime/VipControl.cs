@@ -160,6 +160,7 @@ internal sealed class VipControl(
         && a.Password == b.Password
         && a.Preempt == b.Preempt
         && a.PreemptDelay == b.PreemptDelay
+        && a.AdvertisedAddresses == b.AdvertisedAddresses
         && a.Garp == b.Garp
         && a.Labels.SequenceEqual(b.Labels)
         && a.Together == b.Together && a.Checksum == b.Checksum && a.UnicastMinTtl == b.UnicastMinTtl

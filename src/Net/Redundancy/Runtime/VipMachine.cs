@@ -13,6 +13,9 @@ internal sealed class VipMachine
 {
     private const int TicksPerMicrosecond = (int)TimeSpan.TicksPerMicrosecond;
 
+    // The IPv6 addresses that fit into an MTU of 1500 after the IPv6 and VRRP headers. keepalived also leaves out the rest.
+    private const int MaxAdvertisedV6 = (1500 - 40 - 8) / WireAddress.V6Size;
+
     private bool _wantsLink;
     private bool _isRemoved;
 
@@ -229,6 +232,7 @@ internal sealed class VipMachine
         };
         AddressBytes = [.. vip.Addresses
             .Where(prefix => prefix.Address.AddressFamily == vip.Addresses[0].Address.AddressFamily)
+            .Take(Math.Min(vip.AdvertisedAddresses, vip.IsV6 ? MaxAdvertisedV6 : VipSettings.MaxAddresses))
             .SelectMany(prefix => prefix.Address.GetAddressBytes())];
         IsDualStack = vip.Addresses.Any(prefix => prefix.Address.AddressFamily != vip.Addresses[0].Address.AddressFamily);
         UpdateFromInterface();
