@@ -127,7 +127,7 @@ internal static class HostCommands
         command.SetAction(parsed => ImportCommand.Run(
             new ImportOptions(
                 parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], parsed.GetValue(hfm), parsed.GetValue(strict)),
-            output, errors));
+            output, errors, Interfaces.ReadLocal()));
         return command;
 
         static Option<string?> From(string name, string description) => new(name) { Description = description, HelpName = "FILE" };

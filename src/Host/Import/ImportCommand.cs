@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Host.Common;
+using HaActors.Host.Config.Values;
 using HaActors.Host.Import.Haproxy;
 using HaActors.Host.Import.Hfm;
 using HaActors.Host.Import.Keepalived;
@@ -18,7 +19,7 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
 internal static class ImportCommand
 {
     /// <returns>The exit status.</returns>
-    public static int Run(ImportOptions options, TextWriter output, TextWriter errors)
+    public static int Run(ImportOptions options, TextWriter output, TextWriter errors, Interfaces? interfaces = null)
     {
         if (options is { Keepalived: null, Haproxy: [], Hfm: null })
         {
@@ -36,7 +37,7 @@ internal static class ImportCommand
             if (!options.Haproxy.IsEmpty)
                 HaproxyImport.Read(ImportFile.ReadAll(options.Haproxy, "*.cfg"), ha, warnings);
             if (options.Keepalived is { } keepalived)
-                KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, ha, warnings);
+                KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, ha, warnings, interfaces);
             if (options.Hfm is { } hfm)
                 HighFrequencyMonitorImport.Read(hfm, ImportFile.ReadAll([hfm])[0].Text, ha, warnings);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Values;
 using HaActors.Host.Import.Keepalived.VirtualServers;
 
 namespace HaActors.Host.Import.Keepalived;
@@ -9,7 +10,10 @@ namespace HaActors.Host.Import.Keepalived;
 internal static class KeepalivedImport
 {
     /// <param name="ha">The <c>ha</c> block to fill.</param>
-    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings)
+    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings) => Read(file, text, ha, warnings, null);
+
+    /// <param name="interfaces">The interfaces of this machine; null if they are unknown.</param>
+    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings, Interfaces? interfaces)
     {
         var site = KeepalivedClusterConfig.Read(file, text, warnings);
         var global = new KeepalivedGlobals(warnings);
@@ -22,6 +26,7 @@ internal static class KeepalivedImport
             tracks.AddDefinition(block);
         var groups = blocks.Where(block => block.Keyword == "vrrp_sync_group")
             .Select(block => new SyncGroupImport(block, blocks, warnings)).ToArray();
+        var local = new LocalNetworks(interfaces ?? Interfaces.None, blocks);
         var names = new ImportNames();
         foreach (var block in blocks)
         {
@@ -30,7 +35,7 @@ internal static class KeepalivedImport
                 case "vrrp_instance":
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
                     var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
-                    new VrrpInstanceImport(instance, group, global, site, tracks, mail, warnings).Write(ha, names);
+                    new VrrpInstanceImport(instance, group, global, site, tracks, mail, local, warnings).Write(ha, names);
                     break;
                 case "virtual_server":
                     new VirtualServerImport(block, blocks, global, mail, warnings).Write(ha);

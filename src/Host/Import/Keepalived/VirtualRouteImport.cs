@@ -3,18 +3,28 @@ namespace HaActors.Host.Import.Keepalived;
 /// <summary>Imports <c>virtual_routes</c> and <c>virtual_rules</c> as commands of ip(8), whose syntax they share.</summary>
 internal sealed class VirtualRouteImport
 {
+    private const string NeedsRoot =
+        "not imported: the notify programs of this VIP do not run as root. Add the equivalent ip commands to those programs.";
+
     private readonly List<(bool IsRoute, string Arguments)> _entries = [];
 
     /// <param name="mayRunAsRoot">False if the VIP has notify programs that must not run as root.</param>
-    public VirtualRouteImport(KeepalivedBlock instance, bool mayRunAsRoot, ImportWarnings warnings)
+    public VirtualRouteImport(KeepalivedBlock instance, IEnumerable<HoconItem> subnetRoutes, bool mayRunAsRoot, ImportWarnings warnings)
     {
+        // These come first, because the gateway of another route may be in such a subnet.
+        foreach (var (route, at) in subnetRoutes)
+        {
+            if (mayRunAsRoot)
+                _entries.Add((true, route));
+            else
+                warnings.AddChanged(at!, $"route {route}", NeedsRoot);
+        }
+
         foreach (var block in instance.Inner.Where(inner => inner.Keyword is "virtual_routes" or "virtual_rules"))
         {
             if (!mayRunAsRoot)
             {
-                warnings.AddChanged(
-                    block.ConsumeAll(), "not imported: the notify programs of this VIP do not run as root. "
-                        + "Add the equivalent ip commands to those programs.");
+                warnings.AddChanged(block.ConsumeAll(), NeedsRoot);
                 continue;
             }
 

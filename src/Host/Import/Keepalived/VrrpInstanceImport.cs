@@ -3,7 +3,7 @@ namespace HaActors.Host.Import.Keepalived;
 /// <summary>Writes a <c>vrrp_instance</c> as a VIP.</summary>
 internal sealed class VrrpInstanceImport(
     KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedClusterConfig site, TrackImport tracks,
-    MailImport mail, ImportWarnings warnings)
+    MailImport mail, LocalNetworks local, ImportWarnings warnings)
 {
     // keepalived uses the first eight characters of auth_pass (RFC 2338 section 5.3.6).
     private const int MaxPasswordLength = 8;
@@ -28,7 +28,9 @@ internal sealed class VrrpInstanceImport(
         if (_link.Length > 0 && !ha.GetOrAddBlock("node").Has("interface"))
             ha.GetOrAddBlock("node").SetQuoted("interface", _link);
         vip.Set("id", instance.ReadValue("virtual_router_id"), instance.FindLast("virtual_router_id")?.Head);
-        var byLink = addresses.ToLookup(address => address.At!.ConsumeOption("dev") is { } link && link != _link ? link : "");
+        var subnets = new SubnetRouteImport(instance, local, warnings);
+        var byLink = addresses.Select(subnets.Convert)
+            .ToLookup(address => address.At!.ConsumeOption("dev") is { } link && link != _link ? link : "");
         vip.SetList("addresses", byLink.Contains("") ? byLink[""] : byLink.FirstOrDefault() ?? Enumerable.Empty<HoconItem>());
         if (_link.Length > 0)
             vip.SetQuoted("interface", _link);
@@ -44,14 +46,14 @@ internal sealed class VrrpInstanceImport(
         }
 
         PreferredNodeImport.Write(ha, vip, instance, global, site, warnings);
-        VrrpPeers.Write(vip, instance, warnings);
+        VrrpPeers.Write(vip, instance, local, warnings);
         foreach (var inner in instance.Inner)
             inner.Head.Consume(WriteSetting(vip, inner, isVersion3));
         WriteImplicitTracks(vip, hasOwnAddress: byLink.Contains(""));
         WriteStrictMode(vip);
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
-        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail);
+        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail, subnets.Routes);
         group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {

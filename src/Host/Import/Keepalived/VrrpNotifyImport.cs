@@ -11,9 +11,9 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
 {
     private static readonly string[] Keywords = ["notify_master", "notify_backup", "notify_fault", "notify_stop", "notify"];
 
-    public void Write(HoconBlock vip, MailImport mail)
+    public void Write(HoconBlock vip, MailImport mail, IEnumerable<HoconItem> subnetRoutes)
     {
-        var routes = new VirtualRouteImport(instance, WriteUser(vip) is null or "root" or "root:root", warnings);
+        var routes = new VirtualRouteImport(instance, subnetRoutes, WriteUser(vip) is null or "root" or "root:root", warnings);
         if (!routes.IsEmpty)
             vip.SetQuoted("script-user", "root");
         foreach (var keyword in Keywords)

@@ -9,13 +9,19 @@ namespace HaActors.Host.Import.Keepalived;
 /// </summary>
 internal static class VrrpPeers
 {
-    public static void Write(HoconBlock vip, KeepalivedBlock instance, ImportWarnings warnings)
+    public static void Write(HoconBlock vip, KeepalivedBlock instance, LocalNetworks local, ImportWarnings warnings)
     {
         instance.FindLast("unicast_peer")?.Head.Consume(1);
         if (instance.FindLast("unicast_peer") is not { Inner.IsEmpty: false } peers)
             return;
         var own = instance.ReadValue("unicast_src_ip") is { Length: > 0 } source ? source : instance.ReadValue("mcast_src_ip");
         ImmutableArray<HoconItem> others = [.. peers.Inner.Select(peer => new HoconItem(peer.Keyword.Split('/')[0], peer.Head.Consume(1)))];
+        if (own.Length == 0 && local.FindUnicastSource(instance) is { } found)
+        {
+            own = $"{found}";
+            warnings.AddNeedsAction(peers.Head, $"added {own} to unicast-peers. Check that the file belongs to this machine.");
+        }
+
         if (own.Length == 0)
             warnings.AddNeedsAction(peers.Head, "add this node's own address to unicast-peers, because all nodes share the list.");
         warnings.AddDifference(peers.Head, "unicast adverts are accepted only from unicast-peers. List the source address of each router.");
