@@ -12,6 +12,9 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
 {
     public string Keyword => Head.Keyword;
 
+    /// <summary>True if the block was left out of the output, so that built-in differences do not affect it.</summary>
+    public bool IsSkipped { get; set; }
+
     /// <summary>Returns the last nested statement with the keyword, or null.</summary>
     public KeepalivedBlock? FindLast(string keyword) => Inner.LastOrDefault(inner => inner.Keyword == keyword);
 
@@ -54,11 +57,17 @@ internal sealed record KeepalivedBlock(Statement Head, ImmutableArray<Keepalived
         return isValid ? number : null;
     }
 
-    /// <summary>Marks the block and its contents as translated, and returns the statement that opens the block.</summary>
+    /// <summary>Marks the block and its contents as handled but skipped, and returns the statement that opens the block.</summary>
     public Statement ConsumeAll()
     {
+        IsSkipped = true;
+        return ConsumeRecursively();
+    }
+
+    private Statement ConsumeRecursively()
+    {
         foreach (var inner in Inner)
-            inner.ConsumeAll();
+            inner.ConsumeRecursively();
         return Head.Consume();
     }
 }

@@ -51,7 +51,7 @@ internal static class KeepalivedDifferences
     /// </summary>
     public static void Report(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
     {
-        foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0)))
+        foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0) && !block.IsSkipped))
         {
             foreach (var text in DifferencesOf(line.Keyword))
                 warnings.AddDifference(line, text);
@@ -65,6 +65,23 @@ internal static class KeepalivedDifferences
                 ReportCommandLine(line, warnings);
             Report(inner, warnings);
         }
+    }
+
+    /// <summary>Reports the differences that affect the VIP of an instance.</summary>
+    public static void ReportVip(HoconBlock vip, Statement at, bool hasIPv4, ImportWarnings warnings)
+    {
+        warnings.AddDifference(at, "adverts carry priorities from the cluster, not from the file, so a node can outrank a router with a "
+            + "higher priority in its file. A VIP that is deleted from its interface is restored without an election or notify programs.");
+        if (hasIPv4)
+        {
+            warnings.AddDifference(at, "an IPv4 VIP is added as /32 with scope host and without a subnet route. ip addr and hostname -I "
+                + "list it before the node's own address. Check scripts that read them.");
+        }
+
+        if (!vip.Has("preempt"))
+            warnings.AddDifference(at, "a returning node preempts sooner than keepalived. Raise preempt-delay if it needs time.");
+        else if (vip.Has("requires"))
+            warnings.AddDifference(at, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
     }
 
     /// <summary>Reports defaults that keepalived applies only to the blocks after them.</summary>
@@ -82,15 +99,6 @@ internal static class KeepalivedDifferences
 
     private static string[] DifferencesOf(string keyword) => keyword switch
     {
-        "vrrp_instance" =>
-        [
-            "adverts carry priorities from the cluster, not from the file. A node can preempt a router with a higher priority in its "
-                + "file, and a track weight above 40 always outweighs the gap to the next node.",
-            "an IPv4 VIP is added as /32 with scope host and without a subnet route. ip addr and hostname -I list it before the node's "
-                + "own address. Check scripts that read them.",
-            "a returning node preempts sooner than keepalived; set preempt-delay if it needs time. A VIP that is deleted from its "
-                + "interface is restored without an election or notify programs.",
-        ],
         "HTTP_GET" or "SSL_GET" =>
         [
             "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.",

@@ -56,8 +56,16 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     /// <summary>True if the instance follows the RFC strictly.</summary>
     public bool IsStrict(KeepalivedBlock instance) => instance.FindLast("strict_mode") is { } own ? IsOn(own.Head) : _isStrict;
 
-    /// <summary>Returns the value of a <c>garp_…</c> keyword, given without the <c>vrrp_</c> prefix; null if it is not set.</summary>
-    public string? GetGarpSetting(string keyword) => _garp.GetValueOrDefault(keyword);
+    /// <summary>
+    /// Returns the value of a <c>garp_…</c> keyword, given without the <c>vrrp_</c> prefix; null if the HaActors default applies. The
+    /// <c>lower_prio</c> settings default to the global <c>master</c> settings (vrrp.c).
+    /// </summary>
+    public string? GetGarpSetting(string keyword) => _garp.GetValueOrDefault(keyword) ?? keyword switch
+    {
+        "garp_lower_prio_delay" => _garp.GetValueOrDefault("garp_master_delay"),
+        "garp_lower_prio_repeat" => _garp.GetValueOrDefault("garp_master_repeat") is var repeat && repeat == "0" ? "1" : repeat,
+        _ => null,
+    };
 
     /// <summary>
     /// Parses the <c>USER [GROUP]</c> of a program, starting at the given word. In keepalived, a colon before the group adds the user's

@@ -36,6 +36,7 @@ internal static class KeepalivedImport
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
                     var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
                     new VrrpInstanceImport(instance, group, global, site, tracks, mail, local, warnings).Write(ha, names);
+                    block.IsSkipped = instance.IsSkipped;
                     break;
                 case "virtual_server":
                     new VirtualServerImport(block, blocks, global, mail, warnings).Write(ha);

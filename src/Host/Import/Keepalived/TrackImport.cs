@@ -19,6 +19,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     private const string IgnoredWeights = "at priority 255, and in a sync group without sync_group_tracking_weight.";
 
     private readonly Dictionary<(string Kind, string Name), KeepalivedBlock> _definitions = [];
+    private readonly List<KeepalivedBlock> _written = [];
     private readonly ImportNames _names = new();
 
     // The frontends that were imported from HAProxy.
@@ -31,6 +32,9 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     {
         foreach (var block in _definitions.Values.Where(block => !block.Head.IsConsumed(0)))
             warnings.AddCosmetic(block.ConsumeAll(), "not imported: no VRRP instance tracks this block.");
+
+        // One instance may skip a definition that another uses.
+        _written.ForEach(block => block.IsSkipped = false);
     }
 
     /// <summary>Records a track definition and ignores other blocks.</summary>
@@ -95,9 +99,9 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     /// </summary>
     public ImmutableArray<string> ImportInterfaceTrack(Statement line, string own, bool ignoresWeights)
     {
+        var weight = Weight(line, (0, false));
         if (line.Consume(1).Keyword == own)
             return [];
-        var weight = Weight(line, (0, false));
         if (ignoresWeights && weight.Weight != 0)
         {
             warnings.AddNeedsAction(line, $"imported with weight 0: keepalived ignores the weight {IgnoredWeights}");
@@ -168,6 +172,10 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 at, $"track weights are raised to {MinWeight}, so one failure moves the VIP to another node. "
                     + "Lower the weight of any track whose failure must not move the VIP.");
         }
+        else if (size != 0 && !isFile)
+        {
+            warnings.AddDifference(at, "a track weight above 40 always moves the VIP, whatever the gap between the priorities was.");
+        }
 
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
@@ -178,6 +186,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     private void Write(HoconBlock track, KeepalivedBlock block, (int Weight, bool Reverse) weight)
     {
         block.Head.Consume(2);
+        _written.Add(block);
         var isFile = false;
         switch (block.Keyword)
         {

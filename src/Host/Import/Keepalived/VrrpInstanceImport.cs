@@ -54,6 +54,7 @@ internal sealed class VrrpInstanceImport(
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail, subnets.Routes);
+        KeepalivedDifferences.ReportVip(vip, instance.Head, addresses.Any(address => !address.Value.Contains(':')), warnings);
         group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {
@@ -104,7 +105,7 @@ internal sealed class VrrpInstanceImport(
     {
         if (other != vip && !vip.Has("together"))
             vip.Set("together", ImportNames.Sanitize(instance.Head[1]));
-        vip.CopyTo(other, "id", "protocol", "advert-interval", "password", "accept", "together");
+        vip.CopyTo(other, "id", "protocol", "advert-interval", "password", "accept", "together", "preempt-delay");
         vip.CopyTo(other, [.. vip.Keys.Where(key => key.StartsWith("garp-", StringComparison.Ordinal))]);
         other.SetQuoted("interface", addresses.Key);
         other.SetList("addresses", addresses);
@@ -189,6 +190,9 @@ internal sealed class VrrpInstanceImport(
                 warnings.AddNeedsAction(
                     head, "not imported: keepalived ignores this setting with state MASTER and in strict mode. "
                         + "Set preempt-delay if you want a delay.");
+                return 2;
+            case "preempt_delay" when vip.Has("preempt"):
+                warnings.AddCosmetic(head, "not imported: keepalived ignores this setting with nopreempt.");
                 return 2;
             case "preempt_delay" when ImportDurations.TryParse(head[1], 1000) is { } delay:
                 vip.Set("preempt-delay", ImportDurations.Format(delay));

@@ -46,6 +46,14 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
                 vip.SetList(keyword.Replace('_', '-'), program);
         }
 
+        if ((instance.FindLast("notify_backup") ?? instance.FindLast("notify") ?? group?.FindLast("notify_backup")
+                ?? group?.FindLast("notify")) is { } backup
+            && InitialState.Read(instance, warnings) is { IsMaster: true, Priority: InitialState.OwnerPriority })
+        {
+            warnings.AddDifference(backup.Head, "a node notifies BACKUP before MASTER when it starts. keepalived at priority 255 starts "
+                + "as MASTER. Check that the program tolerates this.");
+        }
+
         if (instance.FindLast("notify") is { } notify && ImportNames.Sanitize(instance.Head[1]) is var name && name != instance.Head[1])
             warnings.AddNeedsAction(notify.Head, "notify", $"the program now receives the name {name} instead of {instance.Head[1]}.");
     }

@@ -1,0 +1,58 @@
+namespace HaActors.Host.Tests.Import.Keepalived;
+
+public sealed class VrrpDifferenceTests
+{
+    private const string Script = "vrrp_script s {\nscript /bin/true\nweight -60\n}\n";
+    private const string HaproxyCheck = "vrrp_script h { script \"killall -0 haproxy\" }\n";
+
+    [Theory]
+    [InlineData("#! line", "track_script { s }", "")]
+    [InlineData("#! line", "track_script { s }", "track_script { h }")]
+    [InlineData("#! line", "track_script { s }", "track_script { s }\npriority 255")]
+    [InlineData("#! line", "notify /bin/true", "notify /bin/true\nvirtual_router_id 0")]
+    [InlineData("above 40", "track_script { s }", "")]
+    [InlineData("preempts sooner", "", "nopreempt")]
+    [InlineData("scope host", "", "virtual_ipaddress { 2001:db8::9 }")]
+    [InlineData("BACKUP before MASTER", "state MASTER\nnotify /bin/true", "state MASTER\npriority 100\nnotify /bin/true")]
+    [InlineData("when requires fails", "nopreempt\ntrack_script { h }", "track_script { h }")]
+    public void Difference_is_reported_only_if_it_affects_the_output(string text, string affected, string unaffected)
+    {
+        Assert.Contains(text, Differences(Instance(affected)));
+        Assert.DoesNotContain(text, Differences(Instance(unaffected)));
+    }
+
+    [Fact]
+    public void Weight_of_the_own_interface_is_ignored_without_a_warning() =>
+        Assert.Empty(ImportRun.Of(Instance("track_interface { eth1 weight -10 }")).Warnings);
+
+    [Fact]
+    public void Script_is_reported_if_only_one_of_its_instances_skips_it() =>
+        Assert.Contains("#! line", Differences(Instance("track_script { s }") + Instance("track_script { s }\npriority 255", 8)));
+
+    [Theory]
+    [InlineData("", 30)]
+    [InlineData("nopreempt", 0)]
+    public void Preempt_delay_applies_to_the_addresses_on_all_interfaces_unless_preemption_is_off(string line, int seconds)
+    {
+        var vips = ImportRun.Of(Instance($"preempt_delay 30\n{line}\nvirtual_ipaddress {{ 10.1.0.9 dev eth2 }}")).AssertValid().Vips;
+
+        Assert.Equal([seconds, seconds], vips.Select(vip => vip.PreemptDelay.TotalSeconds));
+    }
+
+    [Theory]
+    [InlineData("vrrp_garp_master_repeat 3\nvrrp_garp_master_delay 9", 3, 9)]
+    [InlineData("vrrp_garp_master_repeat 3\nvrrp_garp_lower_prio_repeat 0", 0, 5)]
+    [InlineData("vrrp_min_garp", 1, 0)]
+    public void Announcements_after_a_lower_priority_advert_default_to_the_global_master_settings(string lines, int repeat, int delay)
+    {
+        var garp = Assert.Single(ImportRun.Of($"global_defs {{\n{lines}\n}}\n{Instance("")}").AssertValid().Vips).Garp;
+
+        Assert.Equal((repeat, TimeSpan.FromSeconds(delay)), (garp.LowerPrioRepeat, garp.LowerPrioDelay));
+    }
+
+    private static string Differences(string instances) => string.Join(
+        '\n', ImportRun.Of(Script + HaproxyCheck + instances, "listen a\nbind *:80\nserver a 10.0.10.4:80\n").BuiltInDifferences);
+
+    private static string Instance(string lines, int id = 7) =>
+        $"vrrp_instance a{id} {{\ninterface eth1\nvirtual_router_id {id}\n{lines}\nvirtual_ipaddress {{ 10.0.10.{id} }}\n}}\n";
+}
