@@ -58,16 +58,24 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
         ApplyPriority(machine, isPlanned);
     }
 
+    /// <summary>Passes the effective priority to the state machine.</summary>
+    public void ApplyPriority(VipMachine machine, bool isPlanned) =>
+        stepper.Step(machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned && !MustKeepPreemptDelay(machine)));
+
     /// <summary>
-    /// Passes the effective priority to the state machine. A planned promotion usually skips the preempt delay, but not after the recovery
-    /// of weighted tracks: the plan still ranks this node first, so the actors repeat the promotion every few seconds.
+    /// A planned promotion usually skips the preempt delay, because the actors have already waited for it. They do not wait after the
+    /// recovery of weighted tracks. After a return, the priority that they use while waiting outranks routers outside the cluster.
     /// </summary>
-    public void ApplyPriority(VipMachine machine, bool isPlanned) => stepper.Step(
-        machine, RedundancyEvent.PriorityChanged(machine.EffectivePriority, isPlanned && Ticks.Now >= machine.RecoveryDelayEndsAt));
+    private static bool MustKeepPreemptDelay(VipMachine machine)
+    {
+        var mayBeExternal = machine.IsSoleNode || machine.ExternalMaster != default;
+        var since = Math.Max(machine.RecoveredAt, mayBeExternal ? machine.JoinedAt : 0);
+        return since != 0 && Ticks.Now - since < machine.Parameters.PreemptDelay * Ticks.PerMicrosecond;
+    }
 
     private static void StartRecoveryDelay(VipMachine machine)
     {
-        machine.RecoveryDelayEndsAt = Ticks.Now + (machine.Parameters.PreemptDelay * Ticks.PerMicrosecond);
+        machine.RecoveredAt = Ticks.Now;
         machine.State = machine.State with { IsPreemptDelayOver = false };
     }
 }

@@ -40,8 +40,11 @@ internal sealed class VipMachine
     /// <summary>True if the track weights are large enough to move the VIP to the next node.</summary>
     public bool IsDegraded => TrackWeight < -OwnerPriority.MaxRankStep;
 
-    /// <summary>Stopwatch time when the preempt delay ends that began with the recovery of weighted tracks; 0 for none.</summary>
-    public long RecoveryDelayEndsAt { get; set; }
+    /// <summary>Stopwatch time when this Backup last stopped being degraded; 0 for never.</summary>
+    public long RecoveredAt { get; set; }
+
+    /// <summary>Stopwatch time when this node last joined the election; 0 for never.</summary>
+    public long JoinedAt { get; set; }
 
     /// <summary>True if no other node can take the VIP, although a router outside the cluster may.</summary>
     public bool IsSoleNode { get; set; }

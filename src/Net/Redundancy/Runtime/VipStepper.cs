@@ -68,6 +68,7 @@ internal sealed class VipStepper(
         machine.Since = Ticks.Now;
         if (before == VipState.Initialize)
         {
+            machine.JoinedAt = machine.Since;
             vips.AdvertRequestId++;
             announcer.ProbeOwner(machine);
         }

@@ -38,6 +38,22 @@ public sealed class StartupLoopTests : IDisposable
         Assert.Equal(["web Initialize-Initialize closed: test"], _test.FlushReports());
     }
 
+    [Theory]
+    [InlineData(0, FastTakeoverReason.None)]
+    [InlineData(600, FastTakeoverReason.Preempting)]
+    public void First_plan_of_a_sole_node_skips_the_preempt_delay_only_after_it_has_elapsed(int elapsed, FastTakeoverReason expected)
+    {
+        _test.Loop.Throttle.ExpectedPeers = 0;
+        _test.Vips.Open(Vip() with { PreemptDelay = TimeSpan.FromSeconds(600) }, 100, _test.Link);
+        _test.ReceiveAdvert(150, interval: 4000);
+        var machine = _test.Link.ByVrid[51]!;
+        machine.JoinedAt -= elapsed * Stopwatch.Frequency;
+
+        _test.Vips.SetPriority("web", 214, "plan");
+
+        Assert.Equal(expected, machine.State.FastTakeoverReason);
+    }
+
     [Fact]
     public void Address_owner_starts_as_master_with_priority_255_and_leaves_its_addresses_unchanged()
     {
