@@ -125,6 +125,8 @@ public sealed class BuiltInDifferenceTests
     }
 
     [Theory]
+    [InlineData("cluster has one node", "track_interface { eth1 weight -50 }", "track_interface { eth1 }")]
+    [InlineData("one announcement", "", "garp_lower_prio_repeat 5")]
     [InlineData("raised to 50", "track_interface { eth1 weight -5 }", "track_interface { eth1 weight -50 }")]
     [InlineData("cluster assigns", "notify /bin/true", "notify_master /bin/true")]
     [InlineData("notify-timeout", "notify_master /bin/true", "")]

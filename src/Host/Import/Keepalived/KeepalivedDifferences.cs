@@ -78,6 +78,12 @@ internal static class KeepalivedDifferences
                 + "list it before the node's own address. Check scripts that read them.");
         }
 
+        if (!vip.Has("garp-lower-prio-repeat"))
+        {
+            warnings.AddDifference(
+                at, "a lower-priority advert causes one announcement, not five. See garp-lower-prio-repeat.", WarningGrade.Cosmetic);
+        }
+
         if (!vip.Has("preempt"))
             warnings.AddDifference(at, "a returning node preempts sooner than keepalived. Raise preempt-delay if it needs time.");
         else if (vip.Has("requires"))
