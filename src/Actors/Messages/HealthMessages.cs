@@ -42,6 +42,9 @@ public static class HealthMessages
         /// <inheritdoc cref="BackendSettings.IsDiscoveryPending"/>
         public bool IsDiscoveryPending { get; init; }
 
+        /// <summary>True if no server has an address yet, and the first lookup of a host name is running.</summary>
+        public bool IsResolving { get; init; }
+
         /// <summary>Whether this message equals the other one, ignoring check durations.</summary>
         public bool IsEquivalentTo(BackendChanged other) => ReferenceEquals(this, other)
             || (Failed == other.Failed

@@ -14,6 +14,9 @@ internal sealed class PendingListeners
     private readonly HashSet<string> _unchecked = [];
     private readonly Dictionary<string, Entry> _entries = [];
 
+    /// <summary>Whether a new port also waits for the first address of its backends. A starting process has already waited.</summary>
+    public bool AwaitsLookups { get; set; }
+
     /// <summary>Records a backend whose actor is starting.</summary>
     public void AddBackend(string backend)
     {
@@ -38,6 +41,9 @@ internal sealed class PendingListeners
     /// <summary>Removes and returns the frontends that can open after a backend's report.</summary>
     public List<FrontendSettings> Release(HealthMessages.BackendChanged report)
     {
+        if (AwaitsLookups && report.IsResolving)
+            return [];
+
         var isChecked = !report.IsDiscoveryPending && report.Servers.All(server => server.State != HealthState.Starting);
         _unstarted.Remove(report.Backend);
         if (isChecked)

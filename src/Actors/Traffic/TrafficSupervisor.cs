@@ -96,6 +96,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         var before = _services.DataPlane.ReadCounters();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
+        _pending.AwaitsLookups = known.Count > 0;
         foreach (var backend in backends)
         {
             var name = backend.Name;

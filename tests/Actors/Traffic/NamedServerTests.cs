@@ -22,8 +22,10 @@ public sealed class NamedServerTests : ActorTest
     public async Task Server_address_is_updated_when_its_host_name_resolves_to_a_new_address()
     {
         Start(Backend(check: null));
+        Assert.True(Expect<HealthMessages.BackendChanged>().IsResolving);
 
         Names.Set("web.example", "10.77.0.12");
+        Assert.False(Expect<HealthMessages.BackendChanged>().IsResolving);
         await InUseAsync("10.77.0.12");
         Names.Set("web.example", "10.77.0.13");
         await InUseAsync("10.77.0.13");

@@ -24,6 +24,18 @@ public sealed class PendingListenersTests
         Assert.False(_pending.TryHold(Samples.Frontend, isPortOpen: false));
     }
 
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void New_port_waits_for_a_lookup_only_after_a_reload(bool isReload, int released)
+    {
+        _pending.AwaitsLookups = isReload;
+        Assert.True(_pending.TryHold(Samples.Frontend, isPortOpen: false));
+
+        Assert.Equal(released, _pending.Release(Started with { IsResolving = true }).Count);
+        Assert.Equal(1 - released, _pending.Release(Started).Count);
+    }
+
     [Fact]
     public void Open_port_waits_for_the_first_checks()
     {

@@ -236,6 +236,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         {
             History = histories.GetValueOrDefault(_backend.Name),
             IsDiscoveryPending = _backend.IsDiscoveryPending,
+            IsResolving = _addresses.Values.All(host => host.Address is null) && _addresses.Values.Any(host => host.IsPending),
         });
         CloseSessionsOfReplicas(candidates);
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
