@@ -39,9 +39,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
     private ServiceSettings _settings;
-    private IActorRef? _drainRequester;
-    private int _drainPending;
-    private long _killed;
+    private DrainProgress? _drain;
     private int _readings;
     private bool? _isStopping;
 
@@ -64,7 +62,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<EventMessages.WarningRaised>(warned => Context.Parent.Tell(warned));
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
-        Receive<TrafficMessages.SessionsDrained>(OnSessionsDrained);
+        Receive<TrafficMessages.SessionsDrained>(drained => UpdateDrain(drain => drain.OnBackendDrained(drained.Killed)));
+        Receive<DrainTimedOut>(_ => UpdateDrain(drain => drain with { HasTimedOut = true }));
         Receive<ClusterSnapshot>(snapshot => SetStopping(snapshot.IsDrainedOrStopping(_settings.Node.Name)));
         Receive<ReadCounters>(_ => PollCounters());
         Receive<AdminMessages.GetSessions>(ListSessions);
@@ -257,7 +256,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
         Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
-        var isForAll = _drainRequester is not null || _readings++ % PollsPerResend == 0;
+        UpdateDrain(drain => drain with { Clients = counters.Frontends.Sum(frontend => frontend.Sessions) });
+        var isForAll = _drain is not null || _readings++ % PollsPerResend == 0;
         foreach (var (backend, handler) in _handlers)
         {
             var servers = backends.GetValueOrDefault(backend)?.Servers ?? [];
@@ -312,27 +312,27 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     private void Drain(TrafficMessages.DrainSessions drain)
     {
-        (_drainRequester, _drainPending, _killed) = (Sender, _handlers.Count, 0);
+        _drain = new DrainProgress(Sender, _handlers.Count);
         foreach (var handler in _handlers.Values)
             handler.Tell(drain);
 
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, DrainReadInterval);
-        ReplyIfDrained();
+        Timers.StartSingleTimer(nameof(DrainTimedOut), DrainTimedOut.Instance, drain.Limit);
     }
 
-    private void OnSessionsDrained(TrafficMessages.SessionsDrained drained)
+    private void UpdateDrain(Func<DrainProgress, DrainProgress> update)
     {
-        (_drainPending, _killed) = (_drainPending - 1, _killed + drained.Killed);
-        ReplyIfDrained();
-    }
-
-    private void ReplyIfDrained()
-    {
-        if (_drainPending == 0)
+        _drain = _drain is null ? null : update(_drain);
+        if (_drain is { IsComplete: true })
         {
-            _drainRequester?.Tell(new TrafficMessages.SessionsDrained(_killed));
-            _drainRequester = null;
+            _drain.Requester.Tell(new TrafficMessages.SessionsDrained(_drain.Unfinished));
+            _drain = null;
         }
+    }
+
+    private sealed class DrainTimedOut : INodeMessage
+    {
+        public static readonly DrainTimedOut Instance = new();
     }
 
     private sealed class FirstCheckTimedOut : INodeMessage

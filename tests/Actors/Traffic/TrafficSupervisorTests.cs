@@ -271,9 +271,28 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
+    public void Drain_waits_for_clients_that_have_no_server_yet()
+    {
+        DataPlane.Clients = 1;
+        var traffic = Start(Traffic());
+        Expect<TrafficMessages.ListenersReady>();
+
+        traffic.Tell(new TrafficMessages.DrainSessions(TestTimeout * 2));
+        for (var i = 0; i < 5; i++)
+        {
+            Assert.IsType<TrafficMessages.NodeTraffic>(
+                Expect<object>(message => message is TrafficMessages.NodeTraffic or TrafficMessages.SessionsDrained));
+        }
+
+        DataPlane.Clients = 0;
+        Assert.Equal(0, Expect<TrafficMessages.SessionsDrained>().Killed);
+    }
+
+    [Fact]
     public void Sessions_still_open_at_the_drain_timeout_are_closed()
     {
         DataPlane.Servers = [Counters("s1", sessions: 2, total: 2)];
+        DataPlane.Clients = 2;
         var traffic = Start(Traffic());
         Expect<TrafficMessages.BackendTraffic>(reading => reading.Servers[0].Sessions == 2);
 

@@ -26,6 +26,9 @@ public sealed class FakeDataPlane : IDataPlane
     /// <summary>What <see cref="ReadCounters"/> returns for servers.</summary>
     public ImmutableArray<ServerCounters> Servers { get; set; } = [];
 
+    /// <summary>The open connections that <see cref="ReadCounters"/> returns for each frontend.</summary>
+    public long Clients { get; set; }
+
     /// <summary>If set, opening any frontend throws this exception.</summary>
     public ListenException? ListenError { get; set; }
 
@@ -169,7 +172,7 @@ public sealed class FakeDataPlane : IDataPlane
             [
                 .. Frontends.Keys.Order(StringComparer.Ordinal)
                     .Select(name =>
-                        new FrontendCounters(name, 0, 0, 0, 0, 0)
+                        new FrontendCounters(name, Clients, 0, 0, 0, 0)
                         {
                             FullPauses = FullPauses,
                             AcceptPauses = AcceptPauses,
