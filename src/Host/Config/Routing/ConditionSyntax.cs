@@ -21,7 +21,6 @@ internal sealed class ConditionSyntax
 
     private readonly string _converters;
     private HttpMatch? _match;
-    private bool _ignoreCase;
 
     /// <param name="onFile">Called with each list file.</param>
     public ConditionSyntax(string[] words, Action<string> onFile)
@@ -49,8 +48,10 @@ internal sealed class ConditionSyntax
 
     public bool HasFile { get; private set; }
 
+    public bool IgnoresCase { get; private set; }
+
     /// <summary>True if the condition has options that are valid only for text comparisons.</summary>
-    public bool HasTextOptions => _match is not null || _converters.Length > 0 || (_ignoreCase && Values.IsEmpty);
+    public bool HasTextOptions => _match is not null || _converters.Length > 0 || (IgnoresCase && Values.IsEmpty);
 
     /// <summary>
     /// Parses a condition on a part of the message that needs no name argument, such as the path. Returns null if the syntax does not
@@ -103,8 +104,8 @@ internal sealed class ConditionSyntax
         if (!isUtf8 && Values.FirstOrDefault(value => value.Any(c => c > 0xFF)) is { } wide)
             throw new FormatException($"{wide}: must contain only Latin-1 characters, because it is compared byte by byte");
         foreach (var value in match == HttpMatch.Regex ? Values : [])
-            Patterns.Compile(value, _ignoreCase);
-        return new HttpCondition.Text(subject, Argument ?? "", match, Values, ignoreCase || _ignoreCase) { Converters = _converters };
+            Patterns.Compile(value, IgnoresCase);
+        return new HttpCondition.Text(subject, Argument ?? "", match, Values, ignoreCase || IgnoresCase) { Converters = _converters };
     }
 
     private List<string> ReadValues(Queue<string> words, Action<string> onFile)
@@ -114,7 +115,7 @@ internal sealed class ConditionSyntax
         while (words.TryPeek(out var flag) && (flag == "-i" || (flag is "-m" or "-M" or "-f" && words.Count > 1)))
         {
             words.Dequeue();
-            _ignoreCase |= flag == "-i";
+            IgnoresCase |= flag == "-i";
             isMap |= flag == "-M";
             if (flag == "-m")
             {

@@ -163,6 +163,12 @@ internal static class ConditionTable
             "Compares the bytes at an offset in the client's data, in connection-rules of mode tcp.",
             "payload(0) 5353482d",
             ParsePayload),
+        // Listed for the manual. Parse removes the prefix before it searches this table.
+        new(
+            $"{FirstRequestPrefix}CONDITION",
+            "Applies a condition to the client's first HTTP request, in connection-rules of mode tcp.",
+            "first.path-beg /files/",
+            _ => null),
         new(
             "nbsrv(BACKEND) lt NUMBER",
             "Compares the number of a backend's usable servers.",
@@ -222,7 +228,7 @@ internal static class ConditionTable
 
     private static HttpCondition.Payload? ParsePayload(ConditionSyntax call)
     {
-        if (call is not { Argument: { } offset, Values: [_, ..] values }
+        if (call is not { Argument: { } offset, Values: [_, ..] values, IgnoresCase: false }
             || !values.All(value => value.Length > 0 && value.Length % 2 == 0 && value.All(char.IsAsciiHexDigit)))
         {
             return null;

@@ -36,7 +36,7 @@ internal static class RuleReader
         {
             throw new FormatException(
                 "this condition uses HTTP request data, but the checks for connection rules and limits come before the "
-                + "first request is received");
+                + "first request is received. Connection rules in mode tcp can use first.CONDITION");
         }
         if (needsRequest && kind == RuleKind.Response)
             throw new FormatException("response-rules cannot read the request; store the value with set-var in rules and test var(NAME)");

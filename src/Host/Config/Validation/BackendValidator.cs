@@ -108,6 +108,10 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         context.Fail(path, "layer7", $"must be layer4 or none: frontend {tcp.Name} has mode tcp");
     }
 
+    /// <summary>True if only servers with <c>no-ssl</c> get the backend's plain HTTP check.</summary>
+    private static bool HasPlainCheckedServers(BackendSettings backend) => AllServers(backend).Any(server => server.SkipsTls)
+        && AllServers(backend).All(server => server.SkipsTls || backend.CheckOf(server)?.Probe is not HttpProbeSettings { Tls: null });
+
     private void ValidateBalancing(BackendSettings backend)
     {
         if (backend.Balancing.Spill && !backend.PreferLocal)
@@ -120,7 +124,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                 "needs maxconn on the servers: without it the first server gets all connections");
         }
 
-        if (backend is { Tls: not null, Check.Probe: HttpProbeSettings { Tls: null } })
+        if (backend is { Tls: not null, Check.Probe: HttpProbeSettings { Tls: null } } && !HasPlainCheckedServers(backend))
             context.Fail(PathOf(backend, "check.type"), "http", "must be https: the servers use TLS because tls.enabled = true");
         foreach (var frontend in backend is { Http.UsesHttp2: false } && backend.Tls?.Protocols.Contains("h2") == true
             ? HttpFrontendsOf(backend)

@@ -55,7 +55,7 @@ internal static class HaproxyKeywords
             + "option http-no-delay", "this tuning option has no counterpart."),
         Changed(Proxy, "option http-pretend-keepalive", "with http-server-close, servers receive Connection: close."),
         Changed(Proxy, "option nolinger", "connections are closed normally, not reset."),
-        Changed("resolvers", "timeout resolve *", "resolve-interval takes whole seconds up to 30. For SRV records, set discovery.interval."),
+        Changed("resolvers", "timeout resolve *", "resolve-interval takes whole seconds up to 30. For SRV, set discovery.interval."),
         Changed("resolvers", "hold * *", "a server keeps its last address while lookups fail."),
         Cosmetic("resolvers", "accepted_payload_size|resolve_retries *, timeout retry *", "lookups have their own timeouts and retries."),
         Cosmetic(Proxy, "hash-type ...", "hashing is always consistent."),

@@ -37,6 +37,7 @@ public sealed class RuleSyntaxTests
     [InlineData("deny if { req.ssl_alpn h2 }", "alpn: available only in connection-rules of mode tcp")]
     [InlineData("deny if { first.path /a }", "available only in connection-rules of mode tcp")]
     [InlineData("deny if { first.auth-user a }", "first.auth-user: expected path")]
+    [InlineData("deny if { payload(0) -i 53 }", "expected payload(OFFSET) HEX...")]
     [InlineData("deny if { payload(0) 535 }", "expected payload(OFFSET) HEX...")]
     [InlineData("return 200 file /a", "the content type is missing")]
     [InlineData("return 200 text/html file /dev/zero", "exceeds 1 MB")]

@@ -22,6 +22,10 @@ public sealed class ServerTlsReaderTests : IDisposable
     }
 
     [Fact]
+    public void Plain_check_is_accepted_if_only_plain_servers_use_it() =>
+        Assert.NotNull(Good("tls.enabled = true, check.type = http, servers.s1.no-ssl = true").Check);
+
+    [Fact]
     public void All_server_tls_settings_are_parsed()
     {
         var issued = _ca.Issue("proxy.test");
@@ -93,6 +97,7 @@ public sealed class ServerTlsReaderTests : IDisposable
     [InlineData("tls.alpn = [\"\"]", "tls.alpn", "1-255 ASCII characters")]
     [InlineData("tls { enabled = true, alpn = [h2] }", "tls.alpn", "frontend www has mode http")]
     [InlineData("tls.enabled = true, check.type = http", "check.type", "must be https")]
+    [InlineData("tls.enabled = true, check.type = http, servers.p { address = \"p:80\", no-ssl = true }", "check.type", "must be https")]
     [InlineData("tls.ca = x", "tls.ca", "unknown key")]
     public void Invalid_value_is_rejected_with_its_key_path_and_the_reason(string line, string key, string rule)
     {
