@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Limits;
 /// Lock-free and allocation-free. If there are too many clients, the least active are evicted.
 /// </summary>
 /// <param name="period">1 s-1 h.</param>
-/// <param name="clients">The capacity; each client takes 24 bytes.</param>
+/// <param name="clients">The capacity; each client takes 28 bytes.</param>
 internal sealed class RateTable(TimeSpan period, int clients = RateTable.DefaultCapacity)
 {
     /// <summary>The number of clients that rules can track.</summary>
@@ -25,6 +25,7 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
     private readonly ulong _seed = (ulong)Random.Shared.NextInt64();     // random, so attackers cannot choose colliding addresses
     private readonly ulong[] _keys = new ulong[RoundUp(clients)];
     private readonly long[] _counts = new long[2 * RoundUp(clients)];    // two per slot, for the even and the odd window
+    private readonly int[] _phases = new int[RoundUp(clients)];          // added to the time, to align a slot's windows
 
     /// <summary>Counts a request.</summary>
     /// <param name="now">Loop time in milliseconds.</param>
@@ -37,8 +38,14 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
     /// <returns>The total of the current window, including this amount.</returns>
     public long Count(ulong key, long now, long amount)
     {
-        var window = now / _period;
-        ref var count = ref _counts[(2 * FindOrEvict(key, window)) + (int)(window & 1)];
+        var slot = FindOrEvict(key, now);
+
+        // As in HAProxy, the windows of a new or idle client start with its next request. With windows that follow the clock, a burst near
+        // the end of one would start to decay at once, and nearly twice the limit would pass within one period.
+        if (LoadOf(slot, now) == 0)
+            Volatile.Write(ref _phases[slot], (int)(_period - (now % _period)));
+        var window = TimeOf(slot, now) / _period;
+        ref var count = ref _counts[(2 * slot) + (int)(window & 1)];
         while (true)
         {
             var known = Volatile.Read(ref count);
@@ -56,8 +63,16 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
         var slot = Find(key);
         if (slot < 0)
             return 0;
-        var window = now / _period;
-        return CountInWindow(slot, window) + (CountInWindow(slot, window - 1) * (_period - (now % _period)) / _period);
+        var (window, elapsed) = Math.DivRem(TimeOf(slot, now), _period);
+        return CountInWindow(slot, window) + (CountInWindow(slot, window - 1) * (_period - elapsed) / _period);
+    }
+
+    private long TimeOf(int slot, long now) => now + Volatile.Read(ref _phases[slot]);
+
+    private long LoadOf(int slot, long now)
+    {
+        var window = TimeOf(slot, now) / _period;
+        return CountInWindow(slot, window) + CountInWindow(slot, window - 1);
     }
 
     private long CountInWindow(int slot, long window) =>
@@ -80,7 +95,7 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
         return -1;
     }
 
-    private int FindOrEvict(ulong key, long window)
+    private int FindOrEvict(ulong key, long now)
     {
         if (Find(key) is >= 0 and var known)
             return known;
@@ -88,7 +103,7 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
         var (quietest, minLoad) = (first, long.MaxValue);
         for (var i = first; i < first + Ways; i++)
         {
-            var load = CountInWindow(i, window) + CountInWindow(i, window - 1);
+            var load = LoadOf(i, now);
             if (load < minLoad)
                 (quietest, minLoad) = (i, load);
         }

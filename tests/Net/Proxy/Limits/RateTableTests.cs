@@ -20,6 +20,21 @@ public sealed class RateTableTests
         Assert.Equal(0, rates.GetRate([10, 0, 0, 3], 1_000_000));
     }
 
+    [Theory]
+    [InlineData(1_000_000)]
+    [InlineData(1_004_000)]
+    [InlineData(1_009_999)]
+    public void Burst_of_a_new_or_idle_client_counts_fully_for_one_period(long first)
+    {
+        var rates = new RateTable(TimeSpan.FromSeconds(10));
+        foreach (var start in new[] { first, first + 20_000, first + 47_000 })
+        {
+            rates.Count(1, start, 10);
+
+            Assert.Equal((10, 10, 5), (rates.GetRate(1, start), rates.GetRate(1, start + 9_999), rates.GetRate(1, start + 15_000)));
+        }
+    }
+
     [Fact]
     public void Table_for_a_million_clients_never_exceeds_its_documented_memory()
     {
@@ -28,8 +43,8 @@ public sealed class RateTableTests
         for (ulong client = 1; client <= 2_000_000; client++)
             rates.Count(client, 1_000_000, 1);
 
-        // 24 bytes each, up to the next power of two.
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 24_000_000, 25_300_000);
+        // 28 bytes each.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 28_000_000, 28_100_000);
     }
 
     [Fact]
