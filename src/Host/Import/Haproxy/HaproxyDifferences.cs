@@ -24,6 +24,7 @@ internal static partial class HaproxyDifferences
             ConnectionDifferences.Report(section, warnings);
             BalancingDifferences.Report(section, exposesWeights: ha.Has("admin"), warnings);
             CheckDifferences.Report(section, warnings);
+            MonitoringDifferences.Report(section, global, warnings);
             DualStackDifferences.Report(section, sections, warnings);
             if (section.IsFrontend)
                 ReportTimeoutReset(section, warnings);
@@ -83,6 +84,8 @@ internal static partial class HaproxyDifferences
                 + "tcp-request content rule, HAProxy does not wait and often uses the default backend.");
         }
 
+        if (line.Keyword is "server" or "server-template" or "default-server")
+            ReportServerMetadata(line, section, warnings);
         switch (line.Keyword)
         {
             case "frontend" or "backend" or "listen" or "server" when line[1].Length > 0 && ImportNames.Sanitize(line[1]) != line[1]:
@@ -112,6 +115,15 @@ internal static partial class HaproxyDifferences
                 warnings.AddDifference(line, "timeout tunnel also applies to gRPC calls and server-sent events, not only to WebSockets.");
                 break;
         }
+    }
+
+    private static void ReportServerMetadata(Statement server, HaproxySection section, ImportWarnings warnings)
+    {
+        var options = server.WordsFrom(server.Keyword == "default-server" ? 1 : 3);
+        if (section.IsHttp && options.Contains("h2"))
+            warnings.AddDifference(server, "HTTP/2 servers get :authority, and the :scheme of their own connection, not the client's.");
+        if (options.Any(word => word.StartsWith("send-proxy-v2", StringComparison.Ordinal)))
+            warnings.AddDifference(server, "PROXY v2 headers do not name the protocol that a TLS client negotiated by ALPN.");
     }
 
     private static bool ReadsPayloadWithoutWaiting(HaproxySection section) => section.IsFrontend
@@ -145,6 +157,7 @@ internal static partial class HaproxyDifferences
                 + "Check that no client uses an older version.");
         }
 
+        warnings.AddDifference(bind, "the default order of TLS ciphers differs, so clients may get AES-128.", WarningGrade.Cosmetic);
         var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
             ? bind[at + 1]
             : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];

@@ -69,6 +69,12 @@ internal static class HaproxyImport
                     + "but applies them because the backends are in mode http. Remove the rules if they are not intended.");
             }
 
+            foreach (var route in section.Lines.Where(line => line.Keyword == "use_backend"))
+            {
+                warnings.AddChanged(route, $"use_backend {route[1]}", "this route is now evaluated for each HTTP request. In mode tcp, "
+                    + "HAProxy may choose before the request arrives, when HTTP conditions are false. Check that it is intended.");
+            }
+
             // After a backend upgrades the connection to HTTP, HAProxy applies all HTTP settings of the frontend except the ones that are
             // filtered out here.
             var lines = section.Lines.Where(line =>

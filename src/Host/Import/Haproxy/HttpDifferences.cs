@@ -52,13 +52,15 @@ internal static partial class HttpDifferences
             + "open. Whitespace, the case of Connection values and Content-Length: 0 may differ.", WarningGrade.Cosmetic);
         warnings.AddDifference(head, "HTTP/1.1 requests without Host and requests with bare line feeds get 400. Hop-by-hop headers such "
             + "as Keep-Alive are removed, and absolute URIs are sent as paths. A client that sends nothing gets no 408. "
-            + "HTTP/1.0 requests reach servers as HTTP/1.1. Folded headers, a repeated Host, and Content-Length with chunked encoding "
+            + "HTTP/1.0 requests with Host reach servers as HTTP/1.1. "
+            + "Folded headers, a repeated Host, and Content-Length with chunked encoding "
             + "get 400. A response with a control character in a header gets 502. Commas do not separate cookies. "
             + "Check hand-written clients and probes.");
         warnings.AddDifference(head,
             "an invalid Host, a control character in a header, GET * and extra spaces in the request line get 400. Unknown "
             + "versions get 505, and oversized requests 414 or 431 instead of 400. Responses with a leading empty line or with bare "
-            + "line feeds in chunks get 502. TE and Upgrade: h2c are removed.");
+            + "line feeds in chunks get 502. TE and Upgrade: h2c are removed. CONNECT is refused. WebSocket handshakes are not "
+            + "validated. A response before the end of an upload closes the connection.");
     }
 
     private static void ReportSetting(Statement line, ImportWarnings warnings)
@@ -79,7 +81,8 @@ internal static partial class HttpDifferences
             case ["http-request", var action, ..] when RewritesPath(line)
                 && line[action.StartsWith("set-", StringComparison.Ordinal) ? 2 : 3] is not ['/', ..]:
                 warnings.AddDifference(
-                    line, "a rewritten path that does not start with a slash gets status 500. HAProxy sends it to the server.");
+                    line, "a rewritten path that does not start with a slash gets status 500. HAProxy sends it to the server, "
+                        + "and may send an empty path as /.");
                 break;
             case ["compression", "algo" or "algo-res" or "offload", ..]:
                 warnings.AddDifference(line,

@@ -132,8 +132,15 @@ internal sealed class HaproxyFile
         [
             .. from line in backend.Lines
                where line.Keyword is "server" or "server-template" && line.Words.Length > 2 && IsReachable(line[2])
-               select (line, names.GetUniqueName(seen.Add(line[1]) ? line[1] : $"{line[1]}-{line.Line}")),
+               select (line, names.GetUniqueName(seen.Add(line[1]) ? line[1] : Rename(line))),
         ];
+
+        string Rename(Statement line)
+        {
+            var name = $"{line[1]}-{line.Line}";
+            Warnings.AddNeedsAction(line, $"{line.Keyword} {line[1]}", $"the name is in use, so it becomes {name}. Update scripts.");
+            return name;
+        }
     }
 
     public string WriteUserlist(string name, IEnumerable<string> users)

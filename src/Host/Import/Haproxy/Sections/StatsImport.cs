@@ -74,6 +74,7 @@ internal static class StatsImport
         {
             warnings.AddDifference(section.Head, "the statistics page has another layout, and its refresh and login realm may differ. "
                 + "It supports ;csv, but not ;json or HAProxy's other options. The texts of checks and empty fields differ. "
+                + "So do the response headers, the response to POST, and the rows of sections that serve no site. "
                 + "Test the programs that read it.");
         }
 
@@ -112,7 +113,8 @@ internal static class StatsImport
     {
         pages.SetQuoted("bind", endpoint);
         warnings.AddDifference(
-            section.Head, "this port serves all status pages and the metrics, not only the original path. Check who can reach it.");
+            section.Head, "this port serves all status pages and the metrics, not only the original path. Check who can reach it. "
+                + "It has its own connection limit, timeouts and error pages, and no access log.");
         var (logins, admin) = (LoginsOf(section), section.FindLast("stats", "admin"));
         var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
         if (logins.Length > 0)
