@@ -80,8 +80,13 @@ internal sealed class HealthCheckActor : ReceiveActor
 
     private void CreateChecks(SetServers list)
     {
-        foreach (var (server, start) in list.Servers.Where(each => !_checks.ContainsKey(each.Server.Name)))
-            _checks[server.Name] = new ServerCheck(list.Backend, server, start, _services, Context, _log);
+        foreach (var (server, start, isOwnFrontend) in list.Servers.Where(each => !_checks.ContainsKey(each.Server.Name)))
+        {
+            _checks[server.Name] = new ServerCheck(list.Backend, server, start, _services, Context, _log)
+            {
+                StartRetries = isOwnFrontend ? OwnFrontends.MaxRetries : 0,
+            };
+        }
     }
 
     private void OnReport(ServerCheck.ProbeReport message)
@@ -100,7 +105,7 @@ internal sealed class HealthCheckActor : ReceiveActor
     }
 
     /// <summary>A checked server and the start time of its probes.</summary>
-    public sealed record CheckedServer(ServerSettings Server, CheckStart Start);
+    public sealed record CheckedServer(ServerSettings Server, CheckStart Start, bool IsOwnFrontend = false);
 
     /// <summary>All checked servers of the backend.</summary>
     public sealed record SetServers(BackendSettings Backend, ImmutableArray<CheckedServer> Servers) : INodeMessage;

@@ -74,10 +74,11 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(CheckAll), HealthCheckActor.CheckAll.Instance, _timings.DeferredChecksTimeout);
 
         var first = 0;
+        var own = new OwnFrontends(_settings);
         foreach (var servers in all.GroupBy(each => each.backend.Name))
         {
-            var starts = servers.Select((each, i) =>
-                new HealthCheckActor.CheckedServer(each.server, GetStaggeredStart(first + i, all.Count, each.check.Inter)))
+            var starts = servers.Select((each, i) => new HealthCheckActor.CheckedServer(
+                    each.server, GetStaggeredStart(first + i, all.Count, each.check.Inter), own.Contains(each.check.TargetOf(each.server))))
                 .ToImmutableArray();
             var props = HealthCheckActor.Props(
                 servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.ShouldSummarize(starts.Length));

@@ -48,8 +48,11 @@ internal sealed class ServerCheck(
     /// <summary>Whether this check runs first while the other checks of its backend are deferred.</summary>
     public bool IsSample { get; set; }
 
+    /// <summary>How many more times the first probe is retried if it cannot connect. See <see cref="OwnFrontends"/>.</summary>
+    public int StartRetries { get; set; }
+
     /// <summary>Starts probing from the server's last known state.</summary>
-    public void Start()
+    public void Start(TimeSpan? delay = null)
     {
         var known = services.HealthStates.CounterOf(backend.Name, server);
         var counter = (known.State, server.Health.InitState) switch
@@ -59,7 +62,7 @@ internal sealed class ServerCheck(
             _ => known,
         };
         _isAssumed = counter != known;
-        StartProbing(start with { Counter = counter });
+        StartProbing(start with { Counter = counter, Delay = delay ?? start.Delay });
     }
 
     public void OnReport(ProbeReport message)
@@ -67,6 +70,15 @@ internal sealed class ServerCheck(
         if (message.Generation != _generation || _running is null)
             return;
 
+        if (StartRetries > 0 && message.Report.Last.Code == ProbeCode.L4CON && _check.StartDelay == TimeSpan.Zero)
+        {
+            StartRetries--;
+            _running.Dispose();
+            Start(OwnFrontends.RetryDelay);
+            return;
+        }
+
+        StartRetries = 0;
         _own = message.Report;
         _isAssumed &= _own.State is HealthState.GoingUp or HealthState.GoingDown;
         StopIfUnassigned();
