@@ -223,7 +223,8 @@ public sealed class TextFormat
             writer.Add(message.Request!.MethodText(message.Bytes));
         else if (part == Part.Host)
             WriteHeader(ref writer, message, "host"u8, isWhole: true);
-        if (part is Part.Path or Part.Uri)
+        // The target URI of OPTIONS * has an empty path (RFC 9112 section 3.3).
+        if (part is Part.Path or Part.Uri && !(form == UriForm.Forwarded && message.RawPath is [(byte)'*']))
             writer.Add(form == UriForm.Forwarded ? message.Path : message.NormalizedPath);
         if (part is not (Part.Query or Part.Uri))
             return;

@@ -193,7 +193,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
 
         if (target[0] != '/')
         {
-            var scheme = StartsWith(target, "http://"u8) ? 7 : StartsWith(target, "https://"u8) ? 8 : 0;
+            var scheme = SchemeLength(target);
             if (scheme == 0)
                 return HeadError.BadTarget;
             var authority = target[scheme..].IndexOfAny((byte)'/', (byte)'?');
@@ -212,6 +212,13 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
         _queryLength = target.Length - _pathLength;
         return HeadError.None;
     }
+
+    /// <summary>The length of a supported scheme with its <c>://</c>, or 0. Some WebSocket clients send ws and wss.</summary>
+    private static int SchemeLength(ReadOnlySpan<byte> target) =>
+        StartsWith(target, "http://"u8) || StartsWith(target, "https://"u8)
+        || StartsWith(target, "ws://"u8) || StartsWith(target, "wss://"u8)
+            ? target.IndexOf((byte)':') + "://".Length
+            : 0;
 
     private HeadError ReadRequestFields(ReadOnlySpan<byte> bytes)
     {

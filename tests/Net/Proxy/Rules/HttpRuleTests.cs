@@ -153,6 +153,7 @@ public sealed class HttpRuleTests
         "GET / HTTP/1.1\r\nHost: h\r\nX: 6.6.6.6\r\nX: 7.7.7.7, 1.2.3.4\r\n\r\n", "/%[hdr(X)]/%[fhdr(X)]", "/1.2.3.4/7.7.7.7, 1.2.3.4")]
     [InlineData("GET / HTTP/1.1\r\nHost: h\r\nX: a,\r\n\r\n", "/%[hdr(X)]/%[fhdr(X)]", "//a,")]
     [InlineData("GET / HTTP/1.1\r\nHost: h\r\nUser-Agent: A (B, like C)\r\n\r\n", "/%[hdr(User-Agent)]", "/A (B, like C)")]
+    [InlineData("OPTIONS * HTTP/1.1\r\nHost: h\r\n\r\n", "https://%[host]%[uri]", "https://h")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[host]", "//b")]
     [InlineData("GET http://b/x HTTP/1.1\r\nHost: h\r\n\r\n", "//%[hdr(host)]", "//b")]
     public void Redirect_rule_builds_the_expected_Location_header(string request, string format, string location)

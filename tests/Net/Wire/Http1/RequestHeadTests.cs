@@ -112,6 +112,8 @@ public sealed class RequestHeadTests
 
     [Theory]
     [InlineData("GET http://b:81/ HTTP/1.1\r\nHost: a\r\n\r\n", "b:81")]
+    [InlineData("GET ws://b/ HTTP/1.1\r\nHost: a\r\n\r\n", "b")]
+    [InlineData("GET wss://b:81/ HTTP/1.1\r\nHost: a\r\n\r\n", "b:81")]
     [InlineData("GET http://b/ HTTP/1.0\r\n\r\n", "b")]
     [InlineData("GET / HTTP/1.1\r\nhOST: a\r\n\r\n", "a")]
     [InlineData("GET / HTTP/1.0\r\nX: a\r\n\r\n", null)]
