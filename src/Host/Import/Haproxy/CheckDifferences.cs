@@ -14,13 +14,9 @@ internal static class CheckDifferences
             return;
         var option = section.Lines.LastOrDefault(line => line.Keyword == "option" && CheckImport.IsCheckOption(line[1]));
         ReportRules([.. section.Lines.Where(line => line.Keyword is "tcp-check" or "http-check" && line.IsConsumed(0))], warnings);
-        if (option is not null)
-        {
-            warnings.AddDifference(option,
-                "checks start every inter. HAProxy waits that long after each check, so it checks slow servers "
-                + "less often.", WarningGrade.Cosmetic);
-        }
-
+        warnings.AddDifference(option ?? section.Head,
+            "checks start every inter. HAProxy waits that long after each check, so it checks slow or unreachable servers less often.",
+            WarningGrade.Cosmetic);
         if (option?[1] == "httpchk")
         {
             warnings.AddDifference(option,

@@ -19,8 +19,8 @@ internal static class ConnectionDifferences
         if (!section.IsHttp)
         {
             warnings.AddDifference(section.Head,
-                "a client gets a reset if no server is available, its server resets or a content rule rejects it. HAProxy closes "
-                + "normally.");
+                "a client gets a reset if no server is available, its server resets, or a content rule or shutdown-sessions ends it. "
+                + "HAProxy closes normally.");
         }
 
         if (!section.IsHttp && section.Binds.FirstOrDefault(line => line.Words.Contains("accept-proxy")) is { } bind)

@@ -15,7 +15,8 @@ internal static partial class DualStackDifferences
         foreach (var bind in frontend.Binds.Where(line => !line.Words.Contains("v6only") && WildcardPattern().IsMatch(line[1])))
         {
             var route = all.Where(other => other == frontend || (other.IsBackend && frontend.MayUse(other.Name)));
-            if (route.SelectMany(section => section.Lines).Any(SendsAddress))
+            var forwardsHttp = route.Any(section => section.IsHttp && section.HasServers && section.GeneratedFrom is null);
+            if (route.Any(section => section.Lines.Any(line => SendsAddress(line, forwardsHttp))))
             {
                 warnings.AddChanged(bind, $"bind {bind[1]}", "IPv4 addresses appear as a.b.c.d, not as ::ffff:a.b.c.d, in X-Forwarded-For, "
                     + "other headers and the PROXY protocol. IPv4 networks after forwardfor except apply to them. "
@@ -28,9 +29,9 @@ internal static partial class DualStackDifferences
         }
     }
 
-    private static bool SendsAddress(Statement line) => line.Words switch
+    private static bool SendsAddress(Statement line, bool forwardsHttp) => line.Words switch
     {
-        ["option", "forwardfor" or "forwarded", ..] => true,
+        ["option", "forwardfor" or "forwarded", ..] => forwardsHttp,
         ["server" or "default-server" or "server-template", ..] =>
             line.Words.Any(word => word.StartsWith("send-proxy", StringComparison.Ordinal)),
         ["http-request" or "http-response" or "http-after-response" or "tcp-request", ..] =>

@@ -16,6 +16,7 @@ internal static partial class HaproxyDifferences
     public static void Report(ImmutableArray<HaproxySection> sections, HoconBlock ha, ImportWarnings warnings)
     {
         Statement[] global = [.. sections.Where(section => section.Head.Keyword == "global").SelectMany(section => section.Lines)];
+        var hasTls = sections.SelectMany(section => section.Binds).Any(bind => bind.Words.Contains("ssl"));
         var readsRate = sections.SelectMany(section => section.Lines).SelectMany(line => line.Words).Any(RateSamplePattern().IsMatch);
         foreach (var section in sections.Where(section => section.GeneratedFrom is null && (section.IsFrontend || section.IsBackend)))
         {
@@ -28,6 +29,8 @@ internal static partial class HaproxyDifferences
             DualStackDifferences.Report(section, sections, warnings);
             if (section.IsFrontend)
                 ReportTimeoutReset(section, warnings);
+            if (hasTls && section.Lines.FirstOrDefault(SendsProxyV2) is { } server)
+                warnings.AddDifference(server, "PROXY v2 headers do not name the protocol that a TLS client negotiated by ALPN.");
             if (section.FindLast("use-server") is { } selection)
                 warnings.AddDifference(selection, "use-server becomes a backend BACKEND-SERVER, with its own maxconn and statistics.");
             if (section.IsHttp)
@@ -35,7 +38,7 @@ internal static partial class HaproxyDifferences
             if (section.IsHttp && section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsForwardProxy) is { } hint)
                 warnings.AddDifference(hint, "CONNECT gets status 501, and absolute URIs become paths. Use mode tcp for forward proxies.");
             foreach (var bind in section.Lines.Where(line => line.Keyword == "bind" && line.Words.Contains("ssl")))
-                ReportTls(bind, section, global, warnings);
+                TlsDifferences.Report(bind, section, global, warnings);
             if (section.FindLast("balance")?[1] is null or "roundrobin" or "static-rr" or "leastconn"
                 && section.Lines.Count(line => line.Keyword == "server") > 1)
             {
@@ -92,14 +95,6 @@ internal static partial class HaproxyDifferences
                 warnings.AddDifference(
                     line, "dots and colons in names become dashes. Update scripts and dashboards that use them.", WarningGrade.Cosmetic);
                 break;
-            case "acl" or "http-request" or "use_backend" or "use-server" or "redirect"
-                when section.IsHttp && line.WordsFrom(line.Keyword == "acl" ? 2 : 1).Any(PathKeywordPattern().IsMatch):
-                warnings.AddDifference(
-                    line, "rules read the normalized path, so //a and /%61 match /a, and servers receive /b/../a as /a. "
-                        + "A path with a dot segment, even an encoded one, is forwarded normalized, including every %2F: "
-                        + "/d/x%2F. becomes /d/x/. "
-                        + "Set path-matching = raw for HAProxy's behaviour.");
-                break;
             case "balance" when section.HasServers && line == section.FindLast("balance") && BalanceImport.IsHash(section):
                 warnings.AddDifference(
                     line, "hashes select other servers than HAProxy's do, so clients may change servers at the migration.");
@@ -122,9 +117,9 @@ internal static partial class HaproxyDifferences
         var options = server.WordsFrom(server.Keyword == "default-server" ? 1 : 3);
         if (section.IsHttp && options.Contains("h2"))
             warnings.AddDifference(server, "HTTP/2 servers get :authority, and the :scheme of their own connection, not the client's.");
-        if (options.Any(word => word.StartsWith("send-proxy-v2", StringComparison.Ordinal)))
-            warnings.AddDifference(server, "PROXY v2 headers do not name the protocol that a TLS client negotiated by ALPN.");
     }
+
+    private static bool SendsProxyV2(Statement line) => line.Words.Any(word => word.StartsWith("send-proxy-v2", StringComparison.Ordinal));
 
     private static bool ReadsPayloadWithoutWaiting(HaproxySection section) => section.IsFrontend
         && (section.FindLast("tcp-request", "inspect-delay") is null || section.FindLast("tcp-request", "content") is null)
@@ -148,33 +143,6 @@ internal static partial class HaproxyDifferences
         || (line.Keyword is "frontend" or "backend" or "listen" or "server" && ProxyNamePattern().IsMatch($"{line[1]} {line[2]}"))
         || (line.Keyword is "bind" or "server" && line[line.Keyword == "bind" ? 1 : 2].Split(':')[^1] is "3128" or "8118");
 
-    private static void ReportTls(Statement bind, HaproxySection section, Statement[] global, ImportWarnings warnings)
-    {
-        var options = global.Where(line => line.Keyword == "ssl-default-bind-options").Append(bind).SelectMany(line => line.Words);
-        if (!options.Any(word => word is "ssl-min-ver" or "no-tlsv11" or "force-tlsv12" or "force-tlsv13"))
-        {
-            warnings.AddDifference(bind, "clients need at least TLS 1.2, as in HAProxy since 2.2. "
-                + "Check that no client uses an older version.");
-        }
-
-        warnings.AddDifference(bind, "the default order of TLS ciphers differs, so clients may get AES-128.", WarningGrade.Cosmetic);
-        var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
-            ? bind[at + 1]
-            : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];
-        if (ciphers is null)
-        {
-            warnings.AddDifference(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
-        }
-        else if (DheCipherPattern().IsMatch(ciphers))
-        {
-            warnings.AddDifference(bind, "DHE ciphers are not offered. "
-                + "Check that all clients support one of the other configured ciphers.");
-        }
-
-        if (section.IsHttp && !bind.Words.Any(word => word is "alpn" or "no-alpn"))
-            warnings.AddDifference(bind, "HTTP/2 is offered, as in HAProxy since 2.8. Set tls.alpn = [] to turn it off.");
-    }
-
     private static void ReportConnectionLimits(HoconBlock frontends, Statement first, Statement? global, ImportWarnings warnings)
     {
         var limits = frontends.Keys.Select(name => long.TryParse(frontends.GetOrAddBlock(name).GetValue("maxconn"), out var own) ? own : 0)
@@ -189,9 +157,6 @@ internal static partial class HaproxyDifferences
         }
     }
 
-    [GeneratedRegex(@"^(?:(?:path|pathq|url|base)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:,|$)|replace-(?:path|pathq|uri)$)")]
-    private static partial Regex PathKeywordPattern();
-
     [GeneratedRegex(@"\b(?:src|sc\d?|table)_\w+_rate\b")]
     private static partial Regex RateSamplePattern();
 
@@ -205,7 +170,4 @@ internal static partial class HaproxyDifferences
         @"squid|privoxy|polipo|tinyproxy|3proxy|proxies|(?:forward|egress|outbound)[-_.]?proxy|(?<![a-z])tor(?![a-z])",
         RegexOptions.IgnoreCase)]
     private static partial Regex ProxyNamePattern();
-
-    [GeneratedRegex(@"(?:^|[:, ])(?:k?(?:DHE?|EDH)|HIGH|ALL|DEFAULT)\b")]
-    private static partial Regex DheCipherPattern();
 }

@@ -27,6 +27,13 @@ internal static partial class HttpDifferences
         foreach (var line in section.Lines)
         {
             ReportSetting(line, warnings);
+            if (ReadsPath(line))
+            {
+                warnings.AddDifference(line, "rules read the normalized path, so //a and /%61 match /a. Once a rule, a redirect or stats "
+                    + "uri has read a path with a dot segment, even an encoded one, it is forwarded normalized, including every %2F: "
+                    + "/b/../a becomes /a, and /d/x%2F. becomes /d/x/. Set path-matching = raw for HAProxy's behaviour.");
+            }
+
             if (line.Words.FirstOrDefault(word => word.StartsWith("track-sc", StringComparison.Ordinal)) is { } counter
                 && upstream.SelectMany(other => other.Lines).Any(other => other.Words.Contains(counter)))
             {
@@ -42,6 +49,16 @@ internal static partial class HttpDifferences
 
     private static bool OffersHttp2(Statement bind) => bind.Words.Any(word => word.Split(',').Contains("h2"))
         || (bind.Words.Contains("ssl") && !bind.Words.Any(word => word is "alpn" or "no-alpn"));
+
+    private static bool ReadsPath(Statement line) => line.Words switch
+    {
+        ["stats", ..] or ["redirect", "scheme" or "prefix", ..] or ["http-request", "redirect", "scheme" or "prefix", ..] => true,
+        ["server" or "default-server", ..] => line.Words.Contains("redir"),
+        ["acl", ..] => line.WordsFrom(2).Any(PathSamplePattern().IsMatch),
+        ["http-request" or "tcp-request" or "use_backend" or "use-server" or "redirect", ..] =>
+            RewritesPath(line) || line.Arguments.Any(PathSamplePattern().IsMatch),
+        _ => false,
+    };
 
     private static bool RewritesPath(Statement line) => line.Keyword == "http-request" && PathActionImport.IsRewrite(line[1]);
 
@@ -60,7 +77,8 @@ internal static partial class HttpDifferences
             "an invalid Host, a control character in a header, GET * and extra spaces in the request line get 400. Unknown "
             + "versions get 505, and oversized requests 414 or 431 instead of 400. Responses with a leading empty line or with bare "
             + "line feeds in chunks get 502. TE and Upgrade: h2c are removed. CONNECT is refused. WebSocket handshakes are not "
-            + "validated. A response before the end of an upload closes the connection.");
+            + "validated. A response before the end of an upload closes the connection. An absolute URI overrides a different Host, and "
+            + "needs an HTTP or WebSocket scheme. Transfer codings other than chunked get 501, and a chunked HTTP/1.0 response gets 502.");
     }
 
     private static void ReportSetting(Statement line, ImportWarnings warnings)
@@ -115,6 +133,9 @@ internal static partial class HttpDifferences
         if (words.Any(WholeHeaderPattern().IsMatch))
             warnings.AddDifference(line, "%[hdr] yields a whole User-Agent, cookie or date. HAProxy yields the text after the last comma.");
     }
+
+    [GeneratedRegex(@"(?:^|%\[)(?:pathq?|url|base|capture\.req\.uri)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:[,\]]|$)|%H[UP]")]
+    private static partial Regex PathSamplePattern();
 
     [GeneratedRegex(@"capture\.req\.uri|%(?:\{[^}]*\})?H[UP]")]
     private static partial Regex OriginalUriPattern();

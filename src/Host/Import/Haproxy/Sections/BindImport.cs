@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Import.Haproxy.Sections;
 
@@ -146,6 +147,13 @@ internal static class BindAddresses
 
     public static ImmutableArray<string> Read(Statement line, LocalSockets sockets, ImportWarnings warnings) =>
         [.. line[1].Split(',', StringSplitOptions.RemoveEmptyEntries).SelectMany(text => Expand(text, line, sockets, warnings)).Distinct()];
+
+    /// <summary>Removes the endpoints that an earlier one repeats or a port range includes.</summary>
+    public static ImmutableArray<string> WithoutRepetitions(string[] endpoints)
+    {
+        var ranges = endpoints.Where(text => text.Contains('-')).Select(text => Endpoints.ParseBinds(text).ToHashSet()).ToArray();
+        return [.. endpoints.Distinct().Where(text => !ranges.Any(range => range.IsProperSupersetOf(Endpoints.ParseBinds(text))))];
+    }
 
     private static IEnumerable<string> Expand(string text, Statement line, LocalSockets sockets, ImportWarnings warnings)
     {

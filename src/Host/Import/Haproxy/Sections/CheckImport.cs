@@ -85,7 +85,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             "mysql" when !check.Has("user") => "MySQL checks try to log in as haactors, whereas HAProxy only reads the greeting.",
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
-                "database checks pass even if the server rejects the user. Set check.password to require a login.",
+                "database checks pass even if the server rejects the user or its database. Set check.password to require a login.",
             "tls" when option?[1] == "ssl-hello-chk" => "ssl-hello-chk needs a complete TLS handshake, not only a ServerHello.",
             "program" => "external checks get only HAPROXY_PROXY_NAME and HAPROXY_SERVER_NAME, _ADDR and _PORT, and run as script-user.",
             _ => null,

@@ -77,7 +77,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
 
     private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindGroupKey kind)
     {
-        ImmutableArray<string> endpoints = [.. binds.SelectMany(bind => bind.Endpoints).Distinct()];
+        var endpoints = BindAddresses.WithoutRepetitions([.. binds.SelectMany(bind => bind.Endpoints)]);
         // With accept-proxy, the destination comes from the upstream proxy and is not known at import time.
         ImmutableArray<string> ports = kind.AcceptProxy ? [] : [.. endpoints.Select(PortOf).Distinct()];
         ImmutableArray<string> addresses = kind.AcceptProxy ? [] : [.. endpoints.Select(AddressOf).Distinct()];

@@ -79,7 +79,10 @@ internal static class StatsImport
         }
 
         if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
-            warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported, at /metrics. Check dashboards and alerts.");
+        {
+            warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported, at /metrics. They include generated backends "
+                + "and can be seconds old. Filters such as ?scope do not apply. Check dashboards and alerts.");
+        }
     }
 
     private static bool HasStats(HaproxySection section) => section.IsHttp && section.FindLast("stats") is not null;

@@ -37,7 +37,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
 
     /// <summary>The <c>bind</c> lines, including the address that HAProxy 1.x allows on the line that opens the section.</summary>
     public IEnumerable<Statement> Binds => Lines.Where(line => line.Keyword == "bind")
-        .Concat(Head[2] is "" or "from" ? [] : [Head.Consume(3).Rewrite("bind", Head[2])]);
+        .Concat(!IsFrontend || Head[2] is "" or "from" ? [] : [Head.Consume(3).Rewrite("bind", Head[2])]);
 
     /// <summary>For a backend that the import generates, the name of the section that it was made from.</summary>
     public string? GeneratedFrom { get; init; }
