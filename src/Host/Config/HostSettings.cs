@@ -35,7 +35,7 @@ public sealed record HostSettings(
 /// <param name="Syslog">The syslog daemon's address or socket, or null.</param>
 /// <param name="Facility">0-23, RFC 3164 section 4.1.1.</param>
 /// <param name="Sample">Logs one in this many successful sessions, 1-1000000.</param>
-public sealed record SessionLogSettings(string File, EndPoint? Syslog, int Facility, int Sample);
+public sealed record SessionLogSettings(string File, EndPoint? Syslog, int Facility, string Tag, int Sample);
 
 /// <summary>The <c>ha.cluster</c> block.</summary>
 /// <param name="Name">Name of the actor system, the same on all nodes.</param>

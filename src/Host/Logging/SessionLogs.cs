@@ -75,7 +75,7 @@ internal static partial class SessionLogs
     private static ILogSink? OpenSink(HostSettings settings) => settings.SessionLog switch
     {
         null => null,
-        { Syslog: { } target } log => new SyslogSink(target, log.Facility, settings.Services.Node.Name),
+        { Syslog: { } target } log => new SyslogSink(target, log.Facility, settings.Services.Node.Name, log.Tag),
         { File: { Length: > 0 } file } => new FileSink(file),
         _ => new StreamSink(Console.OpenStandardOutput()),
     };

@@ -18,7 +18,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("not MAINT", "server-template b 3 b.test:80", "")]
     [InlineData(":scheme", "default-server proto h2", "server h2 10.0.10.5:80")]
     [InlineData("negotiated by ALPN", Tls + "\ndefault-server send-proxy-v2", "default-server send-proxy-v2")]
-    [InlineData("tag haactors", "log 127.0.0.1 local0", "")]
+    [InlineData("no syslog prefix", "log 127.0.0.1 local0", "")]
     [InlineData("all resumption", Tls + " no-tls-tickets", Tls)]
     [InlineData("DHE ciphers are not", Tls + " ciphers AES256+EECDH:AES256+EDH", Tls + " ciphers AES256+EECDH:!EDH:AES128-SHA")]
     [InlineData("DHE ciphers are not", Tls + " ciphers AESGCM", Tls + " ciphers RSA+AESGCM:ECDHE-RSA-AES128-SHA")]

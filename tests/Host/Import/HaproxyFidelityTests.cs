@@ -8,6 +8,7 @@ namespace HaActors.Host.Tests.Import;
 public sealed class HaproxyFidelityTests
 {
     [Theory]
+    [InlineData("log global", "global\nlog /dev/log local0\nlog-tag edge", "tag = \"edge\"")]
     [InlineData("bind *:79-81", "", "bind = [\"*:79-81\"]")]
     [InlineData("", "server b 10.0.10.5:80 agent-port 99", "b { address = \"10.0.10.5:80\" }")]
     [InlineData("", "server b 10.0.10.5:80 agent-check agent-port 99", "agent-port = 99")]

@@ -58,7 +58,7 @@ public sealed class HaproxyImportTests
         Assert.Contains("helo = \"proxy\"", import.Text);
         Assert.Equal([false, true], backend.Servers.Select(server => server.Backup));
         Assert.Contains("http { bind = \"*:9000\", auth = [\"admin:secret\"], aliases = [\"/\"] }", import.Text);
-        Assert.Contains("sessions { to = \"syslog:172.31.0.254:514\", facility = local2 }", import.Text);
+        Assert.Contains("sessions { to = \"syslog:172.31.0.254:514\", facility = local2, tag = \"haproxy\" }", import.Text);
     }
 
     [Fact]
@@ -274,7 +274,7 @@ public sealed class HaproxyImportTests
             ImportRun.Of(haproxy: "global\n log /dev/log local0\n log /dev/log local1 notice\nbackend app\n server s1 10.0.10.4:80\n");
         import.AssertValid();
 
-        Assert.Contains("sessions { to = \"syslog:/dev/log\", facility = local0 }", import.Text);
+        Assert.Contains("sessions { to = \"syslog:/dev/log\", facility = local0, tag = \"haproxy\" }", import.Text);
     }
 
     [Fact]

@@ -64,7 +64,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     public async Task Long_json_log_line_reaches_syslog_without_truncation()
     {
         using var daemon = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        Log.Configure(new SyslogSink(daemon.Client.LocalEndPoint!, 16, "h1"), sample: 1);
+        Log.Configure(new SyslogSink(daemon.Client.LocalEndPoint!, 16, "h1", "edge"), sample: 1);
         Configure("log-format = json");
         var target = $"/{new string('a', 1000)}";
         await GetAsync(target);

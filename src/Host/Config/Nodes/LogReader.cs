@@ -1,12 +1,13 @@
 using System.Net.Sockets;
 using System.Text;
+using System.Text.RegularExpressions;
 using HaActors.Host.Config.Values;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Config.Nodes;
 
 /// <summary>Reads <c>ha.log</c>.</summary>
-internal static class LogReader
+internal static partial class LogReader
 {
     private const string Syslog = "syslog:";
 
@@ -44,9 +45,14 @@ internal static class LogReader
         return (level, format, sessions);
     }
 
+    /// <summary>Matches a valid syslog tag. RFC 3164 section 4.1.3 limits its length.</summary>
+    [GeneratedRegex(@"^[A-Za-z0-9._-]{1,32}\z")]
+    public static partial Regex TagPattern();
+
     private static SessionLogSettings? ReadSessionLog(Section section)
     {
-        var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), section.GetInt("sample", 1, 1_000_000));
+        var tag = section.GetMatchingText("tag", TagPattern(), "must be 1 to 32 letters, digits, dots, dashes or underscores");
+        var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), tag, section.GetInt("sample", 1, 1_000_000));
         if (section.GetScalar("to") is not { Text: { Length: > 0 } text } to)
             return null;
         if (text == "stdout")

@@ -12,9 +12,9 @@ internal static class MonitoringDifferences
         {
             warnings.AddDifference(first, "the log target gets only access logs. Events such as a server going down have other texts "
                 + "and levels, and go to the node's own log (the journal under systemd). Move alerts to notify-down or the metrics.");
-            warnings.AddDifference(first, "log lines have the tag haactors and another prefix. %t, %Tq and %Tt exclude the time before a "
-                + "request starts. HTTP connections without a request, and checks that change no state, are not logged. "
-                + "Update syslog filters and fail2ban rules that match haproxy.");
+            warnings.AddDifference(first, "log lines carry the node's name over UDP, and no syslog prefix on stdout. %t, %Tq and %Tt "
+                + "exclude the time before a request starts. HTTP connections without a request, and checks that change no state, are "
+                + "not logged.", WarningGrade.Cosmetic);
         }
 
         if (logs.FirstOrDefault(line => !line.IsConsumed(1)) is { } other)

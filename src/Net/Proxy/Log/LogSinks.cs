@@ -72,11 +72,12 @@ public sealed class SyslogSink : ILogSink
     /// <param name="target">An IP endpoint or a Unix socket.</param>
     /// <param name="facility">0-23 (RFC 3164 section 4.1.1); local0 is 16.</param>
     /// <param name="host">The name of this node. Omitted on a local socket, where the daemon knows it.</param>
-    public SyslogSink(EndPoint target, int facility, string host)
+    /// <param name="program">The tag, without the process ID.</param>
+    public SyslogSink(EndPoint target, int facility, string host, string program)
     {
         _target = target;
         _priority = (facility * 8) + Informational;
-        var tag = $"haactors[{Environment.ProcessId}]: ";
+        var tag = $"{program}[{Environment.ProcessId}]: ";
         _tag = target is IPEndPoint ? $"{host} {tag}" : tag;
     }
 

@@ -59,8 +59,15 @@ public sealed class FrontendReaderTests
         var log = TestConfig.ReadValid(TestConfig.Node + $"ha.log.sessions {{ to = \"{to}\", sample = 10, facility = local3 }}").SessionLog;
         Assert.Equal((file, syslog), (log?.File, log?.Syslog?.ToString()));
         if (log is not null)
-            Assert.Equal((19, 10), (log.Facility, log.Sample));
+            Assert.Equal((19, "haactors", 10), (log.Facility, log.Tag, log.Sample));
     }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("a b")]
+    [InlineData(@"a\n")]
+    public void Rejects_invalid_syslog_tags(string tag) =>
+        Assert.Equal("ha.log.sessions.tag", TestConfig.ReadSingleError(TestConfig.Node + $"ha.log.sessions.tag = \"{tag}\"").Path);
 
     [Theory]
     [InlineData("sessions.log")]

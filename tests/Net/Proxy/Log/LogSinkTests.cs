@@ -13,13 +13,13 @@ public sealed class LogSinkTests
     {
         using var daemon = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
         daemon.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1");
+        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1", "edge");
 
         Assert.Equal(0, sink.Write("a line"u8) + sink.Flush());
 
         var datagram = new byte[2000];
         var text = Encoding.UTF8.GetString(datagram, 0, daemon.Receive(datagram));
-        Assert.Matches($@"^<134>[A-Z][a-z]{{2}} [ \d]\d \d\d:\d\d:\d\d h1 haactors\[{Environment.ProcessId}\]: a line$", text);
+        Assert.Matches($@"^<134>[A-Z][a-z]{{2}} [ \d]\d \d\d:\d\d:\d\d h1 edge\[{Environment.ProcessId}\]: a line$", text);
     }
 
     [Fact]
@@ -28,7 +28,7 @@ public sealed class LogSinkTests
         const int burst = 150;      // more than fit into two calls
         using var daemon = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
         daemon.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1");
+        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1", "edge");
 
         var lost = 0;
         for (var i = 0; i < burst; i++)
@@ -44,7 +44,7 @@ public sealed class LogSinkTests
     public void Syslog_lines_are_dropped_until_the_unix_socket_exists()
     {
         var path = Path.Combine(Path.GetTempPath(), $"hatest-log-{Guid.NewGuid():N}");
-        using var sink = new SyslogSink(new UnixDomainSocketEndPoint(path), 16, "h1");
+        using var sink = new SyslogSink(new UnixDomainSocketEndPoint(path), 16, "h1", "edge");
         Assert.Equal(0, sink.Write("lost"u8) + sink.Write("as well"u8));
         Assert.Equal(2, sink.Flush());
 
@@ -65,7 +65,7 @@ public sealed class LogSinkTests
     [Fact]
     public void Syslog_line_is_dropped_without_an_exception_if_no_socket_can_be_created()
     {
-        using var sink = new SyslogSink(new Unsupported(), 16, "h1");
+        using var sink = new SyslogSink(new Unsupported(), 16, "h1", "edge");
         Assert.Equal(1, sink.Write("lost"u8) + sink.Flush());
     }
 

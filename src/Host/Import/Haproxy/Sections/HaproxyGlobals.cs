@@ -1,4 +1,5 @@
 using System.Net;
+using HaActors.Host.Config.Nodes;
 using HaActors.Host.Import.Haproxy.Syntax;
 using HaActors.Net.Model;
 
@@ -15,6 +16,7 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
 
     private string _caBase = "";
     private string _crtBase = "";
+    private Statement? _logTag;
 
     /// <summary>The process-wide connection limit, which is the default for frontends; null if it is not set.</summary>
     public string? MaxConnections { get; private set; }
@@ -47,6 +49,8 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
 
     public void Read(HaproxySection section, IEnumerable<HaproxySection> all)
     {
+        _logTag = all.Where(other => other.Head.Keyword == "global").Select(other => other.FindLast("log-tag"))
+            .LastOrDefault(line => line is not null && LogReader.TagPattern().IsMatch(line[1]));
         var tlsKeywords = all.SelectMany(other => other.Lines).Where(line => line.Words.Any(word => word is "ssl" or "check-ssl"))
             .Select(line => line.Keyword).ToHashSet();
         foreach (var line in section.Lines)
@@ -156,6 +160,9 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
             line.ConsumeFlag(facility);
         }
 
+        // Syslog daemons select HAProxy's log file by the tag.
+        if (sessions.GetValue("to")?.Contains("syslog:", StringComparison.Ordinal) == true)
+            sessions.SetQuoted("tag", _logTag?.Consume(2)[1] ?? "haproxy");
         line.Consume(2);
     }
 }
