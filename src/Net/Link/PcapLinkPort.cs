@@ -16,10 +16,10 @@ public sealed class PcapLinkPort : ILinkPort
     /// <summary>The usual Ethernet MTU of 1500 bytes plus the header.</summary>
     public const int MaxFrameLength = 1514;
 
-    // Excludes our own frames by source address. "inbound" does not work: libpcap runs the first frame after a filter change through its
+    // The socket itself ignores outgoing frames. "inbound" does not work: libpcap runs the first frame after a filter change through its
     // own interpreter, which has no direction information, and loses it (libpcap 1.10.3, pcap_setfilter_linux). Byte 40 of IPv6 is the
     // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4).
-    private const string Filter = "(ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136)) and not ether src ";
+    private const string Filter = "ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136)";
 
     // The offset of the length in struct pcap_pkthdr (pcap/pcap.h). It follows the timestamp, which has 16 bytes on 64-bit systems.
     private const int LengthInHeader = 16;
@@ -53,7 +53,7 @@ public sealed class PcapLinkPort : ILinkPort
             _device.NonBlockingMode = true;
             PacketSocket.IgnoreOutgoingFrames(PcapCalls.GetDescriptor(_device.Handle));
             _late = new CloseLastOnExit(PcapCalls.GetDescriptor(_device.Handle));
-            _device.Filter = Filter + link.Mac;
+            _device.Filter = Filter;
             _stop = new EventFd();
             _frames = new PacketSocket(link.Index);
             _membership =

@@ -93,6 +93,14 @@ internal static class MasterState
         return next;
     }
 
+    /// <summary>Announces the addresses as after a takeover, because neighbours still send to the previous MAC address.</summary>
+    public static RedundancyState OnMacChanged(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
+    {
+        if (p.Garp.Delay > 0)
+            effects.StartTimer(RedundancyTimer.GarpBurst, p.Garp.Delay);
+        return SendGarpRound(p, s with { RoundsLeft = p.Garp.Repeat, BurstRounds = p.Garp.Repeat }, ref effects);
+    }
+
     /// <summary>
     /// Announces again, because neighbours may have learned the MAC address of a lower-priority Master. A running burst is not shortened.
     /// </summary>

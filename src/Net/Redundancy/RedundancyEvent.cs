@@ -35,6 +35,9 @@ public enum RedundancyEventKind
     /// <summary>The interface lost its carrier or is gone.</summary>
     LinkDown,
 
+    /// <summary>The interface has a new MAC address.</summary>
+    MacChanged,
+
     /// <summary>The Master's process is reported to have exited. The state machine verifies this with a probe.</summary>
     MasterSuspected,
 

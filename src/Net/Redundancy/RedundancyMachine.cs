@@ -99,6 +99,7 @@ public static class RedundancyMachine
                 BackupState.AdjustMasterDownTimer(p, s, e.Interval, ref effects),
             RedundancyEventKind.MasterResumed when s.State == VipState.Backup => BackupState.OnMasterAlive(p, s, ref effects),
             RedundancyEventKind.AdvertRequested when s.State == VipState.Master => MasterState.OnAdvertRequested(p, s, ref effects),
+            RedundancyEventKind.MacChanged when s.State == VipState.Master => MasterState.OnMacChanged(p, s, ref effects),
             RedundancyEventKind.MasterDead when s.State == VipState.Backup => BackupState.OnMasterDead(s, ref effects),
             RedundancyEventKind.TimerFired => OnTimer(p, s, e, ref effects),
             _ => s,

@@ -70,5 +70,21 @@ public sealed class OwnAddressTests
         Assert.Equal($"address {Vip} of VIP web on eth0", Assert.Single(losses).Description);
     }
 
+    [SkippableFact]
+    public void Owner_keeps_the_vip_and_updates_its_clients_when_its_mac_address_changes()
+    {
+        const string Mac = "02:00:00:00:00:77";
+        using var hosts = LabFixture.Hosts(("a", $"{Own}/24"), ("b", "10.77.0.12/24"));
+        using var a = On("a").Open(100);
+        a.AwaitState(VipState.Master);
+        string[] neighbour = ["-n", LabNetwork.NamespaceOf("b"), "neigh"];
+        Shell.Run("ip", [.. neighbour, "replace", $"{Vip}", "dev", "eth0", "lladdr", "02:00:00:00:00:76", "nud", "stale"]);
+
+        Ip("link", "set", "eth0", "address", Mac);
+
+        Await(() => Shell.Run("ip", [.. neighbour, "show", $"{Vip}"]).Contains(Mac, StringComparison.Ordinal), () => "the new MAC address");
+        Assert.DoesNotContain(a.Transitions, transition => transition.From == VipState.Master);
+    }
+
     private static string Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf("a"), .. arguments]);
 }

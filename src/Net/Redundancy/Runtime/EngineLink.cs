@@ -22,6 +22,7 @@ internal sealed class EngineLink
     private const int Ids = 256;
 
     private readonly string _missingInterfaceMessage;
+    private ulong _mac;
     private WireAddress _source;
     private WireAddress[] _ownV4 = [];
     private WireAddress[] _globals = [];
@@ -57,7 +58,8 @@ internal sealed class EngineLink
 
     public int Index { get; private set; }
 
-    public MacAddress Mac { get; private set; }
+    /// <summary>The interface's MAC address. Thread-safe, because the capture thread reads it.</summary>
+    public MacAddress Mac => new(Volatile.Read(ref _mac));
 
     /// <summary>True if the node forwards IPv6, which sets the router flag in its neighbour advertisements.</summary>
     public bool IsRouter { get; private set; }
@@ -159,6 +161,13 @@ internal sealed class EngineLink
         SetOwnAddresses([_source, .. _ownV4, LinkLocal, .. _globals]);
     }
 
+    /// <summary>Sets the source MAC address of all frames that are sent from now on.</summary>
+    public void SetMac(MacAddress mac)
+    {
+        Volatile.Write(ref _mac, mac.Value);
+        HeartbeatFrameLength = 0;
+    }
+
     /// <summary>Whether the address is one of the node's own on this interface. Thread-safe.</summary>
     public bool IsOwnAddress(WireAddress address) => Volatile.Read(ref _own).AsSpan().Contains(address);
 
@@ -202,7 +211,7 @@ internal sealed class EngineLink
         if (!_isCapturePrioritySet && CapturePriority > 0)
             _ = RealtimeThread.TrySetFifo(CapturePriority);
         _isCapturePrioritySet = true;
-        if (IsUnrelatedClaim(frame) || IsIgnoredVirtualMacFrame(frame))
+        if (IsUnrelatedClaim(frame) || IsReflected(frame) || IsIgnoredVirtualMacFrame(frame))
             return;
         if (!Frames.TryWrite(frame))
             Drop(DropReason.QueueFull);
@@ -225,7 +234,7 @@ internal sealed class EngineLink
     public void UpdateInterface(InterfaceInfo info)
     {
         Index = info.Index;
-        Mac = info.Mac;
+        SetMac(info.Mac);
         UpdateAddresses(info);
     }
 
@@ -258,6 +267,14 @@ internal sealed class EngineLink
     private bool IsUnrelatedClaim(ReadOnlySpan<byte> frame) =>
         AddressClaim.IsCandidate(frame) && !(AddressClaim.TryRead(frame, out var claim)
             && (Watched.AsSpan().Contains(claim.Address) || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
+
+    /// <summary>
+    /// True if the network has returned one of our own frames, as a switch port in hairpin mode does. An advert must also have our IP
+    /// address, because two Masters share a MAC address if a notify program moves it with the VIP.
+    /// </summary>
+    private bool IsReflected(ReadOnlySpan<byte> frame) =>
+        EthernetHeader.TryRead(frame, out var ethernet) && ethernet.Source == Mac
+        && (AdvertPacket.TryRead(frame, out var packet) != DropReason.None || IsOwnAddress(packet.Source));
 
     /// <summary>
     /// True if a frame from a virtual MAC should be ignored. That applies to our own adverts, which the capture filter cannot distinguish

@@ -41,10 +41,10 @@ internal sealed class LinkStateHandler(
 
         foreach (var link in vips.Links)
         {
-            if (notice.Index == link.Index && (notice.IsGone || HasMacChanged(link, notice.Mac)))
+            if (notice.Index == link.Index && notice.IsGone)
                 OnCaptureStopped(link);   // the capture may miss it: libpcap swallows the error if it checks before the removal is complete
             else if (notice.Index == link.Index)
-                SetCarrier(link, notice.HasCarrier);
+                Update(link, notice.HasCarrier, notice.Mac);
         }
 
         vipLinks.OnLinkNotice(notice);
@@ -186,21 +186,34 @@ internal sealed class LinkStateHandler(
 
     private void Refresh(EngineLink link)
     {
-        if (find(link.Name) is { } info && info.Index == link.Index && !HasMacChanged(link, info.Mac))
-            SetCarrier(link, info.HasCarrier);
+        if (find(link.Name) is { } info && info.Index == link.Index)
+            Update(link, info.HasCarrier, info.Mac);
         else
             OnCaptureStopped(link);
     }
 
-    // The port's filter and the announcements use the MAC address, so both are restarted when that address changes. Without the restart,
-    // the kernel's own ARP replies would look like conflicts and be countered with the old address.
-    private static bool HasMacChanged(EngineLink link, MacAddress mac) => mac != default && mac != link.Mac;
-
-    private void SetCarrier(EngineLink link, bool carrier)
+    /// <param name="mac">Default if the notification has no MAC address.</param>
+    private void Update(EngineLink link, bool carrier, MacAddress mac)
     {
+        var hasMacChanged = mac != default && mac != link.Mac;
+        if (hasMacChanged)
+            link.SetMac(mac);
         if (link.HasCarrier != carrier)
-            ApplyLinkChange(link, () => link.HasCarrier = carrier);
+            SetCarrier(link, carrier);
+        else if (hasMacChanged)
+            AnnounceMac(link);
     }
+
+    private void AnnounceMac(EngineLink link)
+    {
+        foreach (var machine in link.ByVrid)
+        {
+            if (machine is not null)
+                stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.MacChanged));
+        }
+    }
+
+    private void SetCarrier(EngineLink link, bool carrier) => ApplyLinkChange(link, () => link.HasCarrier = carrier);
 
     private void ApplyLinkChange(EngineLink link, Action change)
     {

@@ -140,12 +140,13 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     /// The advertised interval in centiseconds. The default is long enough that a briefly stalled test does not exceed it.
     /// </param>
     /// <param name="addresses">The advertised addresses; null for those of the VIP with this ID.</param>
-    public void ReceiveAdvert(byte priority, byte id = 51, WireAddress? source = null, int interval = 20, byte[]? addresses = null)
+    public void ReceiveAdvert(
+        byte priority, byte id = 51, WireAddress? source = null, int interval = 20, byte[]? addresses = null, MacAddress mac = default)
     {
         var from = source ?? Peer;
         addresses ??= Link.FindMachine(id, from.IsV6)?.AddressBytes ?? new byte[from.Size];
         Span<byte> frame = stackalloc byte[VrrpAdvert.FrameSize(from, addresses.Length / from.Size)];
-        VrrpAdvert.Write(frame, AdvertPath.ToGroup(default, from), id, priority, interval, addresses, VrrpChecksum.PseudoHeader);
+        VrrpAdvert.Write(frame, AdvertPath.ToGroup(mac, from), id, priority, interval, addresses, VrrpChecksum.PseudoHeader);
         Link.EnqueueFrame(frame);
         Loop.ProcessPending();
     }

@@ -214,20 +214,32 @@ public sealed class RedundancyLoopTests : IDisposable
     }
 
     [Fact]
-    public void Mac_address_change_reopens_the_capture_and_announces_the_new_mac()
+    public void Mac_address_change_keeps_the_vip_and_announces_the_new_mac()
     {
         BecomeMaster();
+        _test.KeepFrames = true;
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Mac = _test.Link.Mac });
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false));
-        Assert.Empty(_test.RepairRequests);
+        Assert.Empty(_test.Frames);
 
         var fresh = new MacAddress(0x0200_0000_0002);
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false) { Mac = fresh });
-        Assert.Same(_test.Link, Assert.Single(_test.RepairRequests));
-        Assert.Empty(_test.Held);
-        _test.Restore(new InterfaceInfo("eth0", 7, true, fresh, []));
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        Assert.Empty(_test.RepairRequests);
+        Assert.Single(_test.Held);
+        Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(fresh, MacAddress.Read(_test.LastAnnouncement[6..]));
+        _test.RunUntil(() => MacAddress.Read(_test.LastAdvert[6..]) == fresh && MacAddress.Read(_test.LastHeartbeat.AsSpan(6)) == fresh);
+    }
+
+    [Fact]
+    public void Advert_from_the_own_mac_is_ignored_only_if_it_also_has_the_own_ip_address()
+    {
+        BecomeMaster();
+        _test.Link.EnqueueFrame(_test.LastAdvert);
+        Assert.Equal(0, _test.Link.Frames.Count);
+
+        _test.ReceiveAdvert(254, mac: _test.Link.Mac);
+        Assert.Equal(VipState.Backup, _test.StateOf(51));
     }
 
     [Fact]
