@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Host.Config.Vips;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
@@ -125,6 +126,8 @@ internal sealed class VipValidator(ConfigValidationContext context)
         var path = PathOf(vip, "password");
         if (vip is { Protocol: RedundancyProtocol.Carp, Password: null })
             context.Fail(path, "", "is required when protocol = carp");
+        if (vip is { Protocol: RedundancyProtocol.Carp, Password.Text: var text } && !Ascii.IsValid(text))
+            context.Fail(path, Secrets.Hidden, "must contain only ASCII characters when protocol = carp");
         if (vip is { Protocol: RedundancyProtocol.Vrrp2, Password.Text.Length: > Vrrp2Advert.AuthenticationSize })
         {
             context.Fail(

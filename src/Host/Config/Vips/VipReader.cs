@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text;
 using HaActors.Host.Config.Syntax;
 using HaActors.Host.Config.Values;
 using HaActors.Net.Model;
@@ -164,15 +165,21 @@ internal static class VipReader
     }
 
     /// <summary>
-    /// Reads the password and checks only CARP's length limit, which is the highest. The validator checks each protocol's own limit,
-    /// because a password in vip-defaults may apply to only some VIPs.
+    /// Reads the password and checks only that some protocol accepts it. The validator checks each protocol's own limit, because a password
+    /// in vip-defaults may apply to only some VIPs.
     /// </summary>
     private static Password? ReadPassword(Section section)
     {
         if (section.GetScalar("password") is not { Text.Length: > 0 } scalar)
             return null;
-        if (scalar.Text.Length > CarpKey.MaxPasswordLength || scalar.Text.Any(c => c is < ' ' or > '~'))
-            section.Reading.Fail(scalar.Path, scalar.Text, $"must be 1-{CarpKey.MaxPasswordLength} ASCII characters", scalar.Source);
+        var maxBytes = Ascii.IsValid(scalar.Text) ? CarpKey.MaxPasswordLength : Vrrp2Advert.AuthenticationSize;
+        if (Encoding.UTF8.GetByteCount(scalar.Text) > maxBytes || scalar.Text.Any(char.IsControl))
+        {
+            section.Reading.Fail(scalar.Path, scalar.Text,
+                $"must be 1-{CarpKey.MaxPasswordLength} ASCII characters for carp, "
+                + $"or 1-{Vrrp2Advert.AuthenticationSize} bytes of UTF-8 text for vrrp2", scalar.Source);
+        }
+
         return new Password(scalar.Text);
     }
 

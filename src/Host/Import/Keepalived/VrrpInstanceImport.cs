@@ -1,3 +1,6 @@
+using System.Text;
+using System.Text.Unicode;
+
 namespace HaActors.Host.Import.Keepalived;
 
 /// <summary>Writes a <c>vrrp_instance</c> as a VIP.</summary>
@@ -5,7 +8,7 @@ internal sealed class VrrpInstanceImport(
     KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedClusterConfig site, TrackImport tracks,
     MailImport mail, LocalNetworks local, ImportWarnings warnings)
 {
-    // keepalived uses the first eight characters of auth_pass (RFC 2338 section 5.3.6).
+    // keepalived uses the first eight bytes of auth_pass (RFC 2338 section 5.3.6).
     private const int MaxPasswordLength = 8;
 
     private readonly string _link = instance.ReadValue("interface");
@@ -273,7 +276,22 @@ internal sealed class VrrpInstanceImport(
         }
         else if (word.Length > 0)
         {
-            vip.SetQuoted("password", word.Length > MaxPasswordLength ? word[..MaxPasswordLength] : word);
+            WritePasswordBytes(vip, authentication.FindLast("auth_pass")!.Head);
         }
+    }
+
+    private void WritePasswordBytes(HoconBlock vip, Statement line)
+    {
+        byte[] bytes = [.. Encoding.UTF8.GetBytes(line[1]).Take(MaxPasswordLength)];
+        if (!Utf8.IsValid(bytes))
+        {
+            warnings.AddChanged(line, line.Keyword,
+                $"not imported: the limit of {MaxPasswordLength} bytes splits a character. Set another password on all routers.");
+            return;
+        }
+
+        vip.SetQuoted("password", Encoding.UTF8.GetString(bytes), line);
+        if (!Ascii.IsValid(bytes))
+            warnings.AddNeedsAction(line, line.Keyword, "the password is sent as UTF-8. Check that keepalived's files use that encoding.");
     }
 }

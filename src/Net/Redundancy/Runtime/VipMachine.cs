@@ -220,7 +220,7 @@ internal sealed class VipMachine
     public void ApplySettings(VipSettings vip)
     {
         Vip = vip;
-        Password = Encoding.ASCII.GetBytes(vip.Password?.Text ?? "");
+        Password = Encoding.UTF8.GetBytes(vip.Password?.Text ?? "");
         Carp = vip.Protocol == RedundancyProtocol.Carp ? new CarpAdvertWriter(vip) : null;
         Parameters = new RedundancyParameters(
             Election.ForProtocol(vip.Protocol),

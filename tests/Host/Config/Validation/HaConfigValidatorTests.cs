@@ -91,6 +91,11 @@ public sealed class HaConfigValidatorTests
             "ha.vips.a.password", "is required when protocol = carp"
         },
         {
+            "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2, password = \"£1\" }",
+            "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = carp, password = \"£1\" }",
+            "ha.vips.a.password", "must contain only ASCII characters"
+        },
+        {
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2, password = eightchr }",
             "a { id = 1, addresses = [\"10.77.0.101/24\"], protocol = vrrp2, password = ninechars }",
             "ha.vips.a.password", "must be at most 8 characters with protocol vrrp2"

@@ -50,6 +50,18 @@ public sealed class VrrpDifferenceTests
         Assert.Equal((repeat, TimeSpan.FromSeconds(delay)), (garp.LowerPrioRepeat, garp.LowerPrioDelay));
     }
 
+    [Theory]
+    [InlineData("£6nj7^5", "£6nj7^5", "needs action")]
+    [InlineData("£6nj7^5x", "£6nj7^5", "needs action")]
+    [InlineData("6nj7^5x£", null, "changes behaviour")]
+    public void Non_ascii_password_is_cut_after_eight_bytes_and_reported_at_its_line(string given, string? expected, string grade)
+    {
+        var import = ImportRun.Of(Instance($"authentication {{\nauth_type PASS\nauth_pass {given}\n}}"));
+
+        Assert.Equal(expected, Assert.Single(import.AssertValid().Vips).Password?.Text);
+        Assert.StartsWith($"keepalived.conf:6: [{grade}] auth_pass: ", Assert.Single(import.Warnings));
+    }
+
     private static string Differences(string instances) => string.Join(
         '\n', ImportRun.Of(Script + HaproxyCheck + instances, "listen a\nbind *:80\nserver a 10.0.10.4:80\n").BuiltInDifferences);
 

@@ -36,6 +36,13 @@ public sealed class Vrrp2LoopTests : IDisposable
     }
 
     [Fact]
+    public void Password_is_encoded_as_utf8()
+    {
+        _test.Vips.Open(Vip with { Name = "other", Id = 52, Password = new Password("£6nj7^5") }, 254, _test.Link);
+        Assert.Equal("£6nj7^5"u8, _test.Link.ByVrid[52]!.Password);
+    }
+
+    [Fact]
     public void Higher_priority_advert_is_accepted_only_with_matching_password_address_and_interval()
     {
         ReceiveAdvert(255, password: "live");
