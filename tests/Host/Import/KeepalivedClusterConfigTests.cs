@@ -155,7 +155,7 @@ public sealed class KeepalivedClusterConfigTests
     }
 
     [Fact]
-    public void Smtp_alert_calls_sendmail_before_the_existing_notify_program()
+    public void Smtp_alert_calls_sendmail_concurrently_with_the_existing_notify_program()
     {
         var notify = Assert.Single(
             ImportRun.Of(
@@ -165,7 +165,10 @@ public sealed class KeepalivedClusterConfigTests
 
         Assert.Equal(["/bin/sh", "-c"], notify[..2].AsEnumerable());
         Assert.Contains("To: root@example.org", notify[2]);
-        Assert.EndsWith("| /usr/sbin/sendmail -t; exec \"$@\"", notify[2]);
+        Assert.EndsWith(
+            "| /usr/sbin/sendmail -t & trap : INT; \"$@\"; status=$?; "
+                + "wait $! || { echo \"sendmail failed with status $?\"; exit 1; }; exit $status",
+            notify[2]);
         Assert.Equal(["sh", "/usr/local/bin/changed"], notify[3..].AsEnumerable());
     }
 

@@ -8,6 +8,10 @@ namespace HaActors.Host.Import.Keepalived;
 /// </summary>
 internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnings)
 {
+    // Fails if either the program or sendmail fails. The trap keeps the shell alive at a timeout, so that the program can handle SIGINT.
+    private const string RunProgramAndAwaitMail =
+        "trap : INT; \"$@\"; status=$?; wait $! || { echo \"sendmail failed with status $?\"; exit 1; }; exit $status";
+
     private bool _hasWarned;
 
     /// <summary>For VIPs, keepalived sends no mail by default.</summary>
@@ -43,7 +47,8 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
             warnings.AddNeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
         if (!global.HasSmtpServer)
             warnings.AddDifference(at, "mail is sent although the file has no smtp_server, without which keepalived sends none.");
-        warnings.AddDifference(at, "mail has a different subject and body. Update filters that depend on them.");
+        warnings.AddDifference(at, "mail goes to /usr/sbin/sendmail instead of an SMTP port, and has a different subject and body. "
+            + "Use a sendmail that queues mail, because the programs of the next state change wait for it.");
         _hasWarned = true;
         // Escape percent signs for printf.
         var from = global.MailFrom.Length > 0 ? $"From: {global.MailFrom.Replace("%", "%%")}\\n" : "";
@@ -51,6 +56,6 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
             ProgramImport.ToShellCommand(
                 $"{from}To: {string.Join(", ", global.MailTo).Replace("%", "%%")}\\nSubject: [%s] {subject}\\n\\n%s\\n");
         var line = $"printf {headers} \"$HA_NODE\" {values} {body} | /usr/sbin/sendmail -t";
-        return program.IsEmpty ? ["/bin/sh", "-c", line] : ["/bin/sh", "-c", $"{line}; exec \"$@\"", "sh", .. program];
+        return program.IsEmpty ? ["/bin/sh", "-c", line] : ["/bin/sh", "-c", $"{line} & {RunProgramAndAwaitMail}", "sh", .. program];
     }
 }
