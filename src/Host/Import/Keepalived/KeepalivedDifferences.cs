@@ -72,12 +72,18 @@ internal static class KeepalivedDifferences
     {
         warnings.AddDifference(at, "adverts carry priorities from the cluster, not from the file, so a node can outrank a router with a "
             + "higher priority in its file. A VIP that is deleted from its interface is restored without an election or notify programs.");
+        warnings.AddDifference(at, "nodes fail over after a network outage of about 50 ms, whatever advert_int is. A VIP expires if its "
+            + "node stalls for 1 s, and routes with that VIP as src are not restored.");
         if (hasIPv4)
         {
-            warnings.AddDifference(at, "an IPv4 VIP is added as /32 with scope host and without a subnet route. ip addr and hostname -I "
-                + "list it before the node's own address. Check scripts that read them.");
+            warnings.AddDifference(at, "an IPv4 VIP is a /32 with scope host: it has no subnet route, is not the default source address, "
+                + "and faults if the node loses its own address. ip addr, hostname -I and ifconfig (SIOCGIFADDR) return it first. "
+                + "Check programs that read them.");
         }
 
+        warnings.AddDifference(
+            at, "a stopping owner first advertises priority 1 for up to 1 s. Gratuitous ARP is sent as both request and reply.",
+            WarningGrade.Cosmetic);
         if (!vip.Has("garp-lower-prio-repeat"))
         {
             warnings.AddDifference(
@@ -85,9 +91,14 @@ internal static class KeepalivedDifferences
         }
 
         if (!vip.Has("preempt"))
-            warnings.AddDifference(at, "a returning node preempts sooner than keepalived. Raise preempt-delay if it needs time.");
+        {
+            warnings.AddDifference(at, "failback needs TCP port 4053 between the nodes. It can come sooner or later than in keepalived, "
+                + "and over a minute later after repeated failures. See preempt-delay and placement.flap-threshold.");
+        }
         else if (vip.Has("requires"))
+        {
             warnings.AddDifference(at, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
+        }
     }
 
     /// <summary>Reports defaults that keepalived applies only to the blocks after them.</summary>
@@ -122,7 +133,7 @@ internal static class KeepalivedDifferences
     private static void ReportCommandLine(Statement line, ImportWarnings warnings)
     {
         warnings.AddDifference(line, "scripts need a #! line, get only PATH and HA_* variables, and get SIGINT at their timeout. "
-            + "After a planned move, they can still see the VIP on lo until drain-timeout.");
+            + "They inherit the node's umask instead of 0177. After a planned move, they can still see the VIP on lo until drain-timeout.");
         warnings.AddDifference(line, "background processes are killed when their program exits. Start them with systemctl or setsid.");
         if (line.Keyword is "script" or "misc_path" && line.Words.Length > 2 && line.IsConsumed(2))
         {

@@ -18,6 +18,11 @@ internal static class PreferredNodeImport
         // of RFC 9568.
         var isMaster = state.IsMaster || state.Priority == InitialState.OwnerPriority;
         var at = (instance.FindLast("state") ?? instance.FindLast("priority"))?.Head;
+        if (at is not null && state.Priority == InitialState.OwnerPriority)
+        {
+            warnings.AddDifference(at, "priority 255 becomes at most 254, so the node does not take the VIP immediately at start, "
+                + "and never preempts keepalived at 254. Lower that peer's priority.");
+        }
 
         // keepalived.conf(5): nopreempt has no effect with state MASTER. With nopreempt and state BACKUP, the current owner keeps the
         // address and no node is preferred. Strict mode changes the state to BACKUP unless the priority is 255.

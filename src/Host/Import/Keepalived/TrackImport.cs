@@ -189,6 +189,16 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             track.Set("reverse", "true");
     }
 
+    /// <summary>Once a script has timed out, keepalived reaches <c>fall</c> at about one failure per interval.</summary>
+    private void ReportLongTimeout(KeepalivedBlock script)
+    {
+        if (script.ReadNumber("fall") > 1 && script.ReadDuration("timeout") > (script.ReadDuration("interval") ?? TimeSpan.FromSeconds(1)))
+        {
+            warnings.AddDifference(script.Head, "a hung script fails after fall times its timeout, which is later than in keepalived "
+                + "if the timeout exceeds the interval. Lower timeout or fall.");
+        }
+    }
+
     private void Write(HoconBlock track, KeepalivedBlock block, (int Weight, bool Reverse) weight)
     {
         block.Head.Consume(2);
@@ -206,6 +216,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 // keepalived.conf(5): a script's timeout defaults to its interval. The HaActors default is 1 s.
                 if (block.FindLast("timeout") is null && ImportDurations.TryParse(block.ReadValue("interval"), 1000) is { } interval)
                     track.Set("timeout", ImportDurations.Format(interval));
+                ReportLongTimeout(block);
                 if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
                 {
                     warnings.AddNeedsAction(

@@ -11,7 +11,17 @@ public sealed class VrrpDifferenceTests
     [InlineData("#! line", "track_script { s }", "track_script { s }\npriority 255")]
     [InlineData("#! line", "notify /bin/true", "notify /bin/true\nvirtual_router_id 0")]
     [InlineData("above 40", "track_script { s }", "")]
-    [InlineData("preempts sooner", "", "nopreempt")]
+    [InlineData("umask", "notify /bin/true", "")]
+    [InlineData("sooner or later", "", "nopreempt")]
+    [InlineData("port 4053", "", "nopreempt")]
+    [InlineData("flap-threshold", "", "nopreempt")]
+    [InlineData("network outage", "", "virtual_router_id 0")]
+    [InlineData("stalls for 1 s", "", "virtual_router_id 0")]
+    [InlineData("advertises priority 1", "", "virtual_router_id 0")]
+    [InlineData("keepalived at 254", "priority 255", "priority 254")]
+    [InlineData("keepalived at 254", "state MASTER", "state MASTER\npriority 100")]
+    [InlineData("SIOCGIFADDR", "", "virtual_ipaddress { 2001:db8::9 }")]
+    [InlineData("loses its own address", "", "virtual_ipaddress { 2001:db8::9 }")]
     [InlineData("scope host", "", "virtual_ipaddress { 2001:db8::9 }")]
     [InlineData("BACKUP before MASTER", "state MASTER\nnotify /bin/true", "state MASTER\npriority 100\nnotify /bin/true")]
     [InlineData("when requires fails", "nopreempt\ntrack_script { h }", "track_script { h }")]
@@ -60,6 +70,17 @@ public sealed class VrrpDifferenceTests
 
         Assert.Equal(expected, Assert.Single(import.AssertValid().Vips).Password?.Text);
         Assert.StartsWith($"keepalived.conf:6: [{grade}] auth_pass: ", Assert.Single(import.Warnings));
+    }
+
+    [Theory]
+    [InlineData("timeout 4\nfall 2", true)]
+    [InlineData("timeout 4", false)]
+    [InlineData("timeout 4\nfall 2\ninterval 4", false)]
+    public void Late_detection_of_a_hung_script_is_reported_if_it_takes_several_long_timeouts(string lines, bool isReported)
+    {
+        var differences = Differences($"vrrp_script t {{\nscript /bin/true\n{lines}\n}}\n{Instance("track_script { t }")}");
+
+        Assert.Equal(isReported, differences.Contains("hung script", StringComparison.Ordinal));
     }
 
     private static string Differences(string instances) => string.Join(
