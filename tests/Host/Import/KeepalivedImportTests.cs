@@ -126,7 +126,8 @@ public sealed class KeepalivedImportTests
             import.Warnings,
             warning =>
                 warning.StartsWith(
-                    "keepalived.conf:2: [needs action] vrrp_script mail: not imported: it checks haproxy", StringComparison.Ordinal)
+                    "keepalived.conf:2: [changes behaviour] vrrp_script mail: not imported: it checks haproxy",
+                    StringComparison.Ordinal)
                 && warning.Contains("requires = [BACKEND]"));
     }
 

@@ -11,19 +11,24 @@ internal static class KeepalivedDifferences
     /// <summary>Keeps the first definition of each name or address, so that a later one cannot overwrite parts of it.</summary>
     public static ImmutableArray<KeepalivedBlock> WithoutDuplicates(ImmutableArray<KeepalivedBlock> blocks, ImportWarnings warnings)
     {
-        var seen = new HashSet<string>();
+        var seen = new Dictionary<string, KeepalivedBlock>();
         var kept = ImmutableArray.CreateBuilder<KeepalivedBlock>();
         foreach (var block in blocks)
         {
             var isDefinition = block.Keyword is "vrrp_instance" or "vrrp_sync_group" or "vrrp_script" or "virtual_server" or "real_server";
             var protocol = block.FindLast("protocol")?.Head[1].ToUpperInvariant() ?? "TCP";
-            if (isDefinition && !seen.Add($"{string.Join(' ', block.Head.Words)} {protocol}"))
-                warnings.AddChanged(block.ConsumeAll(), "not imported: this block is already defined. Keep only one of the definitions.");
-            else
+            var key = $"{string.Join(' ', block.Head.Words)} {protocol}";
+            if (!isDefinition || seen.TryAdd(key, block))
                 kept.Add(block.Keyword == "virtual_server" ? block with { Inner = WithoutDuplicates(block.Inner, warnings) } : block);
+            else if (block.Keyword == "vrrp_script" && LinesOf(block).SequenceEqual(LinesOf(seen[key])))
+                warnings.AddCosmetic(block.ConsumeAll(), "not imported: an identical block is already defined.");
+            else
+                warnings.AddChanged(block.ConsumeAll(), "not imported: this block is already defined. Keep only one of the definitions.");
         }
 
         return kept.ToImmutable();
+
+        static IEnumerable<string> LinesOf(KeepalivedBlock block) => block.Inner.Select(line => string.Join('\n', line.Head.Words));
     }
 
     /// <summary>

@@ -28,8 +28,19 @@ internal static class PreferredNodeImport
         // address and no node is preferred. Strict mode changes the state to BACKUP unless the priority is 255.
         instance.Consume("nopreempt", 1);
         var mustPreempt = global.IsStrict(instance) ? state.Priority == InitialState.OwnerPriority : isMaster;
-        if (!mustPreempt && instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt")?.Keyword == "nopreempt")
-            vip.Set("preempt", "false");
+        if (instance.Inner.LastOrDefault(inner => inner.Keyword is "preempt" or "nopreempt") is { Keyword: "nopreempt", Head: var line })
+        {
+            if (mustPreempt)
+            {
+                warnings.AddNeedsAction(line, "not imported: keepalived ignores this setting with state MASTER or priority 255. "
+                    + "Set preempt = false if you want no failback.");
+            }
+            else
+            {
+                vip.Set("preempt", "false");
+            }
+        }
+
         if (at is null || vip.Has("preempt"))
             return;
         if (site.Home(instance.Head[1]) is { } shared && Names.IsNodeName(shared))

@@ -155,8 +155,10 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         }
         else
         {
-            warnings.AddNeedsAction(
-                head, $"not imported: it checks {check.Program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.{doubt}");
+            // If its configuration is not imported, HAProxy may stay in use, and its failure no longer moves the VIP.
+            var isStillNeeded = check.Doubt is not null || (check.Program == "haproxy" && _frontends.Length == 0);
+            warnings.Add(isStillNeeded ? WarningGrade.ChangesBehaviour : WarningGrade.NeedsAction, head, $"{head}",
+                $"not imported: it checks {check.Program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.{doubt}");
         }
     }
 

@@ -83,6 +83,24 @@ public sealed class VrrpDifferenceTests
         Assert.Equal(isReported, differences.Contains("hung script", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(Script, "s", "[cosmetic] vrrp_script s")]
+    [InlineData("vrrp_script s { script /bin/false }\n", "s", "[changes behaviour] vrrp_script s")]
+    [InlineData(HaproxyCheck, "s\nh", "[changes behaviour] vrrp_script h")]
+    [InlineData("vrrp_script k { script \"pidof keepalived\" }\n", "s\nk", "[needs action] vrrp_script k")]
+    public void Dropped_script_changes_behaviour_only_if_a_check_is_lost(string script, string tracks, string warning) =>
+        Assert.Contains(warning, Assert.Single(ImportRun.Of(Script + script + Instance($"track_script {{\n{tracks}\n}}")).Warnings));
+
+    [Theory]
+    [InlineData("MASTER", 1)]
+    [InlineData("BACKUP", 0)]
+    public void Nopreempt_is_reported_if_keepalived_ignores_it(string state, int count)
+    {
+        var warnings = ImportRun.Of(Instance($"state {state}\npriority 100\nnopreempt")).Warnings;
+
+        Assert.Equal(count, warnings.Count(warning => warning.Contains("nopreempt: not imported", StringComparison.Ordinal)));
+    }
+
     private static string Differences(string instances) => string.Join(
         '\n', ImportRun.Of(Script + HaproxyCheck + instances, "listen a\nbind *:80\nserver a 10.0.10.4:80\n").BuiltInDifferences);
 
