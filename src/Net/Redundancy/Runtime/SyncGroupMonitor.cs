@@ -74,8 +74,11 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
             < machine.Parameters.MasterDownInterval(state.Priority, interval) * 3 / 4;
     }
 
+    // A new VIP gets its virtual MAC link within milliseconds. That wait must not fault the running VIPs of its group.
     private static bool IsUnavailable(VipMachine machine) =>
-        !machine.IsReady || machine.State is { State: VipState.Initialize, Cause: TransitionCause.AddressFailed };
+        !machine.IsReadyExceptForVirtualLink
+        || machine.HasVirtualLinkFailed
+        || machine.State is { State: VipState.Initialize, Cause: TransitionCause.AddressFailed };
 
     private void SetHeldBack(VipMachine machine, VipMachine[] group, bool isHeldBack)
     {

@@ -95,8 +95,12 @@ internal sealed class VipMachine
     public bool CanRun => IsReady && !IsHeldBack;
 
     /// <summary>Whether the interface can carry the VIP now. Adverts need a source address, and a virtual MAC needs its link.</summary>
-    public bool IsReady =>
-        Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0 && (Vip.VirtualMac is null || VirtualLink != 0);
+    public bool IsReady => IsReadyExceptForVirtualLink && (Vip.VirtualMac is null || VirtualLink != 0);
+
+    public bool IsReadyExceptForVirtualLink => Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0;
+
+    /// <summary>Whether the virtual MAC link was lost or could not be created. False during the first attempt to create it.</summary>
+    public bool HasVirtualLinkFailed { get; set; }
 
     /// <summary>The MAC address that the VIP's addresses resolve to.</summary>
     public MacAddress Mac => Vip.VirtualMac is null ? Link.Mac : Vip.RouterMac;

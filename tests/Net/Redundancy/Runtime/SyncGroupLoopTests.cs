@@ -31,6 +31,26 @@ public sealed class SyncGroupLoopTests : IDisposable
     }
 
     [Fact]
+    public void New_member_with_a_virtual_mac_faults_its_group_only_if_its_link_cannot_be_created()
+    {
+        Open();
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master));
+        var mac = new VirtualMacSettings("vrrp.53", FromOwnMac: false);
+
+        _test.Vips.Open(Vip("new", 53, "10.77.0.103") with { Together = "gateway", VirtualMac = mac }, 100, _test.Link);
+        _test.Loop.ProcessPending();
+        Assert.Equal((VipState.Master, VipState.Master), States);
+
+        var added = Assert.Single(_test.LinksRequested);
+        added.HasVirtualLinkFailed = true;
+        _test.Loop.ProcessPending();
+        Assert.Equal((VipState.Initialize, VipState.Initialize), States);
+
+        _test.Loop.VipLinks.OnLinkCreated(added, index: 20);
+        _test.RunUntil(() => States == (VipState.Master, VipState.Master) && _test.StateOf(53) == VipState.Master);
+    }
+
+    [Fact]
     public void Vip_recovers_when_the_failed_member_of_its_sync_group_is_removed()
     {
         Open();

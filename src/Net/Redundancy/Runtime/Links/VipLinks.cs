@@ -18,6 +18,7 @@ internal sealed class VipLinks(
         if (machine.IsRemoved)
             return;
         machine.VirtualLink = index;
+        machine.HasVirtualLinkFailed = false;
         machine.UpdateFromInterface();
         if (machine is { CanRun: true, IsClosing: false })
             stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
@@ -53,6 +54,7 @@ internal sealed class VipLinks(
     private void OnLinkLost(VipMachine machine)
     {
         machine.VirtualLink = 0;
+        machine.HasVirtualLinkFailed = true;
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
         if (!machine.IsRemoved)
             background.CreateLink(machine);

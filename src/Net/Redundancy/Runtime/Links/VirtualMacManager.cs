@@ -39,6 +39,7 @@ internal sealed class VirtualMacManager(
             return;
         }
 
+        loop.Post(() => machine.HasVirtualLinkFailed = true);
         if (error.Length > 0 && error != lastError)
             notifier.Log(RedundancyLog.VirtualMacFailed, vip.Name, error, LongRetry.TotalSeconds);
         notifier.Delay(error.Length == 0 ? ShortRetry : LongRetry, () => Create(machine, error));
