@@ -25,6 +25,9 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
     /// <summary>The name of the client's certificate in <see cref="CaseCertificates"/>; null for none.</summary>
     public string? Certificate { get; private init; }
 
+    /// <summary>Puts the host in an absolute target, as HTTP/2 does, and sends a Host header that must be ignored.</summary>
+    public bool IsAbsolute { get; init; }
+
     private string[] Protocols { get; init; } = [];
 
     public static CaseRequest Parse(string line)
@@ -78,9 +81,11 @@ internal sealed record CaseRequest(string Line, string Method, Uri Url, string[]
         using Stream stream = Url.Scheme == "https"
             ? new SslStream(new NetworkStream(socket), false, (_, _, _, _) => true)
             : new NetworkStream(socket);
-        var head = new StringBuilder($"{Method} {Url.PathAndQuery} HTTP/1.1\r\n");
-        if (!Fields.Any(field => field.StartsWith("Host:", StringComparison.Ordinal)))
-            head.Append("Host: ").Append(Url.Authority).Append("\r\n");
+        var hasHost = Fields.Any(field => field.StartsWith("Host:", StringComparison.Ordinal));
+        var origin = IsAbsolute && !hasHost ? Url.GetLeftPart(UriPartial.Authority) : "";
+        var head = new StringBuilder($"{Method} {origin}{Url.PathAndQuery} HTTP/1.1\r\n");
+        if (!hasHost)
+            head.Append("Host: ").Append(IsAbsolute ? "ignored.invalid" : Url.Authority).Append("\r\n");
         foreach (var field in Fields)
             head.Append(field).Append("\r\n");
         var bytes = new MemoryStream();

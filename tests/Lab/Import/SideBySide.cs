@@ -79,7 +79,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
         // Rules may put the port in the response, and the import only knows the port written in the file.
         var ours = _dataPlanePorts.TryGetValue(request.Url.Port, out var own) ? own : (int?)null;
         var certificate = request.Certificate is { } name ? _certificates[name] : null;
-        return (request.Send(port, certificate).Replace($"{port}", $"{request.Url.Port}"),
+        return ((request with { IsAbsolute = false }).Send(port, certificate).Replace($"{port}", $"{request.Url.Port}"),
             request.Send(ours, certificate).Replace($"{ours ?? -1}", $"{request.Url.Port}"));
     }
 

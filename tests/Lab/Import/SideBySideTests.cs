@@ -9,12 +9,29 @@ public sealed class SideBySideTests
 {
     private static string Folder => Path.Combine(AppContext.BaseDirectory, "Import", "Cases");
 
-    public static TheoryData<string> Cases =>
-        [.. Directory.GetFiles(Folder, "*.cfg").Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Cases => FindCases(_ => true);
+
+    /// <summary>The cases that read the host and use only mode http. Mode tcp forwards the target unchanged.</summary>
+    public static TheoryData<string> HostCases => FindCases(text =>
+        text.Contains("(host)", StringComparison.OrdinalIgnoreCase)
+        && text.Contains("defaults\n    mode http", StringComparison.Ordinal)
+        && !text.Contains("mode tcp", StringComparison.Ordinal));
 
     [SkippableTheory]
     [MemberData(nameof(Cases))]
-    public async Task Imported_configuration_responds_like_haproxy(string name)
+    public Task Imported_configuration_responds_like_haproxy(string name) => CompareAsync(name, isAbsolute: false);
+
+    [SkippableTheory]
+    [MemberData(nameof(HostCases))]
+    public Task Host_in_the_target_has_the_same_effect_as_the_Host_header(string name) => CompareAsync(name, isAbsolute: true);
+
+    private static TheoryData<string> FindCases(Func<string, bool> matches) =>
+    [
+        .. Directory.GetFiles(Folder, "*.cfg").Where(file => matches(File.ReadAllText(file)))
+            .Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal),
+    ];
+
+    private static async Task CompareAsync(string name, bool isAbsolute)
     {
         var text = File.ReadAllText(Path.Combine(Folder, $"{name}.cfg"));
         await using var both = new SideBySide(text);
@@ -24,7 +41,7 @@ public sealed class SideBySideTests
         {
             if (!lines[i].StartsWith("# ask ", StringComparison.Ordinal))
                 continue;
-            var (theirs, ours) = both.Send(CaseRequest.Parse(lines[i]));
+            var (theirs, ours) = both.Send(CaseRequest.Parse(lines[i]) with { IsAbsolute = isAbsolute });
             var expected = i + 1 < lines.Length && lines[i + 1].StartsWith("# differs: ", StringComparison.Ordinal)
                 ? lines[i + 1][11..].Split(" (")[0]
                 : null;

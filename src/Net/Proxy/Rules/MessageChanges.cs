@@ -74,10 +74,15 @@ internal sealed class MessageChanges(int size)
     }
 
     /// <summary>Appends a header.</summary>
-    public void Add(CompiledRule rule, scoped in MessageView message)
+    /// <param name="matched">The text that the rule's pattern has just matched, if it has a pattern.</param>
+    public void Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
     {
+        // The value comes first: it may read the host of an absolute target, which SetsHost hides.
+        Failed |= !Headers.TryAdd(rule, message, matched);
         SetHeaderPresence(rule.Field, isPresent: true);
-        Failed |= !Headers.TryAdd(rule, message);
+        // Later rules must not see a Host header that the target had overridden.
+        if (rule.Field == FieldName.Host && message.Request is { IsAbsolute: true })
+            Remove(rule.LowerName, message, before: 0);
     }
 
     /// <summary>Replaces all headers with the rule's name. The new value may refer to the old ones.</summary>
@@ -98,7 +103,7 @@ internal sealed class MessageChanges(int size)
         {
             var host = request.Authority(message.Bytes);
             if (rule.Pattern!.Match(host))
-                SetsHost = !(Failed |= !Headers.TryAdd(rule, message, host));
+                Add(rule, message, host);
             return;
         }
 
