@@ -69,6 +69,7 @@ internal static class NodeActors
             .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.TrafficErrors>()
+            .Receives<HealthMessages.ServerReturned>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ReloadMessages.StopBackends>();
 

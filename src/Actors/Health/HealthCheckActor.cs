@@ -36,6 +36,7 @@ internal sealed class HealthCheckActor : ReceiveActor
         Receive<CheckAll>(_ => StartAll());
         Receive<AssignmentChanged>(changed => _checks.GetValueOrDefault(changed.Server)?.SetAssignment(changed.Assignment));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Server)?.OnTrafficErrors(errors));
+        Receive<HealthMessages.ServerReturned>(returned => _checks.GetValueOrDefault(returned.Server)?.OnReturned());
     }
 
     /// <param name="servers">At least one.</param>

@@ -45,6 +45,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<HealthMessages.AgentStateChanged>(changed => Context.Parent.Tell(changed));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
+        Receive<HealthMessages.ServerReturned>(returned => _checks.GetValueOrDefault(returned.Backend)?.Tell(returned));
         Receive<ClusterSnapshot>(UpdateAssignments);
         Receive<ReloadMessages.StopBackends>(OnStopBackends);
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);

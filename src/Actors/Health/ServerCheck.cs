@@ -70,11 +70,11 @@ internal sealed class ServerCheck(
         if (message.Generation != _generation || _running is null)
             return;
 
-        if (StartRetries > 0 && message.Report.Last.Code == ProbeCode.L4CON && _check.StartDelay == TimeSpan.Zero)
+        if (StartRetries > 0 && message.Report.Last.Code == ProbeCode.L4CON)
         {
             StartRetries--;
             _running.Dispose();
-            Start(OwnFrontends.RetryDelay);
+            Start(WithoutStartDelay(OwnFrontends.RetryDelay));
             return;
         }
 
@@ -108,7 +108,20 @@ internal sealed class ServerCheck(
         }
     }
 
+    /// <summary>Probes a failed server now. As for a new server, one success marks it up, unless init-state is fully-down.</summary>
+    public void OnReturned()
+    {
+        if (_running is null || _own.State.ToStableState() != HealthState.Down || server.Health.InitState == InitState.FullyDown)
+            return;
+
+        _running.Dispose();
+        StartProbing(start with { Delay = WithoutStartDelay(TimeSpan.Zero), Counter = new(HealthState.GoingUp, _check.Rise - 1) });
+    }
+
     public void Dispose() => _running?.Dispose();
+
+    // The scheduler adds the check's start delay, which a restarted check has already served.
+    private TimeSpan WithoutStartDelay(TimeSpan delay) => delay - _check.StartDelay;
 
     private void StartProbing(CheckStart checkStart)
     {

@@ -25,6 +25,9 @@ public static class HealthMessages
     /// </summary>
     public sealed record TrafficErrors(string Backend, string Server, long Count) : IBackendMessage;
 
+    /// <summary>A server has left maintenance or received an address, so its failed checks are outdated.</summary>
+    public sealed record ServerReturned(string Backend, string Server) : IBackendMessage;
+
     /// <summary>The state requested by a server's agent has changed.</summary>
     public sealed record AgentStateChanged(string Backend, string Server, AgentState State) : IBackendMessage;
 

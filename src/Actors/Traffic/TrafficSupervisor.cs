@@ -55,6 +55,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
         Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<HealthMessages.TrafficErrors>(errors => Context.Parent.Tell(errors));
+        Receive<HealthMessages.ServerReturned>(returned => Context.Parent.Tell(returned));
         Receive<FirstCheckTimedOut>(_ => StartWaitingListeners());
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
         Receive<TrafficMessages.ListenerResult>(OnListenerResult);

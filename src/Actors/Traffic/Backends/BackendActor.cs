@@ -135,6 +135,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         {
             var (before, now) = (_addresses[server.Name], _services.Names.Find(server.Lookup));
             _addresses[server.Name] = now;
+            if (before.Address is null && now.Address is not null)
+                RecheckIfDown(server);
             if (now.Failure.Length > 0 && before.Failure.Length == 0)
             {
                 _log.Warning(
@@ -331,10 +333,18 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
                 overrides.StateOf(_backend.Name, server.Name, server.Disabled));
             if (before != now)
                 _log.Info("{0}/{1}: {2}, was {3}", _backend.Name, server.Name, now.ToKeyword(), before.ToKeyword());
+            if (before == AdminState.Maint && now != AdminState.Maint)
+                RecheckIfDown(server);
         }
 
         _admin.Overrides = overrides;
         Update();
+    }
+
+    private void RecheckIfDown(ServerSettings server)
+    {
+        if (_checks.GetValueOrDefault(server.Name)?.State.ToStableState() == HealthState.Down)
+            Context.Parent.Tell(new HealthMessages.ServerReturned(_backend.Name, server.Name));
     }
 
     // A server without an address is down regardless of its check. Its state is unknown until the first lookup completes.
