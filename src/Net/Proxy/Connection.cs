@@ -145,6 +145,12 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>The server name that the client sent in its TLS handshake, or empty.</summary>
     public ReadOnlySpan<byte> TlsServerName => IsSecure ? OpenSsl.RequestedServerName(Tls) : default;
 
+    /// <summary>The name of the negotiated TLS version, or empty.</summary>
+    public ReadOnlySpan<byte> TlsProtocol => IsSecure ? PeerCertificate.GetTlsVersion(Tls) : default;
+
+    /// <summary>The name of the negotiated TLS cipher, or empty.</summary>
+    public ReadOnlySpan<byte> TlsCipher => IsSecure ? PeerCertificate.GetCipherName(Tls) : default;
+
     /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
     public bool HasNegotiatedHttp2 => NegotiatedProtocol.SequenceEqual("h2"u8);
 

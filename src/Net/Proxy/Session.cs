@@ -48,6 +48,10 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
     public virtual ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
 
+    /// <summary>The names that rules can read. The backend and the server are valid only after they have been selected.</summary>
+    public virtual (string Frontend, string? Backend, string? Server) Names =>
+        (Frontend.Name, Exchange.Backend?.Name, Exchange.Server?.Name);
+
     /// <summary>The current request. Only for mode http.</summary>
     public virtual IRequestState RequestState => (IRequestState)Exchange.Owner;
 

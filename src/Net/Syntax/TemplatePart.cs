@@ -12,6 +12,8 @@ internal enum TemplatePart
     DestinationPort,
     Tls,
     ServerName,
+    TlsProtocol,
+    TlsCipher,
     Variable,
     Method,
     Path,
@@ -24,5 +26,9 @@ internal enum TemplatePart
     FullHeader,
     User,
     RequestId,
+    Uuid,
+    Frontend,
+    Backend,
+    Server,
     Group,
 }

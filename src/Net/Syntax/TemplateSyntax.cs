@@ -28,6 +28,8 @@ public static class TemplateSyntax
         new(TemplatePart.DestinationPort, "dst_port", "The port that the client connected to.", "%[dst_port]"),
         new(TemplatePart.Tls, "ssl_fc", "1 if the client uses TLS, otherwise 0.", "%[ssl_fc]"),
         new(TemplatePart.ServerName, "ssl_fc_sni", "The server name of the client's TLS handshake.", "%[ssl_fc_sni]"),
+        new(TemplatePart.TlsProtocol, "ssl_fc_protocol", "The client's TLS version, such as TLSv1.3.", "%[ssl_fc_protocol]"),
+        new(TemplatePart.TlsCipher, "ssl_fc_cipher", "The OpenSSL name of the client's TLS cipher.", "%[ssl_fc_cipher]"),
         new(TemplatePart.Method, "method", "The request's method.", "%[method]"),
         new(TemplatePart.Path, "path", "The request's path without the query.", "%[path]"),
         new(TemplatePart.Query, "query", "The request's query with its question mark.", "%[query]"),
@@ -40,6 +42,10 @@ public static class TemplateSyntax
         new(TemplatePart.Variable, "var(NAME)", "The value that set-var has stored.", "%[var(txn.site)]"),
         new(TemplatePart.User, "auth_user", "The user that an earlier basic-auth rule has verified.", "%[auth_user]"),
         new(TemplatePart.RequestId, "unique_id", "The request's ID, a random UUID.", "%[unique_id]"),
+        new(TemplatePart.Uuid, "uuid", "A random UUID that differs for each request and each placeholder.", "%[uuid]"),
+        new(TemplatePart.Frontend, "fe_name", "The frontend's name.", "%[fe_name]"),
+        new(TemplatePart.Backend, "be_name", "The backend's name, in a backend's rules and in response-rules.", "%[be_name]"),
+        new(TemplatePart.Server, "srv_name", "The name of the server that responded, in response-rules.", "%[srv_name]"),
     ];
 
     internal sealed record Variable(TemplatePart Part, string Syntax, string Description, string Example)

@@ -12,10 +12,17 @@ internal sealed record ActionSyntax(string[] Words, RuleKind Kind, IReadOnlyDict
     public string[] Arguments => Words[1..];
 
     /// <summary>Validates a text with variables.</summary>
-    public string ValidateTemplate(string text, bool hasGroups = false) =>
-        TextFormat.Parse(ValidatePrintable(text), hasGroups).NeedsRequest && Kind == RuleKind.Response
-            ? throw new FormatException("response-rules cannot read the request; use set-var in rules and then %[var(NAME)]")
-            : text;
+    public string ValidateTemplate(string text, bool hasGroups = false)
+    {
+        var format = TextFormat.Parse(ValidatePrintable(text), hasGroups);
+        if (format.NeedsRequest && Kind == RuleKind.Response)
+            throw new FormatException("response-rules cannot read the request; use set-var in rules and then %[var(NAME)]");
+        if (format.NeedsResponse && Kind != RuleKind.Response)
+            throw new FormatException("srv_name: available only in response-rules, because the server is selected after the rules");
+        if (format.NeedsBackend && Kind == RuleKind.Request)
+            throw new FormatException("be_name: available only in a backend's rules and in response-rules; move the rule to the backend");
+        return text;
+    }
 
     /// <summary>Validates the name of a header that a rule may change.</summary>
     public static string ValidateHeader(string name, bool allowsHost = true) =>

@@ -262,7 +262,8 @@ internal static class ConditionTable
         if (call.Values is not [var range] || range.Split('-') is not { Length: <= 2 } ends)
             return null;
         var key = call.Argument is null ? "" : $"%[{call.Argument}]";
-        TextFormat.Parse(key);
+        if (TextFormat.Parse(key).NeedsBackend)
+            throw new FormatException($"{call.Argument}: not available in percent; use a variable of the client or the request");
         var (from, to) = (ends.Length == 1 ? 0 : Share(ends[0]), Share(ends[^1]));
         return from <= to ? new HttpCondition.Percent(key, from, to) : null;
 

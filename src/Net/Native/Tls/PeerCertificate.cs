@@ -13,6 +13,10 @@ internal static unsafe partial class PeerCertificate
     public static ReadOnlySpan<byte> GetTlsVersion(nint connection) =>
         MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_get_version(connection));
 
+    /// <summary>The name of the negotiated cipher, such as <c>TLS_AES_256_GCM_SHA384</c>.</summary>
+    public static ReadOnlySpan<byte> GetCipherName(nint connection) =>
+        MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_CIPHER_get_name(SSL_get_current_cipher(connection)));
+
     /// <summary>True if the session was resumed, so the client presented its certificate only on an earlier connection.</summary>
     public static bool IsSessionResumed(nint connection) => SSL_session_reused(connection) == 1;
 
@@ -37,6 +41,12 @@ internal static unsafe partial class PeerCertificate
 
     [LibraryImport(Library)]
     private static partial byte* SSL_get_version(nint connection);
+
+    [LibraryImport(Library)]
+    private static partial nint SSL_get_current_cipher(nint connection);
+
+    [LibraryImport(Library)]
+    private static partial byte* SSL_CIPHER_get_name(nint cipher);
 
     [LibraryImport(Library)]
     private static partial int SSL_session_reused(nint connection);

@@ -33,6 +33,13 @@ internal readonly ref struct MessageView(
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
     public ReadOnlySpan<byte> TlsServerName => session.TlsServerName;
 
+    public ReadOnlySpan<byte> TlsProtocol => session.Client.TlsProtocol;
+
+    public ReadOnlySpan<byte> TlsCipher => session.Client.TlsCipher;
+
+    /// <inheritdoc cref="Session.Names"/>
+    public (string Frontend, string? Backend, string? Server) Names => session.Names;
+
     /// <summary>A random number that stays the same for all request rules of one request, even if they run again.</summary>
     public uint Draw => (uint)HashCode.Combine(session.Id, session.BytesIn);
 

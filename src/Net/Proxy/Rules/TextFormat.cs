@@ -25,6 +25,12 @@ public sealed class TextFormat
     public bool NeedsRequest =>
         _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host or Part.Cookie or Part.Parameter);
 
+    /// <summary>True if the text contains a placeholder that is available only after a backend has been selected.</summary>
+    public bool NeedsBackend => _parts.Any(part => part.Part is Part.Backend or Part.Server);
+
+    /// <summary>True if the text contains a placeholder that is available only in responses.</summary>
+    public bool NeedsResponse => _parts.Any(part => part.Part == Part.Server);
+
     /// <summary>Like <see cref="Parse"/>, but returns null for an invalid placeholder.</summary>
     public static TextFormat? TryParse(string text, bool hasGroups = false)
     {
@@ -146,6 +152,8 @@ public sealed class TextFormat
             WriteNamedValue(ref writer, part, message, name);
         else if (part < Part.Variable)
             WriteConnectionSample(ref writer, part, message);
+        else if (part is Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
+            WriteIdentifier(ref writer, part, message, name);
         else if (message.Request is not null)
             WriteRequestSample(ref writer, part, message, form);
         if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
@@ -181,6 +189,18 @@ public sealed class TextFormat
             writer.Add(parameter);
     }
 
+    private static void WriteIdentifier(scoped ref HeadWriter writer, Part part, scoped in MessageView message, ReadOnlySpan<byte> salt)
+    {
+        if (part == Part.Uuid)
+        {
+            writer.Add(message.Transaction.Id.FormatDerived(salt, stackalloc byte[RequestId.Length]));
+            return;
+        }
+
+        var (frontend, backend, server) = message.Names;
+        writer.AddLatin1(part switch { Part.Frontend => frontend, Part.Backend => backend, _ => server });
+    }
+
     private static void WriteConnectionSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
     {
         if (part == Part.ServerName)
@@ -188,6 +208,12 @@ public sealed class TextFormat
             // Use the server name only if it has valid host characters. OpenSSL accepts any bytes, including line breaks.
             if (!message.TlsServerName.ContainsAnyExcept(HeadSyntax.Host))
                 writer.Add(message.TlsServerName);
+            return;
+        }
+
+        if (part is Part.TlsProtocol or Part.TlsCipher)
+        {
+            writer.Add(part == Part.TlsProtocol ? message.TlsProtocol : message.TlsCipher);
             return;
         }
 
@@ -236,7 +262,9 @@ public sealed class TextFormat
     {
         var calls = SplitAtCommas(text);
         var (part, name) = ParseVariable(calls[0]);
-        return (part, Encoding.ASCII.GetBytes(name), [.. calls.Skip(1).Select(TextConverter.Parse)]);
+        // Each uuid placeholder gets its own salt, so that two of them differ within a request, as in HAProxy.
+        var argument = part == Part.Uuid ? Guid.NewGuid().ToByteArray(bigEndian: true) : Encoding.ASCII.GetBytes(name);
+        return (part, argument, [.. calls.Skip(1).Select(TextConverter.Parse)]);
     }
 
     /// <summary>Splits at commas outside parentheses and brackets.</summary>

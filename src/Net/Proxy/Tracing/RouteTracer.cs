@@ -15,7 +15,7 @@ namespace HaActors.Net.Proxy.Tracing;
 /// </summary>
 internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQuery query)
 {
-    private readonly TraceSession _session = new(loop, query);
+    private readonly TraceSession _session = new(loop, frontend.Name, query);
     private readonly byte[] _bytes = Encoding.UTF8.GetBytes(query.Head);
     private readonly List<RouteStep> _steps = [new("frontend", frontend.Name)];
     private LoopBackend? _backend;
@@ -40,6 +40,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
         var backend = _backend ?? frontend.ServerNames?.Find(_session.TlsServerName) ?? frontend.Backend;
         if (backend.Name.Length == 0)
             return "The request fails: no rule selects a backend, and the frontend has no default backend.";
+        _session.BackendName = backend.Name;
         _steps.Add(new RouteStep("backend", backend.Name));
         if (frontend.Http is not null && backend.Http is { } stage && ApplyRules(stage) is { } backendResponse)
             return backendResponse;

@@ -13,15 +13,22 @@ namespace HaActors.Net.Proxy.Tracing;
 internal sealed class TraceSession : Session, IRequestState
 {
     private readonly byte[] _serverName;
+    private readonly string _frontend;
     private RequestId _id;
 
-    public TraceSession(EventLoop loop, RouteQuery query)
+    public TraceSession(EventLoop loop, string frontend, RouteQuery query)
         : base(new Connection(loop, 0))
     {
+        _frontend = frontend;
         _serverName = Encoding.ASCII.GetBytes(query.ServerName);
         FirstBytes = (Exist: true, IsClientHello: IsTls);
         Endpoints.Set(new SocketName(query.Client.GetAddressBytes(), 0), new SocketName(query.Destination));
     }
+
+    /// <summary>Null until the trace has selected a backend.</summary>
+    public string? BackendName { get; set; }
+
+    public override (string Frontend, string? Backend, string? Server) Names => (_frontend, BackendName, null);
 
     public override bool IsTls => _serverName.Length > 0;
 

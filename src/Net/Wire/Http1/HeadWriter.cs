@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Text;
 
 namespace HaActors.Net.Wire.Http1;
 
@@ -17,6 +18,14 @@ internal ref struct HeadWriter(Span<byte> buffer)
     {
         if (text.TryCopyTo(_buffer[Length..]))
             Length += text.Length;
+        else
+            Overflowed = true;
+    }
+
+    public void AddLatin1(scoped ReadOnlySpan<char> text)
+    {
+        if (Encoding.Latin1.TryGetBytes(text, _buffer[Length..], out var length))
+            Length += length;
         else
             Overflowed = true;
     }

@@ -48,6 +48,14 @@ public sealed class RuleSyntaxTests
     public void Unknown_keyword_error_suggests_the_closest_valid_keyword(string rule, string message) =>
         Assert.Contains(message, TestConfig.ReadSingleError(Site + $"ha.frontends.www.rules = [\"{rule}\"]").Rule);
 
+    [Theory]
+    [InlineData("frontends.www", "set-header X-A %[be_name]", "be_name: available only in a backend's rules")]
+    [InlineData("frontends.www", "redirect location /%[srv_name]", "srv_name: available only in response-rules")]
+    [InlineData("backends.app", "set-header X-A %[srv_name]", "srv_name: available only in response-rules")]
+    [InlineData("frontends.www", "deny if { percent(be_name) 5 }", "be_name: not available in percent")]
+    public void Name_variable_is_rejected_where_it_has_no_value(string section, string rule, string message) =>
+        Assert.Contains(message, TestConfig.ReadSingleError(Site + $"ha.{section}.rules = [\"{rule}\"]").Rule);
+
     [Fact]
     public void Example_of_every_rule_keyword_is_valid()
     {
@@ -55,14 +63,16 @@ public sealed class RuleSyntaxTests
         foreach (var name in new[] { "users", "robots.txt", "sites.map" })
             files.Write(name, "");
         var rules = ActionTable.Entries.ToLookup(entry => entry.Stages.Contains(RuleKind.Request), entry => entry.Example);
-        var templates = TemplateSyntax.Variables.Concat(TemplateSyntax.Converters).Select(entry => $"set-header X-A {entry.Example}");
+        var templates = TemplateSyntax.Variables.Concat(TemplateSyntax.Converters)
+            .ToLookup(entry => entry.Name is "be_name" or "srv_name", entry => $"set-header X-A {entry.Example}");
 
         TestConfig.ReadValid(Site + $$"""
             ha.backends.login.rules = [deny]
             ha.frontends.www {
               rules-see-changes = true
               acls.all = {{JsonSerializer.Serialize(ConditionTable.Entries.Select(entry => entry.Example))}}
-              rules = {{JsonSerializer.Serialize(rules[true].Concat(templates))}}
+              rules = {{JsonSerializer.Serialize(rules[true].Concat(templates[false]))}}
+              response-rules = {{JsonSerializer.Serialize(templates[true])}}
               connection-rules = {{JsonSerializer.Serialize(rules[false])}}
             }
             """.Replace("/etc/haactors", files.Folder));

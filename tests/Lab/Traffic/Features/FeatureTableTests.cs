@@ -88,6 +88,19 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
+    public async Task Rules_name_the_server_that_responded_after_a_retry(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load("response-rules = [\"set-header X-Rule %[be_name]/%[srv_name]\"]", $$"""
+            balance = first, servers { s1 { address = "{{TestPorts.NextEndpoint()}}", maxconn = 9 }, s2.maxconn = 9 }
+            rules = ["set-header X-Added %[fe_name]/%[be_name]"]
+            """);
+        using var client = proxy.Client(protocol);
+        await client.CallAsync();
+        Assert.Equal(("www/app", "app/s2"), (client["X-Seen-Added"], client["X-Rule"]));
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
     public async Task Request_rate_limit_counts_each_request_once_and_does_not_affect_open_streams(Protocol protocol, bool isServerHttp2)
     {
         using var proxy = Proxy(isServerHttp2).Load("""limits.calls { over = "src http-req-rate 2/1h", then = "deny 429" }""");

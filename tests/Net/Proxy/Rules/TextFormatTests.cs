@@ -9,6 +9,7 @@ public sealed class TextFormatTests(RuleDriver rules) : IClassFixture<RuleDriver
     [InlineData("%[method] %[host] %[path] %[query] %[uri]", "GET A.test:80 /%61 ?Q=%62 /%61?Q=%62")]
     [InlineData("%[hdr(X-T)] / %[fhdr(X-T)] / %[hdr(User-Agent)]", "c / b, c / d, e")]
     [InlineData("%[cookie(K)] %[url_param(Q)] %[url_param(K)]%[cookie(Q)]", "v %62 ")]
+    [InlineData("<%[ssl_fc_protocol]%[ssl_fc_cipher]>", "<>")]
     [InlineData(@"100%% \1", @"100% \1")]
     public void Placeholder_expands_to_the_raw_request_value_without_normalization(string template, string expected) => Assert.Equal(
         expected, rules.Expand(template, "/%61?Q=%62", "Host: A.test:80|X-T: a|X-T: b, c|User-Agent: d, e|Cookie: K=v"));
@@ -44,6 +45,7 @@ public sealed class TextFormatTests(RuleDriver rules) : IClassFixture<RuleDriver
     [InlineData("%[path")]
     [InlineData("%[unknown]")]
     [InlineData("%[hdr]")]
+    [InlineData("%[uuid(7)]")]
     [InlineData("%[path(x)]")]
     [InlineData("%[path,lower(x)]")]
     [InlineData("%[path,field(0,:)]")]
