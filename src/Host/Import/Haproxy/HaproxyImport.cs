@@ -38,6 +38,7 @@ internal static class HaproxyImport
         }
 
         HaproxyDifferences.Report(served, ha, warnings);
+        file.NamePlaceholders.Report(file);
         ResolverImport.ConsumeUnused(sections, file);
         HaproxyAudit.ReportUnimported(
             sections, served.RemoveAll(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)), warnings);

@@ -2,12 +2,13 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
 using HaActors.Host.Import.Haproxy.Acls;
+using HaActors.Host.Import.Haproxy.Syntax;
 using HaActors.Net.Proxy.Rules;
 
 namespace HaActors.Host.Import.Haproxy.Rules;
 
 /// <summary>Converts strings in HAProxy's log format (HAProxy manual, section 8.2.6) to HaActors format strings.</summary>
-internal sealed partial class FormatImport(FrontendFacts facts, string backend, bool isResponse)
+internal sealed partial class FormatImport(HaproxySection section, FrontendFacts facts, string backend, bool isResponse)
 {
     private const string PlaceholderPattern =
         @"%%|%(?:\{(?<flags>[^}]*)\})?(?:\[(?<sample>(?:[^\[\]""]|""[^""]*""|\[[^\]]*\])*)\]|(?<name>[A-Za-z]+))";
@@ -26,13 +27,21 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         ["HPO"] = "path",
         ["HU"] = "url",
         ["f"] = "fe_name",
-        ["ft"] = "fe_name",
         ["b"] = "be_name",
+        ["s"] = "srv_name",
+        ["sslv"] = "ssl_fc_protocol",
+        ["sslc"] = "ssl_fc_cipher",
         ["fi"] = "dst",
         ["fp"] = "dst_port",
     };
 
     public string SectionName => backend.Length > 0 ? backend : facts.Name;
+
+    /// <summary>The value of <c>be_name</c> in HAProxy; empty if it has none or depends on the request.</summary>
+    private string ConstantBackend =>
+        backend.Length > 0 || (section.IsBackend && !(isResponse && SelectsBackends)) ? section.GeneratedFrom ?? section.Name : "";
+
+    private bool SelectsBackends => section.Lines.Any(line => line.Keyword is "use_backend" or "default_backend");
 
     /// <summary>Returns null if any part cannot be expressed.</summary>
     public string? TranslateFormat(string format)
@@ -51,10 +60,10 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
                 continue;
             }
 
-            var expression = placeholder.Groups["sample"] is { Success: true } sample
-                ? sample.Value
-                : Variables.GetValueOrDefault(placeholder.Groups["name"].Value, "");
-            if (TranslateSample(expression) is not { } value || placeholder.Groups["flags"].Value.Contains("+X", StringComparison.Ordinal))
+            var value = placeholder.Groups["sample"] is { Success: true } sample
+                ? TranslateSample(sample.Value)
+                : TranslateVariable(placeholder.Groups["name"].Value);
+            if (value is null || placeholder.Groups["flags"].Value.Contains("+X", StringComparison.Ordinal))
                 return null;
             text.Append(placeholder.Groups["flags"].Value.Contains("+Q", StringComparison.Ordinal) ? $"\"{value}\"" : value);
         }
@@ -83,7 +92,7 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         var fetch = sample.Fetch;
         if (isResponse && expression.StartsWith("req.", StringComparison.Ordinal))
             return null;
-        if (facts.GetConstant(fetch, backend) is { } constant)
+        if (facts.GetConstant(fetch, ConstantBackend) is { } constant)
             return ApplyConverters(constant, sample.Converters)?.Replace("%", "%%");
         if (fetch is { Name: "base", Arguments: [] } && sample.Converters.IsEmpty && !isResponse)
             return "%[host]%[path]";
@@ -91,6 +100,9 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
         {
             ("src" or "src_port" or "dst" or "dst_port" or "ssl_fc" or "ssl_fc_sni", _) => fetch.Name,
             ("unique-id", 0) => "unique_id",
+            ("uuid", <= 1) when fetch[0] is "" or "4" => "uuid",
+            ("ssl_fc_protocol" or "ssl_fc_cipher" or "fe_name", 0) => fetch.Name,
+            ("be_name" or "srv_name", 0) when isResponse => fetch.Name,
             ("var", 1) when facts.Variables.IsAvailable(fetch[0]) => $"var({fetch[0]})",
             _ when isResponse && facts.CaptureVariableOf(fetch) is { } variable => $"var({variable})",
             ("fhdr", >= 1) => $"fhdr({fetch[0]})",
@@ -119,6 +131,16 @@ internal sealed partial class FormatImport(FrontendFacts facts, string backend, 
             return null;
         }
     }
+
+    /// <summary>Converts a log variable such as <c>%b</c>; null if there is no equivalent.</summary>
+    private string? TranslateVariable(string name) => name switch
+    {
+        // Unlike be_name and srv_name, these variables have a value before HAProxy has selected a backend or server.
+        "b" when !isResponse && backend.Length == 0 => TranslateSample("fe_name"),
+        "s" when !isResponse => "<NOSRV>",
+        "ft" => TranslateSample("fe_name") + TranslateSample("ssl_fc,iif(~,)"),
+        _ => TranslateSample(Variables.GetValueOrDefault(name, "")),
+    };
 
     /// <summary>
     /// Translates a <c>regsub</c> converter. Returns null if the replacement needs an escape sequence, which the <c>regsub</c> of HaActors

@@ -10,7 +10,7 @@ internal static class ResponseRuleImport
     {
         var rules = new List<ImportedRule>();
         var acls = new SectionAcls(section, new AclCriterionImport(facts, backend, isResponse: true));
-        var format = new FormatImport(facts, backend, isResponse: true);
+        var format = new FormatImport(section, facts, backend, isResponse: true);
         var allowed = Formula.False;
         foreach (var line in section.Lines.Where(line => line.Keyword is "http-response" or "http-after-response"))
         {

@@ -18,7 +18,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 {
     private readonly SectionAcls _acls = new(section, new AclCriterionImport(facts, backend, isResponse: false));
     private readonly SectionAcls _guardAcls = new(section, new AclCriterionImport(facts, backend, isResponse: false) { IsGuard = true });
-    private readonly FormatImport _format = new(facts, backend, isResponse: false);
+    private readonly FormatImport _format = new(section, facts, backend, isResponse: false);
     private readonly Dictionary<string, Formula> _tracked = [];
     private Formula _allowed = Formula.False;
     private Formula _served = Formula.False;

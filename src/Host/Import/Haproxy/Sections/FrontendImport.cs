@@ -37,6 +37,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         {
             names[i] = file.Names.GetUniqueName(
                 section.Name + (i == 0 ? "" : ChooseNameSuffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i)));
+            file.NamePlaceholders.AddFrontend(section.Name, names[i]);
             WriteFrontend(ha, names[i], [.. kinds[i]], kinds[i].Key.Kind);
         }
 

@@ -56,6 +56,8 @@ internal sealed class HaproxyFile
 
     public ImportNames Names { get; } = new();
 
+    public NamePlaceholders NamePlaceholders { get; } = new();
+
     public IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists { get; }
 
     public IReadOnlyDictionary<string, HaproxySection> ErrorFiles { get; }

@@ -16,6 +16,7 @@ internal static class HttpSectionImport
         IReadOnlyCollection<ImportedRule> responses,
         HaproxyFile file)
     {
+        file.NamePlaceholders.AddRules(section, requests.Concat(responses));
         var writer = new RuleWriter(block);
         writer.Write("rules", [.. requests, .. WriteCompression(block, section, file)]);
         if (section.ConsumeOption("forwarded") is not null)
