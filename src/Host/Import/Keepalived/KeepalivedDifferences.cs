@@ -78,7 +78,7 @@ internal static class KeepalivedDifferences
         warnings.AddDifference(at, "adverts carry priorities from the cluster, not from the file, so a node can outrank a router with a "
             + "higher priority in its file. A VIP that is deleted from its interface is restored without an election or notify programs.");
         warnings.AddDifference(at, "nodes fail over after a network outage of about 50 ms, whatever advert_int is. A VIP expires if its "
-            + "node stalls for 1 s, and routes with that VIP as src are not restored.");
+            + "node stalls for 1 s, and routes with that VIP as src are not restored. A starting node needs seconds longer to take a VIP.");
         if (hasIPv4)
         {
             warnings.AddDifference(at, "an IPv4 VIP is a /32 with scope host: it has no subnet route, is not the default source address, "
@@ -86,9 +86,8 @@ internal static class KeepalivedDifferences
                 + "Check programs that read them.");
         }
 
-        warnings.AddDifference(
-            at, "a stopping owner first advertises priority 1 for up to 1 s. Gratuitous ARP is sent as both request and reply.",
-            WarningGrade.Cosmetic);
+        warnings.AddDifference(at, "a stopping owner first advertises priority 1 for up to 1 s. Gratuitous ARP is sent as both request "
+            + "and reply. IPv4 adverts have the DF flag and IP ID 0.", WarningGrade.Cosmetic);
         if (!vip.Has("garp-lower-prio-repeat"))
         {
             warnings.AddDifference(
@@ -100,10 +99,14 @@ internal static class KeepalivedDifferences
             warnings.AddDifference(at, "failback needs TCP port 4053 between the nodes. It can come sooner or later than in keepalived, "
                 + "and over a minute later after repeated failures. See preempt-delay and placement.flap-threshold.");
         }
-        else if (vip.Has("requires"))
+        else
         {
-            warnings.AddDifference(at, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
+            warnings.AddDifference(at, "with nopreempt, the first node that is ready keeps the VIP, whatever its priority or failed "
+                + "weighted tracks. Start times vary by seconds. Start the preferred node first, or use tracks of weight 0.");
         }
+
+        if (vip.Has("preempt") && vip.Has("requires"))
+            warnings.AddDifference(at, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
     }
 
     /// <summary>Reports defaults that keepalived applies only to the blocks after them.</summary>

@@ -28,7 +28,6 @@ internal static class KeepalivedKeywords
         NoEffect("use_vmac", "netlink_notify_msg", "Works around a kernel problem that only keepalived has."),
         NoEffect(AddressOptions, "scope global", "The default. The scope of VIPs is reported as a built-in difference."),
         NoEffect(Service, "sorry_server_inhibit", "Connections to a backup server are always kept."),
-        NoEffect("TCP_CHECK", "nb_get_retry *", "keepalived ignores it outside of HTTP checks."),
         NoEffect(Service, "warmup *", "The first checks are always staggered."),
         NoEffect("virtual_server", "ip_family *, nat_mask *, quorum 0|1, hysteresis 0, persistence_granularity 255.255.255.255|128",
             "A default, implied by the address, or ignored by keepalived."),
@@ -37,6 +36,7 @@ internal static class KeepalivedKeywords
         Cosmetic("*", "*skip_check_adv_addr ..., linkbeat_* ..., garp_group, vrrp_gna_interval *, vrrp_ipsets ..., nftables* ...",
             "this tuning option has no counterpart."),
         Cosmetic("virtual_server", "delay_loop *", "the value is invalid, or no server has a check."),
+        Cosmetic("TCP_CHECK", "nb_get_retry *", "keepalived also ignores it outside of HTTP checks. Use retry."),
         Cosmetic(AddressOptions, "brd|broadcast *", "the address has no broadcast address of its own."),
 
         NeedsAction(Global, "enable_script_security", "programs run even if keepalived disables them for unsafe permissions or a missing "

@@ -109,7 +109,7 @@ internal sealed class KeepalivedParser
                 if (inWord)
                 {
                     _warnings.AddNeedsAction(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}",
-                        $"{c} starts a comment, as it does in keepalived. Quote the value to keep the rest.");
+                        $"{c} starts a comment, as it does in keepalived. To keep the rest, quote the value on all machines.");
                 }
 
                 break;

@@ -48,6 +48,7 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
         if (!global.HasSmtpServer)
             warnings.AddDifference(at, "mail is sent although the file has no smtp_server, without which keepalived sends none.");
         warnings.AddDifference(at, "mail goes to /usr/sbin/sendmail instead of an SMTP port, and has a different subject and body. "
+            + "A VIP also sends mail when its node stops. "
             + "Use a sendmail that queues mail, because the programs of the next state change wait for it.");
         _hasWarned = true;
         // Escape percent signs for printf.

@@ -171,7 +171,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         if (size > Math.Abs(weight.Weight))
         {
             warnings.AddDifference(
-                at, $"track weights are raised to {MinWeight}, so one failure moves the VIP to another node. "
+                at, $"track weights are raised to {MinWeight}, so one failure moves the VIP to another node, except with nopreempt. "
                     + "Lower the weight of any track whose failure must not move the VIP.");
         }
         else if (size != 0 && !isFile)

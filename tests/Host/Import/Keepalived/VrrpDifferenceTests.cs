@@ -13,6 +13,8 @@ public sealed class VrrpDifferenceTests
     [InlineData("above 40", "track_script { s }", "")]
     [InlineData("umask", "notify /bin/true", "")]
     [InlineData("sooner or later", "", "nopreempt")]
+    [InlineData("first node that is ready", "nopreempt", "")]
+    [InlineData("seconds longer", "", "virtual_router_id 0")]
     [InlineData("port 4053", "", "nopreempt")]
     [InlineData("flap-threshold", "", "nopreempt")]
     [InlineData("network outage", "", "virtual_router_id 0")]
