@@ -18,8 +18,7 @@ internal static class HaproxyImport
         global.Stores.Read(sections);
         var served = BackendsByPort.Expand(StatsImport.Import(sections, ha, global, warnings), warnings);
         var file = new HaproxyFile(served, ha, global, warnings);
-        foreach (var section in served.Where(section => section.IsFrontend))
-            new FrontendImport(section, file).Write(ha);
+        new ProxyChains(served, file).WriteFrontends(ha);
 
         var ports = ClientPorts.FindByBackend(sections);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())

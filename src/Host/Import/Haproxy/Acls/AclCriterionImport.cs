@@ -37,6 +37,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     /// </summary>
     public bool IsGuard { get; init; }
 
+    /// <summary>Like <see cref="IsGuard"/>, for routes and redirects. Applies only to <see cref="StaleSample.IsMarker"/>.</summary>
+    public bool IsRoute { get; init; }
+
     /// <summary>
     /// A callback that returns the formula to use for <c>http_auth</c> when the named users have hashed passwords. Null if such a test
     /// cannot be translated here.
@@ -76,8 +79,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 : unknown with { Reason = "detecting HTTP needs inspect-delay and a tcp-request content rule", NeedsHttp = true };
         }
 
-        var isStale =
-            StaleSample.PartsReadBy(fetch).Any(part => facts.StaleSamples.Contains(part) && (IsGuard || part == StaleSample.Source));
+        var isStale = StaleSample.PartsReadBy(fetch).Where(facts.StaleSamples.Contains)
+            .Any(part => IsGuard || part == StaleSample.Source || (IsRoute && StaleSample.IsMarker(part)));
         var files = words.Where((_, i) => i > 0 && words[i - 1] == "-f").Concat(sample.Converters.Select(converter => converter[0]));
         if (isStale || files.Any(facts.Variables.IsModified))
             return unknown with { Reason = "the condition depends on a rule that is not imported" };

@@ -18,6 +18,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 {
     private readonly SectionAcls _acls = new(section, new AclCriterionImport(facts, backend, isResponse: false));
     private readonly SectionAcls _guardAcls = new(section, new AclCriterionImport(facts, backend, isResponse: false) { IsGuard = true });
+    private readonly SectionAcls _routeAcls = new(section, new AclCriterionImport(facts, backend, isResponse: false) { IsRoute = true });
     private readonly FormatImport _format = new(section, facts, backend, isResponse: false);
     private readonly Dictionary<string, Formula> _tracked = [];
     private Formula _allowed = Formula.False;
@@ -35,7 +36,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// </summary>
     public Statement? ClosedBy { get; private set; }
 
-    public SectionAcls Acls => _acls;
+    public SectionAcls Acls => _routeAcls;
 
     /// <summary>True if the caller appends rules that an <c>allow</c> must not skip.</summary>
     public bool HasLaterRules { get; init; }
@@ -140,7 +141,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var imported = facts.IsHttp && facts.Rates.ToRequestRule(action, section.Name) is { } counts
             ? new ImportedAction(ActionKind.Change, counts)
             : ActionImport.Read(action, _format, isResponse: false);
-        var when = (imported.Kind is ActionKind.Guard or ActionKind.Allow ? _guardAcls : _acls).ParseIfOrUnless(condition, line);
+        var acls = imported.Kind switch { ActionKind.Guard or ActionKind.Allow => _guardAcls, ActionKind.Change => _acls, _ => _routeAcls };
+        var when = acls.ParseIfOrUnless(condition, line);
         if (line[1] is "connection" or "session" && when.Acls.SelectMany(acl => acl.Lines).Any(test => test.ReadsContent))
             when = new Formula.Unknown(line[1], IdentifiesClient: true) { Reason = "the client's data is not available at this stage" };
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
@@ -191,6 +193,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 Rules.Add(new ImportedRule(imported.Text, full, line));
                 break;
             default:
+                // If a rule reads what a dropped rule sets, its own result is unreliable too.
+                if (!_guardAcls.ParseIfOrUnless(condition, line).IsExact || facts.StaleSamples.Overlaps(StaleSample.PartsCopiedBy(action)))
+                    facts.StaleSamples.UnionWith(StaleSample.PartsWrittenBy(action));
                 AddModifyRule(line, imported, full, action);
                 break;
         }

@@ -1,0 +1,24 @@
+namespace HaActors.Host.Tests.Import;
+
+/// <summary>Guards whose result depends on other proxies, other requests or the time at which data arrives.</summary>
+public sealed class HaproxyGuardTests
+{
+    private const string Dropped = "http-request add-header X-Mark 1 if { hdr_val(x-size) gt 5 }";
+
+    [Theory]
+    [InlineData(":81", "localhost:81", Dropped, "", true)]
+    [InlineData("10.0.10.1:81-82", "10.0.10.1:82", "", Dropped, true)]
+    [InlineData("abns@inner", "abns@inner", Dropped, "", true)]
+    [InlineData(":81", "127.0.0.1:82", Dropped, "", false)]
+    [InlineData(":81", "10.0.10.5:81", Dropped, "", false)]
+    [InlineData(":81", "127.0.0.1:81", "http-request add-header X-Mark 1", "", false)]
+    public void Guard_fails_closed_after_a_dropped_rule_of_an_earlier_proxy(
+        string bind, string server, string frontendRule, string backendRule, bool isClosed)
+    {
+        var import = ImportRun.Of(haproxy: $"defaults\nmode http\nlisten inner\nbind {bind}\nserver a 10.0.10.4:80\n"
+            + "http-request deny if { hdr(x-mark) -m found }\n"
+            + $"frontend outer\nbind :80\n{frontendRule}\ndefault_backend hop\nbackend hop\n{backendRule}\nserver a {server}\n");
+
+        Assert.Equal(isClosed, import.Warnings.Any(warning => warning.Contains("The frontend is closed")));
+    }
+}
