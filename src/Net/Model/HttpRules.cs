@@ -204,7 +204,8 @@ public abstract record HttpAction
     /// Counts the request or connection for the client's address in a table, over the given period (HAProxy <c>track-sc0 src</c>).
     /// </summary>
     /// <param name="Period">1 s-1 h.</param>
-    public sealed record Track(string Table, TimeSpan Period) : HttpAction;
+    /// <param name="CountsAsConnection">True if a request counts as an open connection until its response ends.</param>
+    public sealed record Track(string Table, TimeSpan Period, bool CountsAsConnection = false) : HttpAction;
 
     /// <summary>Responds with an error page.</summary>
     public sealed record Deny(int Status) : HttpAction;

@@ -17,7 +17,8 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>The client's addresses, which are also reported to servers.</summary>
     public ClientEndpoints Endpoints;
 
-    private OpenConnections? _tracked;
+    private TrackedTables _tracked;
+    private TrackedTables _trackedRequest;
     private ClientLimits? _limits;      // the limits that count this session while it is open
     private uint _entered;
     private bool _yielded;
@@ -113,14 +114,16 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>Makes as much progress as possible.</summary>
     public abstract void Process();
 
-    /// <summary>
-    /// Counts the session as an open connection of its client until the session ends. If several rules track the session, only the table of
-    /// the first one counts it.
-    /// </summary>
-    public void TrackConnection(OpenConnections open)
+    /// <summary>Counts the session as an open connection of its client until the session ends.</summary>
+    public void TrackConnection(OpenConnections open) => _tracked.Add(open, Endpoints.Source.AddressBytes);
+
+    /// <summary>Counts the current request as an open connection of its client until <see cref="UntrackRequest"/>.</summary>
+    public void TrackRequest(OpenConnections open) => _trackedRequest.Add(open, Endpoints.Source.AddressBytes);
+
+    public void UntrackRequest()
     {
-        if (_tracked is null && open.TryIncrement(Endpoints.Source.AddressBytes))
-            _tracked = open;
+        if (!_trackedRequest.IsEmpty)
+            _trackedRequest.Release(Endpoints.Source.AddressBytes);
     }
 
     /// <summary>The result of checking the connection against the client limits.</summary>
@@ -151,8 +154,8 @@ internal abstract class Session : WheelTimer, IResumable
     protected void LeaveFrontend(SessionOutcome outcome)
     {
         Frontend.Pending.Remove(this);
-        _tracked?.Decrement(Endpoints.Source.AddressBytes);
-        _tracked = null;
+        if (!_tracked.IsEmpty)
+            _tracked.Release(Endpoints.Source.AddressBytes);
         _limits?.OnConnectionClosed(Endpoints.Source, _entered);
         (_limits, LimitDecision) = (null, default);
         Frontend.OnSessionEnded(outcome);

@@ -21,4 +21,18 @@ public sealed class HaproxyGuardTests
 
         Assert.Equal(isClosed, import.Warnings.Any(warning => warning.Contains("The frontend is closed")));
     }
+
+    [Theory]
+    [InlineData("tcp-request connection track-sc0 src", "src_conn_rate ge 2", "302 302 302")]
+    [InlineData("tcp-request content track-sc0 src", "src_conn_rate ge 2", "302 301 301")]
+    [InlineData("http-request track-sc0 src if { path /b }", "src_conn_cur ge 1", "302 301 302")]
+    public void Connection_counters_count_requests_if_a_request_rule_tracks_them(string track, string test, string statuses)
+    {
+        var import = ImportRun.Of(haproxy: "listen in\nmode http\nbind :80\nserver a 10.0.10.4:80\n"
+            + $"stick-table type ip size 1k store conn_cur,conn_rate(1h)\n{track}\n"
+            + $"http-request redirect location /over code 301 if {{ {test} }}\nhttp-request redirect location /under\n");
+        using var proxy = new ImportedProxy(import.AssertValid());
+
+        Assert.Equal(statuses, proxy.SendOnOneConnection("/a", "/b", "/c"));
+    }
 }

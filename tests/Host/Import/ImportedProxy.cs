@@ -61,6 +61,18 @@ internal sealed class ImportedProxy : IDisposable
         return $"{backend}: {request.Split("\r\n")[0]}";
     }
 
+    /// <summary>Sends requests that the proxy answers itself, without a body, on one connection. Returns their statuses.</summary>
+    public string SendOnOneConnection(params string[] paths)
+    {
+        using var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        client.Connect(_endpoint);
+        return string.Join(' ', paths.Select(path =>
+        {
+            client.Send(Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: www\r\n\r\n"));
+            return Read(client).Split(' ')[1];
+        }));
+    }
+
     public void Dispose()
     {
         _plane.Dispose();

@@ -110,11 +110,13 @@ internal static class ActionTable
             Messages,
             ParseSetVariable),
         new(
-            "track-src TABLE PERIOD",
-            "Counts the request or connection on this node, for src-rate and src-conns.",
+            "track-src TABLE PERIOD [active]",
+            "Counts the request or connection on this node, for src-rate and src-conns; with active, src-conns counts running requests.",
             "track-src all 10s",
             [.. Requests, .. Connections],
-            call => call.Arguments is [var table, var period] ? new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period)) : null),
+            call => call.Arguments is [var table, var period, .. var flags] && flags is [] or ["active"]
+                ? new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_])
+                : null),
         new(
             "accept",
             "Skips the later connection rules, except use-backend.",

@@ -260,6 +260,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         _reuse.ClosePrivateConnection();
         Accounting.End(outcome, phase);
         Authentication?.Reset();
+        _session.UntrackRequest();
         Request.Body.Release();
         Response.Body.Release();
         ReleaseBuffers();
@@ -456,6 +457,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         (Server, State) = (null, TransactionState.Completed);
         Accounting.End(Outcome, Accounting.FailedPhase);
         Authentication?.Reset();
+        _session.UntrackRequest();
         Request.Body.Release();
         Request.ReleaseBuffers();
         if (ClientKeepAlive)

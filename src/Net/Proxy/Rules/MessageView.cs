@@ -24,6 +24,8 @@ internal readonly ref struct MessageView(
     /// <summary>The headers that carry the authenticated user's identity, or null.</summary>
     public FieldLines? Identity { get; init; }
 
+    public Session Session => session;
+
     /// <summary>The request that is being processed. Not available to connection rules.</summary>
     public IRequestState Transaction => session.RequestState;
 

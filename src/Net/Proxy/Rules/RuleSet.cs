@@ -59,13 +59,15 @@ internal sealed class RuleSet
                     if (!message.Transaction.BeginAuthentication().TryAuthenticate(rule, message, changes))
                         return rule;
                     break;
-                case HttpAction.Track:
+                case HttpAction.Track track:
                     // The rules run a second time once an authentication result has arrived, but a tracking rule must count the request
                     // only once.
                     if (++changes.Tracks <= message.Transaction.Authentication?.CountedTracks)
                         break;
                     var source = message.Source;
                     rule.Rates!.Count(source.AddressBytes, message.Now);
+                    if (track.CountsAsConnection)
+                        message.Session.TrackRequest(rule.ConnectionCounts!);
                     break;
                 case HttpAction.SetVariable:
                     changes.SetVariable(rule, message);

@@ -18,14 +18,14 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         .DistinctBy(table => table.Name)
         .ToDictionary(table => table.Name, table => table.Line!);
 
-    private readonly (string Section, string Counter, string Table, bool IsSource, bool IsAlways)[] _tracks =
+    private readonly (string Section, string Counter, string Table, bool IsSource, bool IsAlways, bool IsPerRequest)[] _tracks =
     [
         .. from section in sections
            from line in section.Lines
            let at = line.Words.ToList().FindIndex(word => word.StartsWith("track-sc", StringComparison.Ordinal))
            where at > 0
            select (section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name), line[at + 1] == "src",
-               !line.Words.Any(word => word is "if" or "unless")),
+               !line.Words.Any(word => word is "if" or "unless"), section.IsHttp && line[1] is not ("connection" or "session")),
     ];
 
     public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
@@ -71,6 +71,10 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             when PeriodOf(table, counterType) is { } period => (counterType, period),
         _ => null,
     };
+
+    /// <summary>True if the sample's table is tracked for each request, so that its connection counters count requests.</summary>
+    public bool IsTrackedPerRequest(SampleCall fetch, string section) =>
+        Find(fetch, section) is var (table, _, _) && _tracks.Where(track => track.Table == table).All(track => track.IsPerRequest);
 
     /// <summary>
     /// Finds the table, keyed by client address, and the counter that a sample reads; null unless exactly one table matches.

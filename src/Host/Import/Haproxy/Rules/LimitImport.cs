@@ -26,7 +26,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
     {
         foreach (var line in section.Lines)
         {
-            if (Read(line) is not var (over, then))
+            if (Read(line) is not var (over, then, countsRequests))
                 continue;
             line.Consume();
             warnings.AddDifference(
@@ -34,6 +34,8 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
                     + "and tarpit responds with 429.");
             var limits = frontend.GetOrAddBlock("limits", line);
             var name = over.Split(' ')[1];
+            if (countsRequests && name == "conn-cur")
+                warnings.AddChanged(line, "the limit counts open connections. HAProxy counts running requests here. Use deny instead.");
             for (var i = 2; limits.Has(name); i++)
                 name = $"{over.Split(' ')[1]}-{i}";
             var limit = limits.GetOrAddBlock(name, line);
@@ -42,7 +44,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
         }
     }
 
-    private (string Over, string Then)? Read(Statement line)
+    private (string Over, string Then, bool CountsRequests)? Read(Statement line)
     {
         if (!section.IsHttp || !section.IsFrontend || line.Keyword != "http-request" || line.HasParseError)
             return null;
@@ -74,10 +76,13 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
             return null;
         }
 
+        var countsRequests = rates.IsTrackedPerRequest(sample.Fetch, section.Name);
+        if (countsRequests && counter == "conn_rate")
+            counter = "http_req_rate";
         threshold -= test[1] == "ge" ? 1 : 0;
         return threshold < 0
             ? null
-            : ($"src/32/128 {counter.Replace('_', '-')} {threshold}{(period.Length == 0 ? "" : $"/{period}")}", then);
+            : ($"src/32/128 {counter.Replace('_', '-')} {threshold}{(period.Length == 0 ? "" : $"/{period}")}", then, countsRequests);
     }
 
     private string? TranslateAction(ImmutableArray<string> action) => action switch

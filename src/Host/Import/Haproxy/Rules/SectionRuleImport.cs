@@ -149,10 +149,13 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var full = Formula.And(Formula.Not(_allowed), when);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
             full = ExcludeTracked(name, full);
-        // A track action may also count connections, which needs a connection rule.
-        if (facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
+        // A track action may also count connections, which needs another rule. In mode http, HAProxy's content and request rules count each
+        // request as a connection.
+        if (full != Formula.False && facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
         {
-            if (backend.Length == 0 && full.IsExact && (_isConnectionStage || full == Formula.True))
+            if (facts.IsHttp && !_isConnectionStage && full.IsExact)
+                Rules.Add(new ImportedRule($"{connections} active", full, line));
+            else if (backend.Length == 0 && full.IsExact && (_isConnectionStage || full == Formula.True))
                 ConnectionRules.Add(new ImportedRule(connections, full, line));
             else
                 facts.StaleSamples.Add(StaleSample.ConnectionCounter);
