@@ -167,6 +167,12 @@ public enum HttpSubject
 
     /// <summary>Each protocol that a TLS ClientHello offers (HAProxy <c>req.ssl_alpn</c>). Connection rules in mode tcp only.</summary>
     Alpn,
+
+    /// <summary>Each query parameter with a given name, as HAProxy's <c>url_param</c> reads it.</summary>
+    RawQueryParameter,
+
+    /// <summary>Each request cookie with a given name, as HAProxy's <c>req.cook</c> reads it.</summary>
+    RawCookie,
 }
 
 /// <summary>How a text is compared.</summary>

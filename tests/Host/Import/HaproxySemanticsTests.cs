@@ -297,7 +297,7 @@ public sealed class HaproxySemanticsTests
     [InlineData("deny if { hdr(Connection) -i upgrade }", "\"hdr(connection) -i upgrade\"")]
     [InlineData("deny if { req.hdr(User-Agent) -m found }", "\"hdr(user-agent)\"")]
     [InlineData("deny if { req.fhdr(User-Agent) -m beg a,b }", "\"fhdr-beg(user-agent) a,b\"")]
-    [InlineData("deny if { req.cook(a) b }", "\"hdr-reg(cookie) ")]
+    [InlineData("deny if { req.cook(a) b }", "\"cookie-raw(a) b\"")]
     [InlineData("set-header X-A %[req.hdr(X-Forwarded-For)]", "\"set-header X-A %[hdr(X-Forwarded-For)]\"")]
     [InlineData("set-header X-A %[req.hdr(X-Forwarded-For,-1)]", "\"set-header X-A %[hdr(X-Forwarded-For)]\"")]
     [InlineData("set-header X-A %[req.fhdr(X-Forwarded-For)]", "\"set-header X-A %[fhdr(X-Forwarded-For)]\"")]

@@ -69,10 +69,14 @@ internal sealed class ConditionSyntax
         if (Argument is null)
             return null;
         // Allow square brackets in query parameter names, because names such as filter[id] are common.
-        if (!HttpNames.IsToken(subject == HttpSubject.QueryParameter ? Argument.Replace('[', '-').Replace(']', '-') : Argument))
+        var name = subject == HttpSubject.QueryParameter ? Argument.Replace('[', '-').Replace(']', '-') : Argument;
+        if (!(subject is HttpSubject.RawCookie or HttpSubject.RawQueryParameter ? IsRawName(name) : HttpNames.IsToken(name)))
             throw new FormatException($"{Argument}: must be a name without spaces or separators");
         return CreateComparison(subject, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
     }
+
+    /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>
+    public static bool IsRawName(string name) => name.Length > 0 && !name.AsSpan().ContainsAny(" \t\"'(){},;=?&");
 
     /// <summary>Reads numbers, ranges or a comparison such as <c>gt 1</c>. Null if there are no values.</summary>
     public HttpCondition? ParseRanges(int min, int max, Func<int, int, HttpCondition> within)

@@ -60,6 +60,16 @@ internal static class ConditionTable
             "cookie(beta) yes",
             call => call.ParseNamedText(HttpSubject.Cookie)),
         new(
+            "query-raw[-MATCH](NAME) [VALUE...]",
+            "Like query, but as in HAProxy nothing is decoded, and ; and ? also separate parameters.",
+            "query-raw(lang) de",
+            call => call.ParseNamedText(HttpSubject.RawQueryParameter)),
+        new(
+            "cookie-raw[-MATCH](NAME) [VALUE...]",
+            "Like cookie, but as in HAProxy commas also separate cookies, except within quotes.",
+            "cookie-raw(beta) yes",
+            call => call.ParseNamedText(HttpSubject.RawCookie)),
+        new(
             "method METHOD...",
             "Compares the request's method.",
             "method GET HEAD",

@@ -21,7 +21,8 @@ internal static class RuleReader
             or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") };
         var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
             or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
-            or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter };
+            or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }
+            or HttpCondition.Text { Subject: HttpSubject.RawCookie or HttpSubject.RawQueryParameter };
         if (condition is HttpCondition.Status && kind != RuleKind.Response)
             throw new FormatException("status: available only in response-rules");
         if (condition is HttpCondition.Text { Subject: HttpSubject.ServerName } && kind != RuleKind.Connection)

@@ -36,7 +36,7 @@ internal sealed class TextCondition : CompiledCondition
         _name = Encoding.UTF8.GetBytes(_subject switch
         {
             HttpSubject.Host => "host",
-            HttpSubject.Cookie or HttpSubject.QueryParameter => test.Name,
+            HttpSubject.Cookie or HttpSubject.QueryParameter or HttpSubject.RawCookie or HttpSubject.RawQueryParameter => test.Name,
             _ => test.Name.ToLowerInvariant(),
         });
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
@@ -82,6 +82,8 @@ internal sealed class TextCondition : CompiledCondition
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => message.Request is not null && MatchesQuery(message),
         HttpSubject.QueryParameter => message.Request is not null && MatchesParameter(message.Query),
+        HttpSubject.RawQueryParameter => message.Request is not null && MatchesRawParameter(message.Query),
+        HttpSubject.RawCookie => MatchesRawCookie(message),
         _ => MatchesHeader(message),
     };
 
@@ -108,6 +110,35 @@ internal sealed class TextCondition : CompiledCondition
                 if (Cookies.IsNamed(pair, _name) && _asWritten.Matches(pair[(_name.Length + 1)..]))
                     return true;
             }
+        }
+
+        return false;
+    }
+
+    private bool MatchesRawCookie(in MessageView message)
+    {
+        for (var position = 0; message.TryGetNextHeader("cookie"u8, ref position, out var header);)
+        {
+            for (var at = 0; at <= header.Length;)
+            {
+                var cookies = HeaderItems.ReadNextItem(header, ref at);
+                while (RawPairs.TryFindCookie(ref cookies, _name, out var value))
+                {
+                    if (_asWritten.Matches(value))
+                        return true;
+                }
+            }
+        }
+
+        return false;
+    }
+
+    private bool MatchesRawParameter(ReadOnlySpan<byte> query)
+    {
+        while (RawPairs.TryFindParameter(ref query, _name, out var value))
+        {
+            if (_asWritten.Matches(value))
+                return true;
         }
 
         return false;

@@ -7,7 +7,7 @@ using HaActors.Net.Proxy.Matching;
 namespace HaActors.Host.Import.Haproxy.Acls;
 
 /// <summary>
-/// The location of a sample within a request field: the whole field, one comma-separated value, a cookie or a parameter. A test that has no
+/// The location of a sample within a request field: the whole field, one comma-separated value or the query. A test that has no
 /// direct ACL criterion becomes a regular expression.
 /// </summary>
 /// <param name="Subject">The field as ACLs name it: <c>path</c>, <c>url</c>, <c>hdr(name)</c>, <c>fhdr(name)</c> or <c>method</c>.</param>
@@ -39,12 +39,6 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
         occurrence.Length == 0 || !IsListHeader(name) ? new SampleLocation($"hdr({name.ToLowerInvariant()})")
         : occurrence == "1" ? new SampleLocation($"fhdr({name.ToLowerInvariant()})", @"^\s*", "[^,]", @"\s*(?:,|$)")
         : new SampleLocation($"fhdr({name.ToLowerInvariant()})", @"(?:^|,)\s*", "[^,]", @"\s*$");
-
-    /// <summary>Locates a cookie's value, which also ends at a comma.</summary>
-    public static SampleLocation ForCookie(string name) => new("hdr(cookie)", $@"(?:^|;\s*){Regex.Escape(name)}=", "[^;]", @"\s*(?:;|$)");
-
-    public static SampleLocation ForQueryParameter(string name) =>
-        new("url", $@"\?(?:.*[?&;])?{Regex.Escape(name)}=", "[^&;#]", "(?:[&;#]|$)");
 
     /// <summary>Returns ACL lines that match any of the patterns; null if they cannot be expressed.</summary>
     /// <param name="match">A match method of <c>-m</c>.</param>

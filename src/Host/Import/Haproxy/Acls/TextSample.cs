@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Config.Routing;
 
 namespace HaActors.Host.Import.Haproxy.Acls;
 
@@ -23,12 +24,12 @@ internal static class TextSample
             ("path" or "url" or "method", 0) => new SampleLocation(fetch.Name),
             ("ssl_fc_sni", 0) => new SampleLocation("ssl-fc-sni"),
             ("pathq", 0) => new SampleLocation("url"),
-            ("query", 0) => new SampleLocation("url", @"\?"),
+            ("query", 0) => new SampleLocation("url", @"^[^?]*\?"),
             ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => SampleLocation.ForHeader(fetch[0], fetch[1]),
             ("var", 1) => new SampleLocation($"var({fetch[0]})"),
             ("fhdr", 1) => new SampleLocation($"fhdr({fetch[0].ToLowerInvariant()})"),
-            ("cook", 1) => SampleLocation.ForCookie(fetch[0]),
-            ("url_param", 1) => SampleLocation.ForQueryParameter(fetch[0]),
+            ("cook", 1) when ConditionSyntax.IsRawName(fetch[0]) => new SampleLocation($"cookie-raw({fetch[0]})"),
+            ("url_param", 1) when ConditionSyntax.IsRawName(fetch[0]) => new SampleLocation($"query-raw({fetch[0]})"),
             _ => null,
         };
         foreach (var converter in sample.Converters)
@@ -46,6 +47,9 @@ internal static class TextSample
                     ];
                     if (patterns.Length < count && (patterns.IsEmpty || hasEscapes))
                         return null;
+                    break;
+                case "url_dec" when shape is not null && fetch.Name is "cook" or "url_param":
+                    shape = shape with { Subject = $"{shape.Subject},url_dec{(converter[0] is "" or "0" ? "" : "(1)")}" };
                     break;
                 case "url_dec" when shape is not null:
                     shape = shape with { IsEncoded = true };
