@@ -35,4 +35,20 @@ public sealed class HaproxyGuardTests
 
         Assert.Equal(statuses, proxy.SendOnOneConnection("/a", "/b", "/c"));
     }
+
+    [Theory]
+    [InlineData("{ req_ssl_hello_type 1 }", "ssl-hello")]
+    [InlineData("{ req_ssl_ver 2:3.1 }", "payload(9) 0300 0301")]
+    [InlineData("{ req.ssl_ver lt 3.1 }", "payload(2) 010002 010300")]
+    [InlineData("{ req.rdp_cookie_cnt gt 0 }", null)]
+    [InlineData("{ src 10.0.0.1 } || { req.len gt 0 }", null)]
+    public void Wait_of_a_lone_accept_rule_is_imported_or_reported(string condition, string? acl)
+    {
+        var import = ImportRun.Of(haproxy: "listen in\nbind :80\nserver a 10.0.10.4:80\ntcp-request inspect-delay 3s\n"
+            + $"tcp-request content accept if {condition}\n");
+
+        Assert.Equal(acl is null, import.AssertValid().Frontends.Single().ConnectionRules.IsEmpty);
+        Assert.Equal(acl is null, import.Warnings.Any(warning => warning.Contains("connected immediately")));
+        Assert.True(acl is null || import.Text.Contains($"\"{acl}\""), import.Text);
+    }
 }

@@ -87,6 +87,12 @@ internal static partial class HaproxyDifferences
                 + "tcp-request content rule, HAProxy does not wait and often uses the default backend.");
         }
 
+        if (!section.IsHttp && line.Words.Any(word => word is "req.ssl_ver" or "req_ssl_ver"))
+        {
+            warnings.AddDifference(line, "req.ssl_ver does not validate lengths or undefined versions. As in HAProxy 2.6, it is 3.3 for "
+                + "TLS 1.2 and 1.3. Check ranges that end at 3.1.");
+        }
+
         if (line.Keyword is "server" or "server-template" or "default-server")
             ReportServerMetadata(line, section, warnings);
         switch (line.Keyword)

@@ -103,6 +103,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 : unknown;
         }
 
+        if (facts.InspectsContent && sample is { Fetch.Name: "req.ssl_ver", Converters: [] })
+            return SslVersionImport.TryTranslate(patterns, at) ?? unknown;
+
         // A connection without TLS has no TLS samples, so no test of them matches.
         if (facts.HasTlsSibling && fetch.Name.Split('_') is ["ssl", "fc" or "c", _, ..] && facts.GetConstant(fetch, backend) is null)
             return Formula.False;

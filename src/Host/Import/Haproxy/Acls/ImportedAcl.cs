@@ -22,6 +22,9 @@ internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray
     /// <summary>True if the line tests data that a frontend in mode tcp forwards to the server.</summary>
     public bool ReadsContent => ReadsFirstRequest || Criterion.Split('(')[0] is "payload" or "req-http";
 
+    /// <summary>True if the line makes a frontend in mode tcp wait for the client's first data.</summary>
+    public bool WaitsForData => ReadsContent || Subject is "sni" or "alpn" or "ssl-hello" or "req-content";
+
     public override string ToString() =>
         string.Join(' ', [Criterion, .. IgnoreCase ? ["-i"] : ImmutableArray<string>.Empty, .. Values.Select(RuleText.Quote)]);
 

@@ -79,8 +79,34 @@ internal sealed class TcpFrontendRuleImport(
             ReadUseServer(backends[backend], isOwn ? own : ReadAccessRules(backends[backend], reached.Length == 1 ? "" : backend), byName);
         }
 
+        if (facts.InspectsContent && ServerNames.Count == 0 && !Rules.Exists(rule => WaitsForData(rule.When)))
+            KeepInspectDelay(own);
         Rules.ForEach(ReportInspection);
     }
+
+    /// <summary>An <c>accept</c> on which no other rule depends still delays the server connection until the client sends data.</summary>
+    private void KeepInspectDelay(SectionAcls acls)
+    {
+        var isFirst = true;
+        foreach (var line in section.Lines.Where(line => line.Words is ["tcp-request", "content", "accept", ..]))
+        {
+            var when = acls.ParseIfOrUnless(line.WordsFrom(3), line);
+            var tests = when.Acls.SelectMany(acl => acl.Lines).ToArray();
+
+            // A frontend waits for all clients or for none, and first.CONDITION would reset invalid requests.
+            if (isFirst && when.IsExact && tests.Length > 0 && tests.All(test => test is { WaitsForData: true, ReadsFirstRequest: false }))
+            {
+                Rules.Add(new ImportedRule("accept", when, line));
+                return;
+            }
+
+            if (!when.IsExact || WaitsForData(when))
+                warnings.AddChanged(line, "the server is connected immediately. HAProxy waits up to inspect-delay for this condition.");
+            isFirst = false;
+        }
+    }
+
+    private static bool WaitsForData(Formula when) => when.Acls.SelectMany(acl => acl.Lines).Any(test => test.WaitsForData);
 
     private void ReportInspection(ImportedRule rule)
     {
