@@ -30,7 +30,10 @@ internal static partial class Secrets
             return value;
         var isUserList = path.StartsWith("ha.userlists", StringComparison.Ordinal) && key != "file" && !path.Contains(".file[");
         var isToken = path.StartsWith(ApiTokens, StringComparison.Ordinal) && key != "level";
-        if (isUserList || isToken || SecretKeys.Contains(key) || IsSecretName(key))
+        // The operator chooses the name of an ACL, so a name such as reset-password counts only if the ACL can hold a credential.
+        var ignoresName = onlyKnownSecrets && path.Contains(".acls.", StringComparison.Ordinal)
+            && RuleSecrets.Hide(path, value, onlyKnownSecrets: false) == value;
+        if (isUserList || isToken || (!ignoresName && (SecretKeys.Contains(key) || IsSecretName(key))))
             return Hidden;
         return key switch
         {

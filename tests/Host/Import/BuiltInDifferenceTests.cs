@@ -113,6 +113,8 @@ public sealed class BuiltInDifferenceTests
     [InlineData("status 500", @"http-request replace-path /a(.*) \1", @"http-request replace-path /a/(.*) /\1")]
     [InlineData("logged as a.b.c.d", "bind :::81", "bind ::1:81")]
     [InlineData("on each node", Rated + "tcp-request connection reject if { sc0_conn_rate gt 9 }", Rated)]
+    [InlineData("TLS 1.2 offers", Tls, Tls + " ssl-min-ver TLSv1.3")]
+    [InlineData("invalid escapes", "http-request deny if { urlp(a),url_dec b }", "http-request deny if { urlp(a) b }")]
     [InlineData("same order", Checked, "")]
     [InlineData("always use HTTP/1.1", Checked + "option httpchk\nhttp-check send hdr Host a", Checked)]
     [InlineData("EHLO first", Checked + "option smtpchk", Checked + "option smtpchk EHLO a.test")]

@@ -283,6 +283,13 @@ public sealed class HaproxySemanticsTests
         Assert.Contains("rules-see-changes = true", import.Text);
     }
 
+    [Theory]
+    [InlineData("notice", "127.0.0.2")]
+    [InlineData("info notice", "127.0.0.1")]
+    public void Access_log_goes_to_the_first_target_whose_level_includes_requests(string levels, string target) => Assert.Contains(
+        $"syslog:{target}:514",
+        ImportRun.Of(haproxy: $"global\nlog 127.0.0.1 local0 {levels}\nlog 127.0.0.2 local0\nbackend a\nserver a 10.0.10.4:80\n").Text);
+
     [Fact]
     public void Disabled_server_is_imported_as_disabled()
     {

@@ -1,3 +1,4 @@
+using HaActors.Host.Config;
 using HaActors.Host.Cli;
 using HaActors.Host.Common;
 using HaActors.Host.Credentials;
@@ -16,6 +17,12 @@ public sealed class ExposedFilesTests : IDisposable
     private string File => Path.Combine(_ca.Folder, "node.conf");
 
     public void Dispose() => _ca.Dispose();
+
+    [Theory]
+    [InlineData("path /reset_password", false)]
+    [InlineData("hdr(x-a) abc", true)]
+    public void Acl_with_a_secret_name_is_reported_only_if_it_can_hold_a_credential(string acl, bool isSecret) =>
+        Assert.Equal(isSecret, Secrets.Redact("ha.frontends.www.acls.reset_password", acl, onlyKnownSecrets: true) != acl);
 
     [Fact]
     public void World_readable_keys_and_passwords_produce_a_warning()

@@ -69,7 +69,7 @@ internal static partial class HttpDifferences
             + "open. Whitespace, the case of Connection values and Content-Length: 0 may differ.", WarningGrade.Cosmetic);
         warnings.AddDifference(head, "HTTP/1.1 requests without Host and requests with bare line feeds get 400. Hop-by-hop headers such "
             + "as Keep-Alive are removed, and absolute URIs are sent as paths. A client that sends nothing gets no 408. "
-            + "HTTP/1.0 requests with Host reach servers as HTTP/1.1. "
+            + "HTTP/1.0 requests with Host reach servers as HTTP/1.1; those without get Connection: close. "
             + "Folded headers, a repeated Host, and Content-Length with chunked encoding "
             + "get 400. A response with a control character in a header gets 502. Commas do not separate cookies. "
             + "Check hand-written clients and probes.");
@@ -108,7 +108,8 @@ internal static partial class HttpDifferences
                     + "does not list gzip.", WarningGrade.Cosmetic);
                 break;
             case ["unique-id-header", ..]:
-                warnings.AddDifference(line, "the request ID replaces a header of that name from the client. HAProxy sends both.");
+                warnings.AddDifference(line, "the request ID replaces a header of that name from the client. HAProxy sends both. "
+                    + "The node's own error pages also carry this header.");
                 break;
         }
     }
@@ -126,6 +127,8 @@ internal static partial class HttpDifferences
             warnings.AddDifference(line, "url is always the path and query. In HAProxy it starts with https://HOST for HTTP/2 clients.");
         if (words.Any(word => word.Contains("?%[query]", StringComparison.Ordinal)))
             warnings.AddDifference(line, "?%[query] adds no question mark if the request has no query.");
+        if (words.Any(word => word.Contains(",url_dec", StringComparison.Ordinal)))
+            warnings.AddDifference(line, "url_dec keeps invalid escapes such as %zz. In HAProxy, a value with one matches no condition.");
         if (words.Any(HeaderPositionPattern().IsMatch))
             warnings.AddChanged(line, $"{line}", "only the last value of a header can be read, not the value at another position.");
         if (HeaderCommaPattern().IsMatch(string.Join(' ', words)))

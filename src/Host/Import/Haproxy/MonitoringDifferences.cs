@@ -14,7 +14,7 @@ internal static class MonitoringDifferences
                 + "and levels, and go to the node's own log (the journal under systemd). Move alerts to notify-down or the metrics.");
             warnings.AddDifference(first, "log lines carry the node's name over UDP, and no syslog prefix on stdout. %t, %Tq and %Tt "
                 + "exclude the time before a request starts. HTTP connections without a request, and checks that change no state, are "
-                + "not logged.", WarningGrade.Cosmetic);
+                + "not logged. Without a log format, lines are those of httplog or tcplog, not \"Connect from\".", WarningGrade.Cosmetic);
         }
 
         if (logs.FirstOrDefault(line => !line.IsConsumed(1)) is { } other)

@@ -25,11 +25,13 @@ internal static partial class TlsDifferences
         var ciphers = bind.Words.IndexOf("ciphers") is > 0 and var at
             ? bind[at + 1]
             : global.LastOrDefault(line => line.Keyword == "ssl-default-bind-ciphers")?[1];
-        if (ciphers is null)
+        var minVersion = options.Zip(options.Skip(1)).LastOrDefault(pair => pair.First == "ssl-min-ver").Second;
+        var offersTls12 = minVersion is null ? !options.Any(word => word is "no-tlsv12" or "force-tlsv13") : minVersion != "TLSv1.3";
+        if (offersTls12 && ciphers is null)
         {
             warnings.AddDifference(bind, "TLS 1.2 offers only ECDHE ciphers with AEAD. Set tls.ciphers if clients need others.");
         }
-        else if (DheCipherPattern().IsMatch(ciphers))
+        else if (offersTls12 && DheCipherPattern().IsMatch(ciphers!))
         {
             warnings.AddDifference(bind, "DHE ciphers are not offered. "
                 + "Check that all clients support one of the other configured ciphers.");

@@ -142,6 +142,15 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
             line.Consume(2);
         if (target == "global" || ha.GetOrAddBlock("log").GetOrAddBlock("sessions").Has("to"))
             return;
+
+        // Requests are logged at level info. The word after the facility is the least severe level that the target receives.
+        if (line.Words.Skip(2).SkipWhile(word => !Facilities.Contains(word)).ElementAtOrDefault(1)
+            is "emerg" or "alert" or "crit" or "err" or "warning" or "notice")
+        {
+            warnings.AddCosmetic(line, "not imported: this level excludes ordinary requests. Set log.sessions.to for an access log.");
+            return;
+        }
+
         var sessions = ha.GetOrAddBlock("log").GetOrAddBlock("sessions");
         var address = target.Split('@')[^1];
         if (target is "stdout" or "stderr" || target.StartsWith("fd@", StringComparison.Ordinal))

@@ -75,7 +75,7 @@ internal static class StatsImport
             warnings.AddDifference(section.Head, "the statistics page has another layout, and its refresh and login realm may differ. "
                 + "It supports ;csv, but not ;json or HAProxy's other options. The texts of checks and empty fields differ. "
                 + "So do the response headers, the response to POST, and the rows of sections that serve no site. "
-                + "Test the programs that read it.");
+                + "Generated backends such as stats-NAME are listed too. Test the programs that read it.");
         }
 
         if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
