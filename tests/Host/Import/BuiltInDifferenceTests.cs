@@ -115,6 +115,7 @@ public sealed class BuiltInDifferenceTests
     [InlineData("on each node", Rated + "tcp-request connection reject if { sc0_conn_rate gt 9 }", Rated)]
     [InlineData("TLS 1.2 offers", Tls, Tls + " ssl-min-ver TLSv1.3")]
     [InlineData("invalid escapes", "http-request deny if { urlp(a),url_dec b }", "http-request deny if { urlp(a) b }")]
+    [InlineData("url and query", "http-request deny if { query a }", "http-request deny if { urlp(a) b }")]
     [InlineData("same order", Checked, "")]
     [InlineData("always use HTTP/1.1", Checked + "option httpchk\nhttp-check send hdr Host a", Checked)]
     [InlineData("EHLO first", Checked + "option smtpchk", Checked + "option smtpchk EHLO a.test")]

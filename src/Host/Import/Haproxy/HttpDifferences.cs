@@ -31,7 +31,8 @@ internal static partial class HttpDifferences
             {
                 warnings.AddDifference(line, "rules read the normalized path, so //a and /%61 match /a. Once a rule, a redirect or stats "
                     + "uri has read a path with a dot segment, even an encoded one, it is forwarded normalized, including every %2F: "
-                    + "/b/../a becomes /a, and /d/x%2F. becomes /d/x/. Set path-matching = raw for HAProxy's behaviour.");
+                    + "/b/../a becomes /a, and /d/x%2F. becomes /d/x/. Conditions on url and query also match ?%61 as ?a. "
+                    + "Set path-matching = raw for HAProxy's behaviour.");
             }
 
             if (line.Words.FirstOrDefault(word => word.StartsWith("track-sc", StringComparison.Ordinal)) is { } counter
@@ -137,7 +138,7 @@ internal static partial class HttpDifferences
             warnings.AddDifference(line, "%[hdr] yields a whole User-Agent, cookie or date. HAProxy yields the text after the last comma.");
     }
 
-    [GeneratedRegex(@"(?:^|%\[)(?:pathq?|url|base|capture\.req\.uri)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:[,\]]|$)|%H[UP]")]
+    [GeneratedRegex(@"(?:^|%\[)(?:pathq?|url|query|base|capture\.req\.uri)(?:_(?:beg|end|sub|reg|dir|dom|len))?(?:[,\]]|$)|%H[UP]")]
     private static partial Regex PathSamplePattern();
 
     [GeneratedRegex(@"capture\.req\.uri|%(?:\{[^}]*\})?H[UP]")]
