@@ -59,7 +59,8 @@ internal static partial class HaproxyDifferences
             warnings.AddDifference(socket,
                 "the socket lacks some commands, such as set maxconn, disable health, clear table and those for maps, ACLs and "
                 + "certificates. Proxy IDs and byte counts differ, and states have no (agent) suffix. Without mode, a Unix socket has "
-                + "mode 600. Check the scripts that use it.");
+                + "mode 600. A change applies milliseconds after its reply, and an enabled server that was down must pass one check. "
+                + "Check the scripts that use it.");
         }
 
         if (ha.Has("frontends") && sections.FirstOrDefault(section => section.IsFrontend) is { } first)

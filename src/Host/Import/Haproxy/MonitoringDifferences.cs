@@ -22,7 +22,7 @@ internal static class MonitoringDifferences
         if (section.FindLast("server-template") is { } template)
         {
             warnings.AddDifference(template, "template servers are numbered from 1. Those without an address are DOWN, not MAINT. "
-                + "Check alerts and scripts.");
+                + "A new address gets traffic after one immediate check. Check alerts and scripts.");
         }
     }
 }
