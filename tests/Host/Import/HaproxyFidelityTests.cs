@@ -41,6 +41,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "option httpchk\nhttp-check expect rstring [^[:upper:]]", "expect-regex = \"[^A-Z]\"")]
     [InlineData("", "defaults\nmode http\ntimeout client 5s\nlisten stats\nbind *:81\nstats enable",
         "{ bind = \"*:81\", hosts = [\"*\"], aliases = [\"/haproxy?stats\"] }")]
+    [InlineData("http-request use-service prometheus-exporter", "", "pages { address = \"127.0.0.1:27099\", maxconn = 8 }")]
     [InlineData("http-request use-service prometheus-exporter if { path /metrics }", "", "set-header Host 127.0.0.1:27099")]
     [InlineData("http-request return status 404 if { path /a }", "", "return 404 if")]
     [InlineData("http-request return status 404 default-errorfiles if { path /a }", "", "deny 404 if")]

@@ -68,7 +68,8 @@ internal static class CheckDifferences
         if (rules.FirstOrDefault(TestsBody) is { } body)
         {
             warnings.AddDifference(body,
-                "checks search 64 kB of the body, not only one buffer. An empty body passes a negated test, but fails in HAProxy.");
+                "checks search 64 kB of the body, not only one buffer. They wait for its end even after a match, so a slow or "
+                + "truncated body fails. An empty body passes a negated test, but fails in HAProxy.");
         }
     }
 

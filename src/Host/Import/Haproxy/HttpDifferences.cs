@@ -29,7 +29,8 @@ internal static partial class HttpDifferences
             ReportSetting(line, warnings);
             if (ReadsPath(line))
             {
-                warnings.AddDifference(line, "rules read the normalized path, so //a and /%61 match /a. Once a rule, a redirect or stats "
+                warnings.AddDifference(line, "rules read the normalized path, so //a and /%61 match /a. ..; counts as a dot segment. "
+                    + "Once a rule, a redirect or stats "
                     + "uri has read a path with a dot segment, even an encoded one, it is forwarded normalized, including every %2F: "
                     + "/b/../a becomes /a, and /d/x%2F. becomes /d/x/. Conditions on url and query also match ?%61 as ?a. "
                     + "Set path-matching = raw for HAProxy's behaviour.");
@@ -78,8 +79,9 @@ internal static partial class HttpDifferences
             "an invalid Host, a control character in a header, GET * and extra spaces in the request line get 400. Unknown "
             + "versions get 505, and oversized requests 414 or 431 instead of 400. Responses with a leading empty line or with bare "
             + "line feeds in chunks get 502. TE and Upgrade: h2c are removed. CONNECT is refused. WebSocket handshakes are not "
-            + "validated. A response before the end of an upload closes the connection. An absolute URI overrides a different Host, and "
-            + "needs an HTTP or WebSocket scheme. Transfer codings other than chunked get 501, and a chunked HTTP/1.0 response gets 502.");
+            + "validated. A response before the end of an upload closes the connection. An absolute URI overrides a different Host, "
+            + "needs an HTTP or WebSocket scheme, and keeps :80 or :443 for host rules. A redirect of OPTIONS * has no final slash. "
+            + "Transfer codings other than chunked get 501, and a chunked HTTP/1.0 response gets 502.");
     }
 
     private static void ReportSetting(Statement line, ImportWarnings warnings)

@@ -19,6 +19,8 @@ internal static class MonitoringDifferences
 
         if (logs.FirstOrDefault(line => !line.IsConsumed(1)) is { } other)
             warnings.AddDifference(other, "all frontends use the first log target and facility in the file. Check log.sessions.");
+        if (section is { IsFrontend: true, IsBackend: true, IsHttp: false, HasServers: false })
+            warnings.AddDifference(section.Head, "a listen without servers may use the backend nobody, which is always DOWN.");
         if (section.FindLast("server-template") is { } template)
         {
             warnings.AddDifference(template, "template servers are numbered from 1. Those without an address are DOWN, not MAINT. "

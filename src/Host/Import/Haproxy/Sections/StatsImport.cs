@@ -230,7 +230,9 @@ internal static class StatsImport
     private static HaproxySection CreateBackend(Statement at, string name, IEnumerable<Statement> rules) => new(at.Rewrite("backend", name),
     [
         at.Rewrite("mode", "http"), at.Rewrite("timeout", "connect", "5s"), at.Rewrite("timeout", "server", "30s"),
-        at.Rewrite("server", "pages", LocalEndpoint), .. rules,
+        // The pages accept few connections from one address, so a burst must wait in the queue and leave no idle connections.
+        at.Rewrite("timeout", "queue", "30s"), at.Rewrite("option", "http-server-close"),
+        at.Rewrite("server", "pages", LocalEndpoint, "maxconn", "8"), .. rules,
     ])
     { GeneratedFrom = name };
 
