@@ -125,16 +125,19 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Theory]
-    [InlineData("pidof haproxy", "[cosmetic]")]
-    [InlineData("pidof haproxy && pidof nginx", "[needs action]")]
-    [InlineData("/nowhere/check_haproxy.sh", "[needs action]")]
-    public void Replaced_script_needs_action_unless_it_certainly_checks_only_haproxy(string script, string grade)
+    [InlineData("pidof haproxy", false)]
+    [InlineData("pidof haproxy && pidof nginx", true)]
+    [InlineData("/nowhere/check_haproxy.sh", true)]
+    public void Replaced_script_needs_action_and_asks_for_a_track_if_it_may_check_more(string script, bool isUncertain)
     {
         var import = ImportRun.Of(
             keepalived: $"vrrp_script s {{ script \"{script}\" }}\n" + Instance("track_script { s }"),
             haproxy: "listen web\nbind *:80\nserver a 10.0.10.4:80");
 
-        Assert.Contains(grade, Assert.Single(import.Warnings));
+        var warning = Assert.Single(import.Warnings);
+        Assert.Contains("[needs action]", warning);
+        Assert.Contains("now also moves", warning);
+        Assert.Equal(isUncertain, warning.Contains("Add a track", StringComparison.Ordinal));
     }
 
     [Theory]

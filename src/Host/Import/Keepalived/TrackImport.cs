@@ -150,8 +150,9 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         if (check.Program == "haproxy" && backends.Length > 0)
         {
             vip.SetList("requires", backends, head);
-            warnings.Add(check.Doubt is null ? WarningGrade.Cosmetic : WarningGrade.NeedsAction, head, $"{head}",
-                $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].{doubt}");
+            warnings.AddNeedsAction(head, $"{head}",
+                $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].{doubt} "
+                + "The VIP now also moves if one of these backends has no usable server. Remove those that must not move it.");
         }
         else
         {

@@ -56,7 +56,8 @@ internal sealed class ForwardingImport
     /// <summary>How long a client stays with its server; null without persistence.</summary>
     public TimeSpan? Persistence { get; }
 
-    public bool IsNat => _kind is null || _kind[1] == "NAT";
+    /// <summary>keepalived also uses NAT for a method that it does not know, such as one in lower case.</summary>
+    public bool IsNat => _kind?[1] is not ("DR" or "TUN");
 
     private bool IsDirectRequested => _kind?[1] == "DR";
 
@@ -68,14 +69,6 @@ internal sealed class ForwardingImport
     /// <summary>Writes the backend's balance algorithm and source address setting for a frontend in mode kernel.</summary>
     public void Write(HoconBlock backend, ImportWarnings warnings)
     {
-        if (Persistence is not null)
-        {
-            warnings.AddChanged(_server.FindLast("persistence_timeout")!.Head,
-                "the timeout runs from a client's last new connection, even while that connection is open. "
-                + "Raise stick-table.expire if connections "
-                + "last long. Nodes do not share the table, so clients can get another server when the VIP moves.");
-        }
-
         if (IsDirect)
         {
             WriteDirect(backend, warnings);
@@ -106,6 +99,8 @@ internal sealed class ForwardingImport
     /// <summary>Reports how the selected mode and algorithm differ from IPVS.</summary>
     public void ReportDifferences(ImportWarnings warnings)
     {
+        if (IsNat && _kind is not null && _kind[1] != "NAT")
+            warnings.AddNeedsAction(_kind, "imported as NAT, which keepalived uses for an unknown method. Write NAT, DR or TUN.");
         if (_server.FindLast("protocol") is null)
         {
             warnings.AddDifference(_server.Head, "a virtual server without a protocol is imported as TCP. keepalived 2 defaults to UDP. "
@@ -132,6 +127,8 @@ internal sealed class ForwardingImport
             warnings.AddDifference(_server.Head, "clients wait for timeout-queue if all servers are at their limit. IPVS rejects them.");
         if (_server.FindLast("sorry_server") is { } sorry && _server.FindLast("sorry_server_inhibit") is null)
             warnings.AddDifference(sorry.Head, "connections to a sorry server stay open when a real server returns.");
+        if (Persistence is not null)
+            ReportPersistence(_server.FindLast("persistence_timeout")!.Head, warnings);
     }
 
     public void WarnAboutProxying(ImportWarnings warnings) => warnings.AddChanged(_kind ?? _server.Head, $"lb_kind {_kind?[1] ?? "NAT"}",
@@ -139,6 +136,21 @@ internal sealed class ForwardingImport
         + (IsNat || IsDirectRequested ? $", because mode kernel does not support {_unsupportedSetting}. " : ". ")
         + (IsNat ? "" : "Servers must listen on their own addresses. ")
         + "Servers see the node's address unless you set source-client or send-proxy.");
+
+    private void ReportPersistence(Statement line, ImportWarnings warnings)
+    {
+        const string Expiry = "the timeout runs from a client's last new connection, even while that connection is open. "
+            + "Raise stick-table.expire if connections last long.";
+        if (IsKernel)
+            warnings.AddChanged(line, $"{Expiry} Nodes do not share the table, so clients can get another server when the VIP moves.");
+        else
+            warnings.AddDifference(line, $"with persistence, {Expiry}");
+        if (!IsKernel && _server.FindLast("sorry_server") is { } sorry)
+        {
+            warnings.AddChanged(sorry.Head, "sorry_server", "clients also stick to the sorry server, even after a real server returns. "
+                + "Set it to maint to move them back.");
+        }
+    }
 
     private void WriteDirect(HoconBlock backend, ImportWarnings warnings)
     {

@@ -45,7 +45,7 @@ internal sealed class RealServerNotifyImport(
         if ((down ?? FindLine(byAlpha[true], "notify_up")) is not { } line)
             return;
         backend.Set("notify-first", "true");
-        warnings.AddDifference(line, "notify-first can also run the programs of real servers after a reload.");
+        warnings.AddDifference(line, "notify-first can also run the programs of real servers after a reload or a cluster rejoin.");
         if (down is not null)
             warnings.AddDifference(down, "a program that stops keepalived no longer moves the VIP. Set requires = [BACKEND] instead.");
         if (FindLine(byAlpha[false], "notify_up") is { } up)
