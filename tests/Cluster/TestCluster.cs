@@ -5,6 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -41,7 +42,7 @@ public sealed class TestCluster : IAsyncDisposable
     {
         var names = Enumerable.Range(1, nodes).Select(i => $"h{i}").ToArray();
         foreach (var name in names)
-            _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(name));
+            _nodes[name] = TestNode.Start(name, TestPorts.Next(), Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(name));
 
         var seed = _nodes["h1"].Address;
         foreach (var node in _nodes.Values)
@@ -95,7 +96,8 @@ public sealed class TestCluster : IAsyncDisposable
     public void Start(string name, BackendSettings? backend = null, OperatorIntent? intent = null)
     {
         var seed = _nodes.Values.First().Address;
-        _nodes[name] = TestNode.Start(name, 0, Lan, Vips, Placement, backend ?? Backend, CanPartition, IsAuthenticated(name), intent);
+        _nodes[name] = TestNode.Start(
+            name, TestPorts.Next(), Lan, Vips, Placement, backend ?? Backend, CanPartition, IsAuthenticated(name), intent);
         _nodes[name].Join(seed);
     }
 

@@ -68,8 +68,19 @@ public sealed class PeerTransport : Transport
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        _listener.Bind(_endpoint);
-        _listener.Listen(Backlog);
+        try
+        {
+            _listener.Bind(_endpoint);
+            _listener.Listen(Backlog);
+        }
+        catch (SocketException e)
+        {
+            // Akka handles only a failed task. If this method throws, the start of the actor system waits forever.
+            _listener.Dispose();
+            return Task.FromException<(Address, TaskCompletionSource<IAssociationEventListener>)>(
+                new IOException($"cannot listen on the cluster port {_endpoint}: {e.Message}"));
+        }
+
         _own = AddressOf((IPEndPoint)_listener.LocalEndPoint!);
         var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = AcceptAsync(listener.Task);
