@@ -24,9 +24,13 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>All servers of the backend, including unusable ones. The data plane may discard the state of any other server.</summary>
     public ImmutableArray<ServerSettings> Members { get; init; } = [];
 
+    /// <summary>True if checks select servers by database role. A server that has left the pool may then work in another role.</summary>
+    public bool SelectsByRole { get; init; }
+
     /// <summary>Compares the server lists by content.</summary>
     public bool Equals(ServerPool? other) =>
-        base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly);
+        base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
+        && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);
 }

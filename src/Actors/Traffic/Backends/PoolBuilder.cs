@@ -29,6 +29,7 @@ public static class PoolBuilder
             backend, [.. chosen.Select(server => ToPoolServer(server, overflow: local.Count > 0 && !local.Contains(server)))])
         {
             Members = backend.Servers,
+            SelectsByRole = backend.Servers.Any(server => backend.CheckOf(server)?.Probe.Role is not null),
             BoundOnly =
             [
                 .. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance)

@@ -117,7 +117,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         if (State == ExchangeState.Queued)
             Fail(SessionOutcome.QueueTimeout);
         else if (State == ExchangeState.Pausing)
-            Connect(Server, SessionOutcome.NoServer);
+            RetryAfterPause(Server!);
         else
             RetryOrFail(SessionOutcome.ConnectTimeout);
         owner.Process();
@@ -298,6 +298,21 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         failed.Counters.Add(ServerCounter.Retries, 1);
         Search.Retries++;
         SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
+    }
+
+    private void RetryAfterPause(LoopServer server)
+    {
+        if (server.InPool || Backend!.Settings is not ServerPool { SelectsByRole: true })
+        {
+            Connect(server, SessionOutcome.NoServer);
+            return;
+        }
+
+        // A failed primary may have restarted as a replica during the pause.
+        ReleaseSlot();
+        Connect(
+            Backend.TryAcquireSlot(Hash, null, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, null, wanted),
+            SessionOutcome.NoServer);
     }
 
     private void Fail(SessionOutcome outcome)

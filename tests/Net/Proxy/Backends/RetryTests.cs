@@ -118,6 +118,23 @@ public sealed class RetryTests
         Assert.Equal([2, 0], plane.Plane.ReadCounters().Servers.Select(each => each.ConnectErrors));
     }
 
+    [Fact]
+    public void Retry_leaves_a_database_server_that_has_lost_its_role()
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var promoted = plane.Listen();
+        var pool = UnreachablePool(0) with { SelectsByRole = true, Balancing = new() { Redispatch = Redispatch.Never, Retries = 100 } };
+        plane.Plane.ReplacePool(pool);
+        using var client = plane.Connect();
+        WaitUntil(() => plane.Plane.ReadCounters().Servers.Any(each => each.ConnectErrors > 0), "the first attempt");
+
+        plane.Plane.ReplacePool(pool with { Servers = [new PoolServer("s2", (IPEndPoint)promoted.LocalEndPoint!, 100)] });
+
+        using var server = Accept(promoted);
+        client.SendText("INSERT");
+        server.Expect("INSERT");
+    }
+
     private static ServerPool UnreachablePool(int retries) =>
         new("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", FreePort(), 100)]) { Balancing = new() { Retries = retries } };
 }
