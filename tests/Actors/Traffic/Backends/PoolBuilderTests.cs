@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Proxy;
 using HaActors.Tests.Fakes;
 
@@ -20,6 +21,16 @@ public sealed class PoolBuilderTests
     [InlineData(HealthState.GoingUp, false)]
     public void Health_state_determines_whether_a_server_is_in_the_pool(HealthState state, bool usable) =>
         Assert.Equal(usable ? "a" : "", Pool(false, Server("a", Other, state: state)));
+
+    [Fact]
+    public void Pool_selects_by_role_only_if_a_check_requires_one()
+    {
+        var probe = new PostgresqlProbeSettings("monitor", Tls: null) { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
+        var database = Samples.Backend with { Check = Samples.Check with { Probe = probe } };
+
+        Assert.True(PoolBuilder.Build(database, [], Own).SelectsByRole);
+        Assert.False(PoolBuilder.Build(Samples.Backend, [], Own).SelectsByRole);
+    }
 
     [Fact]
     public void Servers_with_weight_0_or_no_address_are_excluded() =>
