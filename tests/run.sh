@@ -7,9 +7,9 @@ if [ "$*" = quick ]; then
     # The tests that need no root, no services and no published programs.
     quick=1
     filters=([Net]='Tests.Wire&FullyQualifiedName!~HpackPeerTests|Tests.Redundancy|Tests.Proxy.Rules|Tests.Proxy.Matching' [Host]=Tests.Config)
-    set -- Net Actors Host Embedded
+    set -- Net Actors Config Import Host Embedded
 fi
-if [ $# -eq 0 ]; then set -- Net Actors Host Embedded Engine Cluster Lab; fi
+if [ $# -eq 0 ]; then set -- Net Actors Config Import Host Embedded Engine Cluster Lab; fi
 for name in "$@"; do
     [ -f "tests/$name/HaActors.$name.Tests.csproj" ] || die "no such test project: $name (Net, Actors, Host, Embedded, Engine, Cluster, Lab)"
 done
@@ -55,7 +55,7 @@ run() {
 }
 run Net
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-run Actors >"$tests_log/Actors.log" | run Host
+run Actors >"$tests_log/Actors.log" | run Config Import Host
 run Cluster >"$tests_log/Cluster.log" | run Embedded Engine
 cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
 run Lab

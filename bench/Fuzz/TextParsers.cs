@@ -1,13 +1,13 @@
 using System.Buffers;
 using System.Text;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
-using HaActors.Host.Credentials;
-using HaActors.Host.Import;
-using HaActors.Host.Import.Haproxy;
-using HaActors.Host.Import.Hfm;
-using HaActors.Host.Import.Keepalived;
+using HaActors.Config;
+using HaActors.Config.Credentials;
+using HaActors.Config.Syntax;
 using HaActors.Host.Peers;
+using HaActors.Import;
+using HaActors.Import.Haproxy;
+using HaActors.Import.Hfm;
+using HaActors.Import.Keepalived;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Bench.Fuzz;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using HaActors.Host.Tests.Config;
 using HaActors.Host.Tests.Manual;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests;
 

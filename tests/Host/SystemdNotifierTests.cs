@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Host.Lifecycle;
-using HaActors.Host.Tests.Config;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests;
 

@@ -1,12 +1,12 @@
 using System.Net.Sockets;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Intent;
+using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Host.Admin.Web;
-using HaActors.Host.Config;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Admin;

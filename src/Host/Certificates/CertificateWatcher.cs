@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using HaActors.Host.Config.Tls;
+using HaActors.Config.Tls;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;

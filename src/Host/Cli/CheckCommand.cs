@@ -1,6 +1,6 @@
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
 using HaActors.Host.Preflight;
 
 namespace HaActors.Host.Cli;

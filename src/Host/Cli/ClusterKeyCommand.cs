@@ -1,5 +1,5 @@
+using HaActors.Config.Credentials;
 using HaActors.Host.Common;
-using HaActors.Host.Credentials;
 
 namespace HaActors.Host.Cli;
 

@@ -1,12 +1,12 @@
 using System.CommandLine;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
-using HaActors.Host.Import;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Manual;
+using HaActors.Import;
 
 namespace HaActors.Host.Cli;
 
@@ -124,13 +124,24 @@ internal static class HostCommands
         {
             keepalived, haproxy, hfm, strict,
         };
-        command.SetAction(parsed => ImportCommand.Run(
+        command.SetAction(parsed => RunImport(
             new ImportOptions(
                 parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], parsed.GetValue(hfm), parsed.GetValue(strict)),
             output, errors, Interfaces.ReadLocal()));
         return command;
 
         static Option<string?> From(string name, string description) => new(name) { Description = description, HelpName = "FILE" };
+    }
+
+    private static int RunImport(ImportOptions options, TextWriter output, TextWriter errors, Interfaces interfaces)
+    {
+        if (options is { Keepalived: null, Haproxy: [], Hfm: null })
+        {
+            errors.WriteLine("import needs at least one of --keepalived FILE, --haproxy FILE, --hfm FILE");
+            return ExitStatus.Usage;
+        }
+
+        return ImportCommand.Run(options, output, errors, interfaces) ? ExitStatus.Success : ExitStatus.BadConfiguration;
     }
 
     private static Command CreateCommand(string name, string description, Func<string, int> run) =>

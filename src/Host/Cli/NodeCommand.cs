@@ -1,11 +1,11 @@
 using HaActors.Actors;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Certificates;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;
 using HaActors.Host.Peers;

@@ -1,16 +1,12 @@
 using System.Reflection;
 using System.Runtime.InteropServices;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Common;
 
 /// <summary>The output of <c>haactors version</c>.</summary>
 internal static class VersionInfo
 {
-    /// <summary>
-    /// The company name that identifies assemblies built from this repository, including our replacements for third-party packages.
-    /// </summary>
-    private static readonly string OwnCompany = typeof(VersionInfo).Assembly.GetCustomAttribute<AssemblyCompanyAttribute>()!.Company;
-
     /// <summary>Version of the product.</summary>
     public static string Product { get; } = VersionOf(typeof(VersionInfo).Assembly);
 
@@ -27,16 +23,10 @@ internal static class VersionInfo
         yield return DescribePackage("management", "Petabridge.Cmd", "Petabridge.Cmd.Host");
     }
 
-    /// <summary>
-    /// Whether the assembly with this name is this repository's own replacement for the third-party package of the same name.
-    /// </summary>
-    public static bool IsEmbedded(string assemblyName) =>
-        Assembly.Load(new AssemblyName(assemblyName)).GetCustomAttribute<AssemblyCompanyAttribute>()?.Company == OwnCompany;
-
     private static string DescribePackage(string role, string name, string assemblyName)
     {
         var assembly = Assembly.Load(new AssemblyName(assemblyName));
-        return IsEmbedded(assemblyName)
+        return StandIns.IsEmbedded(assemblyName)
             ? $"{role}: embedded (own implementation of the API of {name})"
             : $"{role}: {name} {VersionOf(assembly)}";
     }

@@ -7,12 +7,12 @@ using HaActors.Actors;
 using HaActors.Actors.Common;
 using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
+using HaActors.Config;
+using HaActors.Config.Credentials;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Petabridge;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
-using HaActors.Host.Credentials;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
 using Microsoft.Extensions.Logging;
@@ -157,7 +157,7 @@ internal sealed class ActorSystemHost
 
         var setup = ActorSystemSetup.Create([new LoggingSetup(logs), .. observers]);
         setup = setup.And(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(overrides).WithFallback(all)));
-        return ActorSystem.Create(settings.Cluster.Name, identity is null ? setup : setup.And(identity));
+        return ActorSystem.Create(settings.Cluster.Name, identity is null ? setup : setup.And(new PeerIdentitySetup(identity)));
     }
 
     /// <summary>Like <see cref="QueryMembersAsync"/>, but uses the given actor system.</summary>

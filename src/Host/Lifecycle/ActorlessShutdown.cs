@@ -1,6 +1,6 @@
 using HaActors.Actors;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
 using Microsoft.Extensions.Logging;

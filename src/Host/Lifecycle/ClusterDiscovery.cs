@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net.Sockets;
 using HaActors.Actors.Cluster;
-using HaActors.Host.Config;
+using HaActors.Config;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

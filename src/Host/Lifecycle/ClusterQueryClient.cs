@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using HaActors.Actors.Messages;
-using HaActors.Host.Config;
+using HaActors.Config;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

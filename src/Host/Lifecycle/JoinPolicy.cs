@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using HaActors.Host.Config;
+using HaActors.Config;
 
 namespace HaActors.Host.Lifecycle;
 

@@ -1,12 +1,13 @@
 using HaActors.Actors;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Admin;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
+using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

@@ -1,5 +1,5 @@
+using HaActors.Config;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
 using HaActors.Host.Revisions;
 using Microsoft.Extensions.Logging;
 

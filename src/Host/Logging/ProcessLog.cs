@@ -1,4 +1,4 @@
-using HaActors.Host.Config.Nodes;
+using HaActors.Config.Nodes;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Logging;

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using HaActors.Host.Common;
+using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Logging;

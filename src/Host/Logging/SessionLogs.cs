@@ -1,4 +1,4 @@
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Net.Proxy.Log;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
+using HaActors.Config.Routing;
 using HaActors.Host.Common;
-using HaActors.Host.Config.Routing;
+using HaActors.Net.Common;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Syntax;
 

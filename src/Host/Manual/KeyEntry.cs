@@ -1,5 +1,5 @@
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 
 namespace HaActors.Host.Manual;
 

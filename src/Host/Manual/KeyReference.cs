@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using HaActors.Host.Config;
+using HaActors.Config;
 
 namespace HaActors.Host.Manual;
 

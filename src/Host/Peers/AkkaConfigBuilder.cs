@@ -1,8 +1,8 @@
 using System.Globalization;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
+using HaActors.Config;
+using HaActors.Config.Syntax;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Peers;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
-using HaActors.Host.Config.Values;
+using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using Microsoft.Extensions.Logging;

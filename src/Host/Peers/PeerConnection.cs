@@ -5,7 +5,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
-using HaActors.Host.Credentials;
+using HaActors.Config.Credentials;
 
 namespace HaActors.Host.Peers;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using Google.Protobuf;
-using HaActors.Host.Credentials;
+using HaActors.Config.Credentials;
 
 namespace HaActors.Host.Peers;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using HaActors.Actors.Cluster;
-using HaActors.Host.Credentials;
+using HaActors.Config.Credentials;
 using HaActors.Net.Native.Network;
 using AkkaConfig = Akka.Configuration.Config;
 
@@ -54,7 +54,7 @@ public sealed class PeerTransport : Transport
     public PeerTransport(ActorSystem system, AkkaConfig config)
     {
         (System, Config) = (system, config);
-        var identity = system.Settings.Setup.Get<PeerIdentity>();
+        var identity = system.Settings.Setup.Get<PeerIdentitySetup>().Select(setup => setup.Identity);
         _identity = identity.HasValue ? identity.Value : null;
         var lost = system.Settings.Setup.Get<PeerLossNotifier>();
         _lossNotifier = lost.HasValue ? lost.Value : null;

@@ -1,6 +1,6 @@
 using System.Net;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Logging;
 using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Model;

@@ -1,4 +1,4 @@
-using HaActors.Host.Config;
+using HaActors.Config;
 
 namespace HaActors.Host.Preflight;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Net.Link;
 using HaActors.Net.Native.Processes;
 

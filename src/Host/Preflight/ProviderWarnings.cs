@@ -1,4 +1,4 @@
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Providers;
 

@@ -1,4 +1,4 @@
-using HaActors.Host.Config.Values;
+using HaActors.Config.Values;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Model;
 

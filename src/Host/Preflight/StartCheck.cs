@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 
 namespace HaActors.Host.Preflight;
 

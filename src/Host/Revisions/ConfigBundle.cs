@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
+using HaActors.Config;
+using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Revisions;
 

@@ -1,5 +1,5 @@
-using HaActors.Host.Common;
-using HaActors.Host.Config;
+using HaActors.Config;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Revisions;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Host.State;
 using HaActors.Net.Native;
 

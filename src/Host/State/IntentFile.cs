@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using HaActors.Actors.Intent;
-using HaActors.Host.Common;
+using HaActors.Net.Common;
 using HaActors.Net.Native;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;

@@ -1,10 +1,10 @@
 using HaActors.Actors.Acme;
 using HaActors.Actors.Model;
 using HaActors.Host.Acme;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Status;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Acme;

@@ -1,6 +1,5 @@
+using HaActors.Config;
 using HaActors.Host.Certificates;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;

@@ -2,12 +2,12 @@ using HaActors.Actors;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Host.Lifecycle;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Redundancy;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Lifecycle;

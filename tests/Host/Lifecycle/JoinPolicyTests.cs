@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Host.Lifecycle;
 
 namespace HaActors.Host.Tests.Lifecycle;

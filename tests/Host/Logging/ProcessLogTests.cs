@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using HaActors.Actors.Logging;
-using HaActors.Host.Config.Nodes;
+using HaActors.Config.Nodes;
 using HaActors.Host.Logging;
 using Microsoft.Extensions.Logging;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Text.RegularExpressions;
+using HaActors.Config.Values;
 using HaActors.Host.Cli;
-using HaActors.Host.Config.Values;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 

@@ -1,6 +1,6 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Host.Cli;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
 using HaActors.Host.Manual;
 
 namespace HaActors.Host.Tests.Manual;

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
+using HaActors.Config.Routing;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
-using HaActors.Host.Config.Routing;
 using HaActors.Host.Manual;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Syntax;

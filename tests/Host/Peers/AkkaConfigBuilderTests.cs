@@ -2,7 +2,7 @@ using Akka.Configuration;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Host.Peers;
-using HaActors.Host.Tests.Config;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Peers;
 

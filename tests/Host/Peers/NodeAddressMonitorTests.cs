@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.NetworkInformation;
-using HaActors.Host.Config.Values;
+using HaActors.Config.Values;
 using HaActors.Host.Peers;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 

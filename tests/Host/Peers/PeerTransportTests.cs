@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote.Transport;
-using HaActors.Host.Credentials;
+using HaActors.Config.Credentials;
 using HaActors.Host.Peers;
 
 namespace HaActors.Host.Tests.Peers;
@@ -139,7 +139,7 @@ public sealed class PeerTransportTests : IAsyncDisposable
               remote.dot-netty.tcp { transport-class = "HaActors.Host.Peers.PeerTransport, haactors", hostname = "127.0.0.1", port = 0 }
             }
             """)));
-        setup = identity is null ? setup : setup.And(identity);
+        setup = identity is null ? setup : setup.And(new PeerIdentitySetup(identity));
         var system = ActorSystem.Create("ha", lost is null ? setup : setup.And(lost));
         system.ActorOf(Props.Create(() => new EchoActor()), "echo");
         _systems.Add(system);

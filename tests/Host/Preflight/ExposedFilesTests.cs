@@ -1,8 +1,7 @@
-using HaActors.Host.Config;
+using HaActors.Config;
+using HaActors.Config.Credentials;
 using HaActors.Host.Cli;
 using HaActors.Host.Common;
-using HaActors.Host.Credentials;
-using HaActors.Host.Tests.Config;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Preflight;

@@ -1,5 +1,5 @@
 using HaActors.Host.Preflight;
-using HaActors.Host.Tests.Config;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Preflight;
 

@@ -2,10 +2,9 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Preflight;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 

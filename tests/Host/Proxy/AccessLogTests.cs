@@ -3,12 +3,12 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Host.Logging;
 using HaActors.Host.Preflight;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Passwords;
 using HaActors.Net.Proxy.Log;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Proxy;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Unicode;
 using System.Threading.Channels;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Log;
 using HaActors.Tests.Shared;

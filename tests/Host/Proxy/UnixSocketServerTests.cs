@@ -1,6 +1,6 @@
 using System.Net.Sockets;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Health;
+using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 

@@ -1,7 +1,7 @@
 using HaActors.Actors.Model;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Status;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.State;
 

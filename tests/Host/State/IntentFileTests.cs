@@ -1,8 +1,8 @@
 using HaActors.Actors.Intent;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.State;
 

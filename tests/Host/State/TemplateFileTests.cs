@@ -1,7 +1,7 @@
 using System.Net;
 using HaActors.Host.State;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Names;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.State;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
 using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Contract;

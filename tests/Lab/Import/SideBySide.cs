@@ -3,10 +3,10 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Text.RegularExpressions;
 using HaActors.Actors.Traffic.Backends;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Admin.Web;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
-using HaActors.Host.Import;
+using HaActors.Import;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Health;
@@ -121,7 +121,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
     {
         using var output = new StringWriter();
         using var errors = new StringWriter();
-        Assert.Equal(0, ImportCommand.Run(new(null, [file], null), output, errors));
+        Assert.True(ImportCommand.Run(new(null, [file], null), output, errors));
         var written = _haproxy.Write("ha.conf", output + "\nha.node { name = h1, interface = eth0, address = 192.0.2.1 }\n");
         var read = new HaConfigReader(Interfaces.None, "h1").ReadFile(written, revision: 1);
         Assert.True(read.Errors.IsEmpty, string.Join('\n', read.Errors) + "\n" + output);

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using HaActors.Config;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Admin.Api;

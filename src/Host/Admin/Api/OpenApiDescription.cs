@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
 
 namespace HaActors.Host.Admin.Api;
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Akka.Actor;
+using HaActors.Config;
+using HaActors.Config.Nodes;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using static Microsoft.AspNetCore.Http.StatusCodes;

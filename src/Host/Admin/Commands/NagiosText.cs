@@ -1,4 +1,4 @@
-using HaActors.Host.Common;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Commands;
 

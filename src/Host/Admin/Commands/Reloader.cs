@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Preflight;
 using HaActors.Net.Model;
 using Microsoft.Extensions.Logging;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using HaActors.Host.Common;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Commands;
 

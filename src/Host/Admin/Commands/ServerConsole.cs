@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using HaActors.Actors.Messages;
-using HaActors.Host.Config.Values;
+using HaActors.Config.Values;
 using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net.Sockets;
-using HaActors.Host.Config;
+using HaActors.Config;
 
 namespace HaActors.Host.Admin.Management;
 

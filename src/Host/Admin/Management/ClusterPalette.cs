@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
 
 namespace HaActors.Host.Admin.Management;
 

@@ -1,8 +1,8 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
-using HaActors.Host.Config.Values;
 using HaActors.Host.Revisions;
 using static HaActors.Host.Admin.Management.Argument;
 

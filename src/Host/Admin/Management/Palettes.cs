@@ -1,5 +1,5 @@
+using HaActors.Config;
 using HaActors.Host.Admin.Drill;
-using HaActors.Host.Config;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;

@@ -1,7 +1,7 @@
 using Akka.Actor;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Management;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.PbmProtocol;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

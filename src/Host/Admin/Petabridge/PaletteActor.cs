@@ -1,6 +1,6 @@
 using Akka.Actor;
+using HaActors.Config;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
 using Petabridge.Cmd;
 using Petabridge.Cmd.Host;
 

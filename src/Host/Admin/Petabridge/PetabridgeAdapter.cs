@@ -1,5 +1,5 @@
+using HaActors.Config;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
 using Petabridge.Cmd.Host;
 
 namespace HaActors.Host.Admin.Petabridge;

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;

@@ -1,8 +1,8 @@
+using HaActors.Config;
+using HaActors.Config.Nodes;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Nodes;
-using HaActors.Host.Config.Routing;
-using HaActors.Host.Config.Syntax;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;

@@ -1,4 +1,4 @@
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

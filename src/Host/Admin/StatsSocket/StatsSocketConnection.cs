@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using HaActors.Host.Config;
+using HaActors.Config;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Net.Native;
 
 namespace HaActors.Host.Admin.StatsSocket;

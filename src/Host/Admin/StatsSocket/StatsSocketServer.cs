@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using HaActors.Actors.Admin;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

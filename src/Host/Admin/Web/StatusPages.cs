@@ -1,10 +1,10 @@
 using System.Net;
 using HaActors.Actors.Admin;
+using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Host.Config;
 using HaActors.Net.Model.Tls;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

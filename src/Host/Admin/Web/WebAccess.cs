@@ -2,9 +2,9 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using HaActors.Actors.Admin;
+using HaActors.Config;
+using HaActors.Config.Nodes;
 using HaActors.Host.Admin.Api;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 

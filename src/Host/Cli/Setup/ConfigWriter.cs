@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
+using HaActors.Config;
+using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Cli.Setup;
 

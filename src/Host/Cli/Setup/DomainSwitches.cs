@@ -1,5 +1,5 @@
 using System.CommandLine;
-using HaActors.Host.Config.Syntax;
+using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Cli.Setup;
 

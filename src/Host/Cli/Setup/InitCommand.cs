@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using HaActors.Config;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
-using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Cli.Setup;
 

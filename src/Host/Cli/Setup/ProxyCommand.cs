@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
 
 namespace HaActors.Host.Cli.Setup;
 

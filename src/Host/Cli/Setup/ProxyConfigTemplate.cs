@@ -1,5 +1,5 @@
-using HaActors.Host.Config.Syntax;
-using HaActors.Host.Config.Values;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 
 namespace HaActors.Host.Cli.Setup;
 

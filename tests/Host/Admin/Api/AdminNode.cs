@@ -5,11 +5,10 @@ using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Json;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Api;
-using HaActors.Host.Config;
 using Microsoft.OpenApi;
 
 namespace HaActors.Host.Tests.Admin.Api;

@@ -5,7 +5,6 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy;
 using HaActors.Net.Status;
 
@@ -149,7 +148,7 @@ public sealed partial class MetricsTests : IDisposable
 
     private async Task<string> RenderAsync(string trafficNode = "h1")
     {
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestReloader.Create());
         var text = new PrometheusText();
         var result = await console.CollectMetricsAsync(text);
         Assert.True(result.Ok, result.Text);

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy;
 
 namespace HaActors.Host.Tests.Admin.Commands;
@@ -15,7 +14,7 @@ public sealed class NodeConsoleTests : IDisposable
     public void Dispose() => _system.Terminate().Wait(TestTimeout);
 
     private NodeConsole Console(TimeSpan? limit = null) =>
-        new(_system.ActorOf(Props.Create(() => new Guardian())), limit ?? TestTimeout, TestConfig.Reloader());
+        new(_system.ActorOf(Props.Create(() => new Guardian())), limit ?? TestTimeout, TestReloader.Create());
 
     [Theory]
     [InlineData("status", "served")]
@@ -106,7 +105,7 @@ public sealed class NodeConsoleTests : IDisposable
     public async Task Unresponsive_node_yields_a_timeout_message()
     {
         var console =
-            new NodeConsole(_system.ActorOf(Props.Create(() => new Silent())), TimeSpan.FromMilliseconds(100), TestConfig.Reloader());
+            new NodeConsole(_system.ActorOf(Props.Create(() => new Silent())), TimeSpan.FromMilliseconds(100), TestReloader.Create());
         Assert.Equal(
             new CommandResult(false, "this node did not respond within 0.1 s") { IsTransient = true },
             await console.ShowAsync("vip", "table"));

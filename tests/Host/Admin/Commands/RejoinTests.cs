@@ -1,7 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests.Admin.Commands;
 
@@ -18,7 +17,7 @@ public sealed class RejoinTests : IDisposable
     {
         var link = new GuardianLink(TimeSpan.Zero);
         link.Attach(_system.DeadLetters, Task.CompletedTask);
-        var console = new NodeConsole(link, Timeout, TestConfig.Reloader());
+        var console = new NodeConsole(link, Timeout, TestReloader.Create());
 
         var status = await console.ShowAsync("status", "json");
 
@@ -35,7 +34,7 @@ public sealed class RejoinTests : IDisposable
     {
         var (link, stopped) = (new GuardianLink(Timeout), new TaskCompletionSource());
         link.Attach(_system.ActorOf(Props.Create(() => new Guardian(false))), stopped.Task);
-        var console = new NodeConsole(link, Timeout, TestConfig.Reloader());
+        var console = new NodeConsole(link, Timeout, TestReloader.Create());
         var (interrupted, command) = (console.ShowAsync("node", "json"), console.UndrainAsync("h1"));
 
         stopped.SetResult();

@@ -1,8 +1,8 @@
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Tests.Admin.Commands;

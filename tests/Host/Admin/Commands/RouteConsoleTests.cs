@@ -1,9 +1,9 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Proxy.Tracing;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands;
 

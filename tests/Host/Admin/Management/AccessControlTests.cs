@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using HaActors.Host.Config;
+using HaActors.Config;
 using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Admin.Management;

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
 using HaActors.Host.Tests.Admin.Web.Live;
-using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests.Admin.Management;
 
@@ -114,7 +113,7 @@ public sealed class PalettesTests : IDisposable
         string palette, string command, string subject, string text, params string[] switches)
     {
         var state = new LiveGuardian.SharedState();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(state))), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(state))), TestTimeout, TestReloader.Create());
         Assert.Equal("done", (await RunAsync(console, palette, command, switches)).Text);
         // The node receives this command after every message that the first one caused.
         await console.ReleaseVipAsync("web");
@@ -129,7 +128,7 @@ public sealed class PalettesTests : IDisposable
     public async Task Drain_with_wait_reports_progress_and_times_out()
     {
         var output = new List<string>();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestReloader.Create());
         var result = await console.DrainAsync("h1", "yes", "1ms", output.Add, CancellationToken.None);
         Assert.Equal(["h1 drained", "h1: 1 VIPs, 0 connections left"], output);
         Assert.Equal(new CommandResult(false, "h1: 1 VIPs, 0 connections left after 1ms; the node stays drained"), result);
@@ -140,7 +139,7 @@ public sealed class PalettesTests : IDisposable
     {
         using var gone = new CancellationTokenSource();
         var output = new List<string>();
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestReloader.Create());
         var result = await console.ShowEventsAsync("50", "", "yes", "table", line =>
         {
             output.Add(line);
@@ -152,7 +151,7 @@ public sealed class PalettesTests : IDisposable
 
     private Task<CommandResult> RunAsync(string palette, string command, params string[] switches) =>
         RunAsync(
-            new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader()),
+            new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestReloader.Create()),
             palette,
             command,
             switches);

@@ -1,5 +1,5 @@
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Config;
 using HaActors.Host.Admin.Management;
 using HaActors.Pbm;
 using HaActors.Tests.Shared;

@@ -2,10 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Pbm;
 using HaActors.Tests.Shared;
 
@@ -29,7 +28,7 @@ internal sealed class PbmNode(ActorSystem system, PbmSettings settings, PbmServe
         settings = settings with { Endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next()) };
         var system = ActorSystem.Create("pbm-test", ConfigurationFactory.ParseString($"akka.loglevel = WARNING\n{akka}"));
         var server = new PbmServer(settings, commands);
-        server.AttachNode(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader()), system));
+        server.AttachNode(new ManagedNode(new NodeConsole(system.DeadLetters, TimeSpan.FromSeconds(1), TestReloader.Create()), system));
         return new PbmNode(system, settings, server);
     }
 

@@ -2,13 +2,12 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using Akka.Actor;
 using Akka.Configuration;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Petabridge;
-using HaActors.Host.Common;
-using HaActors.Host.Config;
 using HaActors.Host.Tests.Admin.Management;
-using HaActors.Host.Tests.Config;
+using HaActors.Net.Common;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Petabridge;
@@ -65,8 +64,8 @@ public sealed class PetabridgeAdapterTests : IDisposable
 
     private void Start(IEnumerable<PbmCommand> commands, PbmLevel level)
     {
-        Skip.IfNot(VersionInfo.IsEmbedded("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
-        var console = new NodeConsole(_system.DeadLetters, TimeSpan.FromSeconds(1), TestConfig.Reloader());
+        Skip.IfNot(StandIns.IsEmbedded("Petabridge.Cmd.Host"), "the package's protocol needs Petabridge's own client");
+        var console = new NodeConsole(_system.DeadLetters, TimeSpan.FromSeconds(1), TestReloader.Create());
         PetabridgeAdapter.Start(new ManagedNode(console, _system), commands, level);
     }
 

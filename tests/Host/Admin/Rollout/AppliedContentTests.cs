@@ -1,8 +1,7 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Syntax;
 using HaActors.Host.Revisions;
-using HaActors.Host.Tests.Config;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;

@@ -1,13 +1,13 @@
 using System.Collections.Concurrent;
 using HaActors.Actors.Messages;
+using HaActors.Config;
+using HaActors.Config.Credentials;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Config;
-using HaActors.Host.Credentials;
 using HaActors.Host.Revisions;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 

@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Rollout;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 

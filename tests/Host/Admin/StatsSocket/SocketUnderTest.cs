@@ -5,13 +5,13 @@ using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.StatsSocket;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;
 
@@ -32,7 +32,7 @@ internal sealed class SocketUnderTest : IDisposable
         Path = System.IO.Path.Combine(_files.Folder, "ha.sock");
         _socket = StatsSocketServer.Start(Settings(Path) with { Level = level }, "h1", Tally);
         var guardian = _system.ActorOf(Props.Create(() => new Guardian(Commands, Events)));
-        _socket.Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), TestConfig.Reloader());
+        _socket.Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), TestReloader.Create());
     }
 
     public string Path { get; }

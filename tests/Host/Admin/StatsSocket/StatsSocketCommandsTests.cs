@@ -1,5 +1,5 @@
 using HaActors.Actors.Messages;
-using HaActors.Host.Config;
+using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 

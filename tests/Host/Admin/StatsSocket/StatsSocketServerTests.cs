@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Actors.Admin;
 using HaActors.Host.Admin.StatsSocket;
-using HaActors.Host.Tests.Config;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;
 

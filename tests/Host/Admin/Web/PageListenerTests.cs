@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Config;
 using HaActors.Host.Admin.Web;
-using HaActors.Host.Config;
 
 namespace HaActors.Host.Tests.Admin.Web;
 

@@ -9,10 +9,9 @@ using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model.Tls;
 using HaActors.Tests.Shared;
 
@@ -317,7 +316,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
         return subject;
     }
 
-    private NodeConsole Console() => new(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestConfig.Reloader());
+    private NodeConsole Console() => new(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestReloader.Create());
 
     private sealed class Guardian : ReceiveActor
     {

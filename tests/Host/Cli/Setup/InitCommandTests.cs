@@ -1,7 +1,7 @@
+using HaActors.Config;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Cli.Setup;
 

@@ -1,9 +1,9 @@
 using System.Net;
+using HaActors.Config;
 using HaActors.Host.Cli.Setup;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Cli.Setup;
 

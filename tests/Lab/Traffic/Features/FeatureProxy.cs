@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using HaActors.Host.Config;
-using HaActors.Host.Config.Values;
+using HaActors.Config;
+using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Tests.Shared;

@@ -1,9 +1,9 @@
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands.Metrics;
-using HaActors.Host.Tests.Config;
 using HaActors.Net.Health;
 using HaActors.Net.Proxy;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands.Metrics;
 

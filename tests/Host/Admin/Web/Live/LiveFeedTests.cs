@@ -2,7 +2,6 @@ using System.Text.Json;
 using Akka.Actor;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
@@ -17,7 +16,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
 
     public Task InitializeAsync()
     {
-        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestConfig.Reloader());
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestReloader.Create());
         _feed = new LiveFeed(() => console, new TrafficHistory(() => console, TimeProvider.System), TimeProvider.System);
         return Task.CompletedTask;
     }

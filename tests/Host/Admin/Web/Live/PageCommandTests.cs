@@ -4,11 +4,10 @@ using System.Text;
 using System.Text.Json;
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Host.Config;
-using HaActors.Host.Tests.Config;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
@@ -133,7 +132,7 @@ public sealed class PageCommandTests : IAsyncLifetime
     private StatusPages Start(params string[] logins)
     {
         var pages = new StatusPages(new StatusPageSettings(new IPEndPoint(IPAddress.Loopback, 0), [.. logins], null), "h1");
-        pages.Console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestConfig.Reloader());
+        pages.Console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestReloader.Create());
         return pages;
     }
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using HaActors.Config;
 using HaActors.Host.Admin.Web;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Host.Config;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 

@@ -1,0 +1,28 @@
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Config.Checks;
+
+/// <summary>Reads the <c>role</c> and <c>max-lag</c> keys of a check.</summary>
+internal static class RoleReader
+{
+    private static readonly Dictionary<string, DatabaseRole> Roles = new()
+    {
+        ["any"] = DatabaseRole.Any,
+        ["primary"] = DatabaseRole.Primary,
+        ["replica"] = DatabaseRole.Replica,
+    };
+
+    /// <returns>Null if the check does not query the replication state.</returns>
+    public static RoleSettings? Read(Section check, bool isDatabase)
+    {
+        var role = new RoleSettings(check.GetChoice("role", Roles), check.GetDuration("max-lag", TimeSpan.Zero, TimeSpan.FromHours(24)));
+        if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0 })
+            return null;
+
+        if (check.GetScalar("probed-by") is { Text: not "0" } probedBy)
+            check.Reading.Fail(probedBy, "must be 0 when role or max-lag is set, so that no node relies on another node's outdated result");
+        if (role is { Required: DatabaseRole.Primary, MaxLag.Ticks: > 0 } && check.FindOwn("max-lag") is { } maxLag)
+            check.Reading.Fail(maxLag, "requires role = replica or any, because a primary has no lag");
+        return role.Required == DatabaseRole.Primary ? role with { MaxLag = TimeSpan.Zero } : role;
+    }
+}

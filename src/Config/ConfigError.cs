@@ -1,0 +1,24 @@
+using HaActors.Net.Common;
+
+namespace HaActors.Config;
+
+/// <summary>A configuration error, with all information needed to fix it.</summary>
+/// <param name="Path">Path of the key, such as <c>ha.vips.web.id</c>. Empty for the file as a whole.</param>
+/// <param name="Value">The value as written. Null if the key is missing or the error is not about one value.</param>
+/// <param name="Rule">The requirement for valid values, and how to fix the error if that is not obvious.</param>
+/// <param name="Source">File and line, as in <c>node.conf:12</c>.</param>
+public sealed record ConfigError(string Path, string? Value, string Rule, string Source)
+{
+    /// <summary>Without the source: <c>PATH = VALUE: RULE</c>.</summary>
+    internal string Text => (Path.Length, Value) switch
+    {
+        (0, _) => Rule,
+        (_, null) => $"{Path}: {Rule}",
+        _ => $"{Path} = {ToSingleLine(Value)}: {Rule}",
+    };
+
+    /// <summary>One line: <c>PATH = VALUE: RULE (FILE:LINE)</c>.</summary>
+    public override string ToString() => $"{Text} ({Source})";
+
+    private static string ToSingleLine(string value) => value.Length == 0 ? "\"\"" : PrintableText.From(value);
+}

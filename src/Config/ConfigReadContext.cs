@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+
+namespace HaActors.Config;
+
+/// <summary>The state of one pass over a configuration: the errors found, without duplicates, and the keys that were read.</summary>
+internal sealed class ConfigReadContext
+{
+    private readonly List<ConfigError> _errors = [];
+    private readonly List<Section> _sections = [];
+    private readonly List<WrittenValue> _fileFingerprints = [];
+    private readonly HashSet<(string Key, string File)> _files = [];
+    private ILookup<string, ConfigValue?>? _found;
+
+    /// <summary>The folder of the node's configuration file. Empty if the text is not from a file.</summary>
+    public string Folder { get; init; } = "";
+
+    /// <summary>The default user for programs whose block sets none (<c>ha.node.script-user</c>).</summary>
+    public string ScriptUser { get; set; } = "";
+
+    /// <summary>The entries of <c>ha.userlists</c>, to which rules refer.</summary>
+    public Dictionary<string, UserList> UserLists { get; set; } = [];
+
+    /// <summary>Fingerprints of referenced files, stored as values so that a changed file counts as a configuration change.</summary>
+    public IEnumerable<WrittenValue> FileFingerprints => _fileFingerprints;
+
+    /// <summary>
+    /// Each file that was read, with the path of the key that refers to it. <c>config apply</c> copies these files to all nodes.
+    /// </summary>
+    public IEnumerable<(string Key, string File)> Files => _files;
+
+    public ImmutableArray<ConfigError> Errors => [.. _errors.Distinct()];
+
+    /// <summary>Paths of all keys that were read.</summary>
+    public IEnumerable<string> Keys => Lookups.Select(lookup => lookup.Path).Distinct();
+
+    // Computed lazily: only errors need these paths, and a large site has a hundred thousand of them.
+    private IEnumerable<(string Path, ConfigValue? Value)> Lookups => _sections.SelectMany(section => section.Lookups);
+
+    /// <param name="path">Path of the key that refers to the file or its folder.</param>
+    /// <param name="name">Distinguishes several files that belong to the same key. If null, the file's name is used.</param>
+    public void RecordFingerprint(string path, string fingerprint, string file, string? name = null)
+    {
+        _fileFingerprints.Add(new WrittenValue($"{path}[{name ?? Path.GetFileName(file)}]", fingerprint, file));
+        _files.Add((path, file));
+    }
+
+    /// <summary>Records a file's fingerprint so that a reload detects changes. The caller reports unreadable files.</summary>
+    /// <param name="path">As for <see cref="RecordFingerprint"/>.</param>
+    public void RecordFile(string path, string file)
+    {
+        try
+        {
+            using var stream = File.OpenRead(file);
+            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(stream)), file);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+        }
+    }
+
+    /// <summary>Records a file that has no fingerprint of its own, such as the key of a certificate.</summary>
+    public void RecordRead(ConfigScalar file) => _files.Add((file.Path, file.Text));
+
+    /// <summary>The fingerprint recorded for a file, or empty if there is none.</summary>
+    public string FingerprintOf(string? file) =>
+        file is null ? "" : _fileFingerprints.FindLast(content => content.Source == file)?.Value ?? "";
+
+    /// <summary>Called when a section's first key is read.</summary>
+    public void RegisterSection(Section section) => _sections.Add(section);
+
+    /// <summary>
+    /// Returns a key's effective value, which may come from a block of defaults. Null if it has none or was never read. Call only after all
+    /// keys are read.
+    /// </summary>
+    public ConfigValue? EffectiveValue(string path) =>
+        (_found ??= Lookups.ToLookup(lookup => lookup.Path, lookup => lookup.Value))[path].LastOrDefault();
+
+    /// <param name="value">The value as written. Secrets are hidden in the error.</param>
+    public void Fail(string path, string? value, string rule, string source) =>
+        _errors.Add(value is null
+            ? new ConfigError(path, null, rule, source)
+            : new ConfigError(
+                path, Secrets.Redact(path, value), RuleSecrets.HideInMessage(path, value, rule + TypoHints.FindValueHint(path, value)),
+                source));
+
+    public void Fail(ConfigValue value, string rule) =>
+        Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);
+}

@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config.Checks;
+using HaActors.Config.Nodes;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Config.Traffic;
+using HaActors.Config.Validation;
+using HaActors.Config.Values;
+using HaActors.Config.Vips;
+using HaActors.Net.Model;
+
+namespace HaActors.Config;
+
+/// <summary>The result of reading a configuration.</summary>
+/// <param name="Settings">Null if and only if there are errors.</param>
+/// <param name="Keys">Paths of all keys that were read.</param>
+/// <param name="Written">The values set in the file and its includes, one row per value.</param>
+public sealed record ConfigResult(
+    HostSettings? Settings, ImmutableArray<ConfigError> Errors, IEnumerable<string> Keys, ImmutableArray<WrittenValue> Written)
+{
+    /// <summary>The node's own file. Null after a syntax error.</summary>
+    internal ConfigDocument? Own { get; init; }
+
+    /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
+    internal ConfigOverlay? Overlay { get; init; }
+
+    /// <inheritdoc cref="ConfigReadContext.Files"/>
+    internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
+
+    /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
+    internal ImmutableArray<string> Warnings { get; init; } = [];
+}
+
+/// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
+public sealed class HaConfigReader(Interfaces interfaces, string hostName)
+{
+    /// <summary>
+    /// The configuration from <c>config apply</c>. It replaces the cluster-wide keys of the file being read, if that file enables
+    /// <c>ha.admin.apply</c>.
+    /// </summary>
+    internal ConfigOverlay? Overlay { get; init; }
+
+    /// <summary>Reads a file with everything that it includes.</summary>
+    /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
+    public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file), revision, file);
+
+    /// <summary>Reads a text without includes.</summary>
+    internal ConfigResult ReadText(string text) =>
+        ReadText(new ConfigText(text, [.. Enumerable.Range(1, text.Split('\n').Length).Select(line => $"line {line}")], []), revision: 1);
+
+    /// <summary>Reads a text that carries the origin of each line.</summary>
+    internal ConfigResult ReadText(ConfigText text, int revision) => Read(text, revision);
+
+    /// <summary>Reads a file that was parsed earlier, with the given overlay.</summary>
+    internal ConfigResult ReadDocument(ConfigDocument own, ConfigOverlay? overlay, int revision) => Read(own, overlay, [], revision);
+
+    private ConfigResult Read(ConfigText text, int revision, string file = "")
+    {
+        var errors = new List<ConfigError>(text.Errors);
+        if (errors.Count > 0 || ConfigTree.Parse(text, errors) is not { } root)
+            return new ConfigResult(null, [.. errors], [], []);
+
+        var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
+        var result = Read(own, Overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
+        // If a configuration from "config apply" is overlaid, the rules in this file are not in use, so no warnings are reported for them.
+        return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
+    }
+
+    private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
+    {
+        overlay = overlay is not null && ApplyReader.IsEnabledIn(own.Root) ? overlay : null;
+        var (root, asWritten) = overlay is null
+            ? (own.Root, own.Root)
+            : (ConfigOverlay.Merge(overlay.Effective, own.Root), ConfigOverlay.Merge(overlay.Written, own.Root));
+        var reading = new ConfigReadContext { Folder = own.Folder };
+        foreach (var error in repeated)
+            reading.Fail(error.Path, error.Value, error.Rule, error.Source);
+        var top = new Section(reading, root, ReferenceConf.Tree);
+        var ha = top.GetSection("ha");
+        var akka = top.GetBlock("akka");
+        top.RejectUnknownKeys();
+
+        var nodeSection = ha.GetSection("node");
+        reading.ScriptUser = ScriptUserReader.Read(nodeSection);
+        reading.UserLists = UserListReader.Read(ha);
+        var localKeys = SharedConfig.ReadLocalKeys(nodeSection);
+        var vips = VipReader.Read(
+            ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
+        var (node, shutdownTimeout) = NodeReader.Read(
+            nodeSection, hostName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
+        var services = new ServiceSettings(
+            revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Resolve(TrafficReader.ReadBackends(ha)))
+        {
+            Placement = PlacementReader.Read(ha.GetSection("placement")),
+            Tracks = TrackReader.Read(ha),
+            Clients = NetworkListReader.Read(ha.GetSection("clients")),
+            Replication = ReplicationReader.Read(ha.GetSection("replication")),
+        };
+        services = IdentityHeaders.CopyToBackends(services);
+        var log = LogReader.Read(ha.GetSection("log"));
+        var settings = new HostSettings(
+            services,
+            ClusterReader.Read(ha.GetSection("cluster")),
+            AdminReader.Read(ha.GetSection("admin")),
+            log.Level,
+            shutdownTimeout,
+            akka is null ? "" : HoconText.Write(akka))
+        {
+            LogFormat = log.Format,
+            SessionLog = log.Sessions,
+        };
+        ha.RejectUnknownKeys();
+
+        ApplyReader.Validate(settings, reading);
+        HaConfigValidator.Validate(settings, root, reading, interfaces);
+        ImmutableArray<WrittenValue> written =
+            [.. WrittenValue.FromTree(asWritten), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
+        settings = settings with
+        {
+            Services = services with
+            {
+                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys),
+                Vips = SyncGroups.MergeSettings(services.Vips),
+                Frontends = [.. services.Frontends.Where(frontend => !frontend.Disabled)],
+                Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],
+            },
+        };
+        return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
+        {
+            Own = own,
+            Overlay = overlay,
+            Files = [.. reading.Files],
+        };
+    }
+}

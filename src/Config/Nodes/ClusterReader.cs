@@ -1,0 +1,34 @@
+using HaActors.Config.Values;
+
+namespace HaActors.Config.Nodes;
+
+/// <summary>Reads <c>ha.cluster</c>.</summary>
+internal static class ClusterReader
+{
+    public static ClusterSettings Read(Section section)
+    {
+        var name = section.GetScalar("name");
+        if (name is not null && !Names.IsClusterName(name.Text))
+            section.Reading.Fail(name, Names.ClusterRule);
+        var port = section.GetInt("port", 1, 65535);
+        var seeds = section.GetList("seeds");
+        // Seeds must be IP addresses. A node accepts only Akka messages that are addressed to its IP address, so a host name would never
+        // work.
+        foreach (var seed in seeds.Where(s => !Endpoints.TryParseAddressPort(s.Text, out _)))
+            section.Reading.Fail(seed, "must be \"ADDRESS:PORT\", in quotes: the address (IPv6 in brackets) and cluster port of a node");
+        var tls = ClusterTlsReader.Read(section.GetSection("tls"));
+        var settings = new ClusterSettings(
+            name?.Text ?? "",
+            port,
+            [.. seeds.Select(s => Endpoints.TryParseAddressPort(s.Text, out var seed) ? seed : default)],
+            section.GetDuration("heartbeat-interval", TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(10)),
+            section.GetDuration("acceptable-pause", TimeSpan.FromMilliseconds(500), TimeSpan.FromMinutes(5)),
+            section.GetDuration("down-after", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
+            tls)
+        {
+            Key = ClusterKeyReader.Read(section, tls is not null),
+        };
+        section.RejectUnknownKeys();
+        return settings;
+    }
+}

@@ -1,0 +1,53 @@
+using System.Net;
+using HaActors.Config.Tls;
+using HaActors.Config.Values;
+
+namespace HaActors.Config.Nodes;
+
+/// <summary>Reads <c>ha.admin.http</c>.</summary>
+internal static class StatusPageReader
+{
+    /// <summary>Returns null if the status pages are off.</summary>
+    public static StatusPageSettings? Read(Section section)
+    {
+        var bind = section.GetScalar("bind");
+        IPEndPoint? endpoint = null;
+        if (bind is { Text.Length: > 0 } && !Endpoints.TryParseBind(bind.Text, out endpoint)
+            && !Endpoints.TryParseIPv6Endpoint(bind.Text, out endpoint))
+        {
+            section.Reading.Fail(bind, "must be \"ADDRESS:PORT\" or \"*:PORT\", in quotes, or empty");
+        }
+        var logins = section.GetList("auth");
+        var viewers = section.GetList("viewers");
+        foreach (var login in logins.Concat(viewers).Where(login => !IsLogin(login.Text)))
+        {
+            section.Reading.Fail(login.Path, null,
+                "must be \"USER:PASSWORD\", with neither part empty and no control characters", login.Source);
+        }
+        var chain = section.GetScalar("certificate") is { Text.Length: > 0 } file
+            ? CertificateFiles.Expand(section.Reading, file).FirstOrDefault()
+            : null;
+        var key = CertificateFiles.ReadKey(section, chain is null ? 0 : 1);
+        var certificate = chain is null ? null : CertificateFiles.Load(section.Reading, chain, key, isPartOfConfiguration: false);
+        var hosts = section.GetList("hosts");
+        foreach (var host in hosts.Where(host => host.Text != "*" && !Names.IsHostName(host.Text)))
+            section.Reading.Fail(host, "must be a host name without a port, or \"*\"");
+        var tokens = ApiTokenReader.Read(section, isListening: bind is { Text.Length: > 0 });
+        var aliases = section.GetList("aliases");
+        foreach (var alias in aliases.Where(alias => !alias.Text.StartsWith('/')))
+            section.Reading.Fail(alias, "must start with a slash");
+        section.RejectUnknownKeys();
+        return endpoint is null
+            ? null
+            : new StatusPageSettings(endpoint, [.. logins.Select(login => login.Text)], certificate)
+            {
+                Viewers = [.. viewers.Select(login => login.Text)],
+                Tokens = tokens,
+                Hosts = [.. hosts.Select(host => host.Text)],
+                Aliases = [.. aliases.Select(alias => alias.Text)],
+            };
+    }
+
+    public static bool IsLogin(string text) =>
+        text.IndexOf(':') is var colon and > 0 && colon < text.Length - 1 && !text.Any(char.IsControl);
+}

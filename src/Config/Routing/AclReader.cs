@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>Reads <c>acls</c>, which use HAProxy's keywords, and the conditions that combine them.</summary>
+internal sealed partial class AclReader
+{
+    private readonly Section _section;
+    private readonly Dictionary<string, HttpCondition> _acls = [];
+
+    public AclReader(Section section)
+    {
+        _section = section;
+        foreach (var (name, value) in section.GetBlock("acls")?.Fields ?? [])
+        {
+            if (!Names.IsEntryName(name) || name is "and" or "or" or "not" or "if")
+                section.Reading.Fail(value.Path, name, Names.EntryRule + "; and, or, not and if are reserved", value.Source);
+            var lines = value switch
+            {
+                ConfigScalar scalar => [scalar],
+                ConfigList list when list.Items.All(item => item is ConfigScalar) => list.Items.Cast<ConfigScalar>().ToImmutableArray(),
+                _ => [],
+            };
+            if (lines.IsEmpty)
+                section.Reading.Fail(value, "must be a condition, or a list of conditions of which one must match");
+            var parts = lines.Select(ParseAcl).OfType<HttpCondition>().ToImmutableArray();
+            _acls[name] = parts.Length == 1 ? parts[0] : new HttpCondition.Any(parts);
+        }
+    }
+
+    /// <summary>Parses a <see cref="ConditionExpression"/>.</summary>
+    /// <param name="at">The value that errors are reported against.</param>
+    /// <returns>Null after an error.</returns>
+    public HttpCondition? ParseCondition(string expression, ConfigScalar at) =>
+        Parse(at, onFile => ConditionExpression.Parse(expression, _acls, onFile));
+
+    /// <summary>
+    /// Runs a parser on a line and reports any error. Records the files that the parser reads, so that a reload detects changes to them.
+    /// </summary>
+    public T? Parse<T>(ConfigScalar line, Func<Action<string>, T?> parse)
+        where T : class => RuleErrors.ParseOrReport(_section.Reading, line, () =>
+        {
+            if (RuleTokenizer.Split(line.Text) is null)
+                throw new FormatException("a quote is not closed");
+            foreach (Match map in MapFilePattern().Matches(line.Text))
+                _section.Reading.RecordFile(line.Path, map.Groups[1].Value);
+            return parse(file => _section.Reading.RecordFile(line.Path, file));
+        });
+
+    private HttpCondition? ParseAcl(ConfigScalar line) =>
+        Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));
+
+    // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
+    [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]
+    private static partial Regex MapFilePattern();
+}

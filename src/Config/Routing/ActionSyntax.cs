@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Rules;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>The words of a rule's action, with the validation that several actions share.</summary>
+/// <param name="OnFile">Must be called with each file that the action reads.</param>
+internal sealed record ActionSyntax(string[] Words, RuleKind Kind, IReadOnlyDictionary<string, UserList> UserLists, Action<string> OnFile)
+{
+    public string[] Arguments => Words[1..];
+
+    /// <summary>Validates a text with variables.</summary>
+    public string ValidateTemplate(string text, bool hasGroups = false)
+    {
+        var format = TextFormat.Parse(ValidatePrintable(text), hasGroups);
+        if (format.NeedsRequest && Kind == RuleKind.Response)
+            throw new FormatException("response-rules cannot read the request; use set-var in rules and then %[var(NAME)]");
+        if (format.NeedsResponse && Kind != RuleKind.Response)
+            throw new FormatException("srv_name: available only in response-rules, because the server is selected after the rules");
+        if (format.NeedsBackend && Kind == RuleKind.Request)
+            throw new FormatException("be_name: available only in a backend's rules and in response-rules; move the rule to the backend");
+        return text;
+    }
+
+    /// <summary>Validates the name of a header that a rule may change.</summary>
+    public static string ValidateHeader(string name, bool allowsHost = true) =>
+        !HttpNames.IsToken(name) ? throw new FormatException($"{name}: must be the name of a header")
+        : HttpNames.IsFramingHeader(name) ? throw new FormatException($"{name}: the proxy manages this header, so it cannot be changed")
+        : !allowsHost && name.Equals("Host", StringComparison.OrdinalIgnoreCase)
+            ? throw new FormatException($"{name}: a request must have exactly one Host header; change it with set-header")
+        : name;
+
+    public static string ValidatePrintable(string text) =>
+        text.Any(c => c is < ' ' or '\x7f' or > '\xff') ? throw new FormatException("a header may contain only printable Latin-1") : text;
+
+    /// <summary>
+    /// Reads a file up to a size limit. The limit is enforced while reading, because the path may be an endless device file.
+    /// </summary>
+    /// <exception cref="FormatException">The file is unreadable or too large.</exception>
+    public static ImmutableArray<byte> ReadFile(string file, int maxMegabytes)
+    {
+        try
+        {
+            using var stream = File.OpenRead(file);
+            var bytes = GC.AllocateUninitializedArray<byte>((maxMegabytes << 20) + 1);
+            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
+            return length < bytes.Length ? [.. bytes.AsSpan(0, length)] : throw new FormatException($"{file}: exceeds {maxMegabytes} MB");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new FormatException($"{file}: must be a readable file: {error.Message}", error);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+using HaActors.Net.Proxy.Matching;
+using HaActors.Net.Proxy.Rules;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>The words of one condition: <c>KEYWORD[-MATCH][(ARGUMENT)][,CONVERTER...] [FLAG...] [VALUE...]</c>.</summary>
+internal sealed class ConditionSyntax
+{
+    private static readonly Dictionary<string, HttpMatch> Matches = new()
+    {
+        ["str"] = HttpMatch.Exact,
+        ["beg"] = HttpMatch.Begin,
+        ["end"] = HttpMatch.End,
+        ["sub"] = HttpMatch.Contains,
+        ["reg"] = HttpMatch.Regex,
+        ["found"] = HttpMatch.Present,
+    };
+
+    private readonly string _converters;
+    private HttpMatch? _match;
+
+    /// <param name="onFile">Called with each list file.</param>
+    public ConditionSyntax(string[] words, Action<string> onFile)
+    {
+        var calls = TextFormat.SplitAtCommas(words[0]);
+        (Word, Argument) = RuleTokenizer.SplitCall(calls[0]);
+        Keyword = Word.Replace('_', '-');
+        if (Keyword.LastIndexOf('-') is > 0 and var dash && Matches.TryGetValue(Keyword[(dash + 1)..], out var match))
+            (Keyword, _match) = (Keyword[..dash], match);
+        _converters = string.Join(',', calls.Skip(1));
+        if (calls.Count > 1)
+            TextFormat.Parse($"%[src,{_converters}]");
+        Values = [.. ReadValues(new Queue<string>(words.Skip(1)), onFile)];
+    }
+
+    /// <summary>The keyword as written.</summary>
+    public string Word { get; }
+
+    /// <summary>The keyword with hyphens, and without a suffix such as <c>-beg</c>.</summary>
+    public string Keyword { get; }
+
+    public string? Argument { get; }
+
+    public ImmutableArray<string> Values { get; }
+
+    public bool HasFile { get; private set; }
+
+    public bool IgnoresCase { get; private set; }
+
+    /// <summary>True if the condition has options that are valid only for text comparisons.</summary>
+    public bool HasTextOptions => _match is not null || _converters.Length > 0 || (IgnoresCase && Values.IsEmpty);
+
+    /// <summary>
+    /// Parses a condition on a part of the message that needs no name argument, such as the path. Returns null if the syntax does not
+    /// match.
+    /// </summary>
+    public HttpCondition.Text? ParseText(HttpSubject subject, bool ignoreCase = false) =>
+        Argument is null ? CreateComparison(subject, _match ?? HttpMatch.Exact, ignoreCase) : null;
+
+    /// <summary>
+    /// Parses a condition that compares a named part of the message, such as a header, or tests that it exists. Returns null if the syntax
+    /// does not match.
+    /// </summary>
+    public HttpCondition.Text? ParseNamedText(HttpSubject subject)
+    {
+        if (Argument is null)
+            return null;
+        // Allow square brackets in query parameter names, because names such as filter[id] are common.
+        var name = subject == HttpSubject.QueryParameter ? Argument.Replace('[', '-').Replace(']', '-') : Argument;
+        if (!(subject is HttpSubject.RawCookie or HttpSubject.RawQueryParameter ? IsRawName(name) : HttpNames.IsToken(name)))
+            throw new FormatException($"{Argument}: must be a name without spaces or separators");
+        return CreateComparison(subject, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
+    }
+
+    /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>
+    public static bool IsRawName(string name) => name.Length > 0 && !name.AsSpan().ContainsAny(" \t\"'(){},;=?&");
+
+    /// <summary>Reads numbers, ranges or a comparison such as <c>gt 1</c>. Null if there are no values.</summary>
+    public HttpCondition? ParseRanges(int min, int max, Func<int, int, HttpCondition> within)
+    {
+        return Values switch
+        {
+            [] => null,
+            ["eq", var value] => Range(value),
+            ["ge", var value] => within(Number(value), max),
+            ["gt", var value] => within(Number(value) + 1, max),
+            ["le", var value] => within(min, Number(value)),
+            ["lt", var value] => within(min, Number(value) - 1),
+            [var value] => Range(value),
+            _ => new HttpCondition.Any([.. Values.Select(Range)]),
+        };
+
+        int Number(string text) => RuleTokenizer.ParseNumber(text, min, max);
+
+        HttpCondition Range(string text) => text.Split('-', ':') is { Length: <= 2 } ends
+            ? within(Number(ends[0]), Number(ends[^1]))
+            : throw new FormatException($"{text}: must be a number or FIRST-LAST");
+    }
+
+    private HttpCondition.Text? CreateComparison(HttpSubject subject, HttpMatch match, bool ignoreCase)
+    {
+        if (Values.IsEmpty != (match == HttpMatch.Present))
+            return null;
+        var isUtf8 = subject is HttpSubject.QueryParameter or HttpSubject.User && match != HttpMatch.Regex;
+        if (!isUtf8 && Values.FirstOrDefault(value => value.Any(c => c > 0xFF)) is { } wide)
+            throw new FormatException($"{wide}: must contain only Latin-1 characters, because it is compared byte by byte");
+        foreach (var value in match == HttpMatch.Regex ? Values : [])
+            Patterns.Compile(value, IgnoresCase);
+        return new HttpCondition.Text(subject, Argument ?? "", match, Values, ignoreCase || IgnoresCase) { Converters = _converters };
+    }
+
+    private List<string> ReadValues(Queue<string> words, Action<string> onFile)
+    {
+        var values = new List<string>();
+        var isMap = false;
+        while (words.TryPeek(out var flag) && (flag == "-i" || (flag is "-m" or "-M" or "-f" && words.Count > 1)))
+        {
+            words.Dequeue();
+            IgnoresCase |= flag == "-i";
+            isMap |= flag == "-M";
+            if (flag == "-m")
+            {
+                var method = words.Dequeue();
+                _match = Matches.TryGetValue(method, out var match) ? match : throw RuleErrors.UnexpectedWord(method, [.. Matches.Keys]);
+            }
+            else if (flag == "-f")
+            {
+                var file = words.Dequeue();
+                HasFile = true;
+                onFile(file);
+                values.AddRange(ListFile.Read(file).Select(line => isMap ? line.Split([' ', '\t'], 2)[0] : line));
+            }
+        }
+
+        return [.. values, .. words];
+    }
+}

@@ -1,0 +1,30 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>
+/// Prevents clients from spoofing identity headers, which carry the authenticated user, through another frontend of the same backend. The
+/// servers cannot tell which frontend a request came through, so a frontend without authentication must remove those headers too.
+/// </summary>
+internal static class IdentityHeaders
+{
+    public static ServiceSettings CopyToBackends(ServiceSettings services)
+    {
+        var trusted = (from frontend in services.Frontends
+                       from rule in frontend.Http?.Rules ?? []
+                       from header in rule.IdentityHeaders()
+                       from backend in services.Backends
+                       where frontend.Serves(backend.Name)
+                       select (Frontend: frontend.Name, Backend: backend.Name, Header: header)).ToArray();
+        return trusted.Length == 0 ? services : services with { Frontends = [.. services.Frontends.Select(Protect)] };
+
+        FrontendSettings Protect(FrontendSettings frontend)
+        {
+            var headers = trusted.Where(each => each.Frontend != frontend.Name && frontend.Serves(each.Backend))
+                .Select(each => each.Header);
+            return frontend.Http is { } http
+                ? frontend with { Http = http with { SharedIdentityHeaders = [.. headers.Distinct()] } }
+                : frontend;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>
+/// Reads <c>rules</c>, <c>response-rules</c> and <c>connection-rules</c>. Each is an action in HAProxy's syntax, optionally followed by
+/// <c>if</c> or <c>unless</c> and a condition.
+/// </summary>
+internal static class RuleReader
+{
+    public static ImmutableArray<HttpRule> Read(Section section, string key, AclReader acls, RuleKind kind) =>
+        [.. section.GetList(key).Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>()];
+
+    /// <summary>Checks that a condition is available at a stage.</summary>
+    /// <exception cref="FormatException">The condition is not available at this stage.</exception>
+    public static void ValidateConditionScope(HttpCondition condition, RuleKind kind)
+    {
+        var needsMessage = condition is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn) }
+            or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") };
+        var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
+            or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
+            or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }
+            or HttpCondition.Text { Subject: HttpSubject.RawCookie or HttpSubject.RawQueryParameter };
+        if (condition is HttpCondition.Status && kind != RuleKind.Response)
+            throw new FormatException("status: available only in response-rules");
+        if (condition is HttpCondition.Text { Subject: HttpSubject.ServerName } && kind != RuleKind.Connection)
+            throw new FormatException("sni: available only in connection-rules of mode tcp; in rules, use host or ssl-fc-sni");
+        if (condition is HttpCondition.Text { Subject: HttpSubject.Alpn } && kind != RuleKind.Connection)
+            throw new FormatException("alpn: available only in connection-rules of mode tcp");
+        if (condition is HttpCondition.FirstBytes && kind != RuleKind.Connection)
+            throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
+        if (condition is HttpCondition.Content && kind != RuleKind.Connection)
+            throw new FormatException("req-http, payload and first.CONDITION: available only in connection-rules of mode tcp");
+        if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)
+        {
+            throw new FormatException(
+                "this condition uses HTTP request data, but the checks for connection rules and limits come before the "
+                + "first request is received. Connection rules in mode tcp can use first.CONDITION");
+        }
+        if (needsRequest && kind == RuleKind.Response)
+            throw new FormatException("response-rules cannot read the request; store the value with set-var in rules and test var(NAME)");
+    }
+
+    private static HttpRule? Parse(Section section, ConfigScalar line, AclReader acls, RuleKind kind, Action<string> onFile)
+    {
+        var words = RuleTokenizer.Scan(line.Text);
+        var at = RuleTokenizer.FindCondition(words);
+        var action = ActionTable.Parse(
+            new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
+        var rule = new HttpRule(null, action) { Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false) };
+        if (at == words.Length)
+            return rule;
+        if (acls.ParseCondition(line.Text[(words[at].Index + words[at].Length)..], line) is not { } when)
+            return null;
+        foreach (var leaf in when.Leaves)
+            ValidateConditionScope(leaf, kind);
+        return rule with { When = words[at].Value == "unless" ? new HttpCondition.Not(when) : when };
+    }
+}

@@ -1,0 +1,59 @@
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+using HaActors.Net.Passwords;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>Reads <c>ha.userlists</c> and htpasswd files. Errors never quote an entry, which may hold a plain password.</summary>
+internal static class UserListReader
+{
+    public static Dictionary<string, UserList> Read(Section ha) =>
+        ha.GetEntries("userlists").ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
+
+    /// <summary>
+    /// Adds the users of an htpasswd file to the given dictionary and returns that dictionary. An empty file admits no user.
+    /// </summary>
+    /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
+    public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
+    {
+        var lines =
+            FileText.Decode(ActionSyntax.ReadFile(file, maxMegabytes: 4).AsSpan(), out _).Split('\n', StringSplitOptions.TrimEntries);
+        onFile(file);
+        foreach (var (index, line) in lines.Index())
+        {
+            if (line is [not '#', ..] && AddUser(hashes, line) is { } error)
+                throw new FormatException($"line {index + 1} of {file}: {error}");
+        }
+
+        return hashes;
+    }
+
+    private static UserList ReadList(Section section)
+    {
+        var (hashes, reading) = (new Dictionary<string, string>(), section.Reading);
+        var (hasUsers, hasFile) = (section.Find("users") is not null, section.Find("file") is not null);
+        if (!hasUsers && !hasFile)
+            reading.Fail(section.Path, null, "must have users, a file or both", section.Source);
+        foreach (var user in hasUsers ? section.GetList("users") : [])
+        {
+            if (AddUser(hashes, user.Text) is { } error)
+                reading.Fail(user, error);
+        }
+
+        if (hasFile && section.GetScalar("file") is { } file)
+            RuleErrors.ParseOrReport(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordFile(file.Path, read)));
+        section.RejectUnknownKeys();
+        return new UserList(hashes);
+    }
+
+    /// <returns>The error, or null.</returns>
+    private static string? AddUser(Dictionary<string, string> hashes, string entry)
+    {
+        // Ignore any further fields, because nginx allows a comment as a third field.
+        if (entry.Split(':') is not [{ Length: > 0 and <= 255 } name, var hash, ..] || name.Any(char.IsControl) || name != name.Trim())
+            return "must be NAME:HASH";
+        if (!PasswordHash.IsSupported(hash))
+            return $"user {name} needs a bcrypt, SHA-crypt or yescrypt hash; create one with htpasswd -B";
+        return hashes.TryAdd(name, hash) ? null : $"user {name} is listed twice";
+    }
+}

@@ -1,0 +1,106 @@
+using System.Text.RegularExpressions;
+using HaActors.Config.Routing;
+using HaActors.Config.Values;
+
+namespace HaActors.Config;
+
+/// <summary>
+/// Hides secrets of the configuration in tables, errors and logs. Secrets are recognized by key name, including misspelled names and Akka's
+/// keys. In free text, everything after such a name is hidden.
+/// </summary>
+internal static partial class Secrets
+{
+    public const string Hidden = "(hidden)";
+
+    /// <summary>
+    /// All values below this path count as secrets, because an operator may write NAME = SECRET instead of a block with a secret key.
+    /// </summary>
+    private const string ApiTokens = "ha.admin.http.tokens.";
+
+    /// <summary>Keys that hold a secret although their name does not indicate it.</summary>
+    private static readonly string[] SecretKeys = ["auth", "viewers", "body", "agent-send"];
+
+    /// <summary>Returns the value with secrets hidden.</summary>
+    /// <param name="path">The path of its key. A list item's path ends with its index.</param>
+    /// <param name="onlyKnownSecrets">Leaves values visible that are hidden only as a precaution.</param>
+    public static string Redact(string path, string value, bool onlyKnownSecrets = false)
+    {
+        var key = path.Split('.')[^1].Split('[')[0];
+        if (value.Length == 0)
+            return value;
+        var isUserList = path.StartsWith("ha.userlists", StringComparison.Ordinal) && key != "file" && !path.Contains(".file[");
+        var isToken = path.StartsWith(ApiTokens, StringComparison.Ordinal) && key != "level";
+        // The operator chooses the name of an ACL, so a name such as reset-password counts only if the ACL can hold a credential.
+        var ignoresName = onlyKnownSecrets && path.Contains(".acls.", StringComparison.Ordinal)
+            && RuleSecrets.Hide(path, value, onlyKnownSecrets: false) == value;
+        if (isUserList || isToken || (!ignoresName && (SecretKeys.Contains(key) || IsSecretName(key))))
+            return Hidden;
+        return key switch
+        {
+            // Hide the value of every header, because a server may use any header for authentication.
+            "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
+            "headers" => Hidden,
+            "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
+            // Authentication rules contain no secret. They are handled separately because the general case would mistake the name of an
+            // htpasswd file for the name of a secret and hide the rest of the rule.
+            "rules" when AuthRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
+            // Any query parameter may be a credential. So may the value of the option -p, which is the password for programs such as mysql.
+            _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideInText(QueryValuePattern().Replace(value, Hidden)),
+            _ when !onlyKnownSecrets && path.EndsWith(']') && value is ['-', 'p', _, ..] => $"-p{Hidden}",
+            _ => HideInText(RuleSecrets.Hide(path, value, onlyKnownSecrets)),
+        };
+    }
+
+    /// <summary>Returns all values with secrets hidden.</summary>
+    public static IEnumerable<WrittenValue> Hide(IReadOnlyCollection<WrittenValue> values, bool onlyKnownSecrets = false)
+    {
+        // The value of an option such as --password is the next item of the argument list.
+        var following = values.Where(value => IsSecretOption(value.Value, onlyKnownSecrets))
+            .Select(value => NextItemPath(value.Path)).ToHashSet();
+        return values.Select(value =>
+            value with { Value = following.Contains(value.Path) ? Hidden : Redact(value.Path, value.Value, onlyKnownSecrets) });
+    }
+
+    /// <summary>Hides passwords in URLs, and everything after a name that indicates a secret.</summary>
+    public static string HideInText(string text) =>
+        UrlPasswordPattern().Replace(SecretAssignmentPattern().Replace(text, $"$1{Hidden}"), Hidden);
+
+    private static bool IsUrl(string value) =>
+        value.StartsWith("http://", StringComparison.Ordinal) || value.StartsWith("https://", StringComparison.Ordinal);
+
+    private static bool IsSecretOption(string argument, bool onlyKnownSecrets) =>
+        argument.StartsWith('-') && (IsSecretName(argument) || (argument == "-p" && !onlyKnownSecrets));
+
+    /// <summary>
+    /// Whether the name indicates a secret. Names that refer to a file are excluded, because the path of a file that holds a secret is not
+    /// itself secret.
+    /// </summary>
+    private static bool IsSecretName(string name) =>
+        !name.EndsWith("-file", StringComparison.Ordinal)
+        && (SecretNamePattern().IsMatch(name) || Names.FindMostSimilar(name.ToLowerInvariant(), ["password"]) is not null);
+
+    /// <summary>
+    /// Returns the path of the next list item, such as X[3] for X[2]. Returns an empty string if the path is not a list item.
+    /// </summary>
+    private static string NextItemPath(string path) =>
+        path.LastIndexOf('[') is >= 0 and var at && int.TryParse(path.AsSpan(at + 1, path.Length - at - 2), out var index)
+            ? $"{path[..at]}[{index + 1}]"
+            : "";
+
+    [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+)(?:\s|$)")]
+    private static partial Regex AuthRulePattern();
+
+    [GeneratedRegex("pass(?:word|wd|phrase)|secret|token|credential|secure-cookie|api-?key", RegexOptions.IgnoreCase)]
+    private static partial Regex SecretNamePattern();
+
+    [GeneratedRegex(
+        """((?:authorization|[\w-]*(?:pass(?:word|wd|phrase)|secret|token|credential|api-?key)[\w-]*)["']?[\s:=]+["']?)\S.*""",
+        RegexOptions.IgnoreCase | RegexOptions.Singleline)]
+    private static partial Regex SecretAssignmentPattern();
+
+    [GeneratedRegex(@"(?<=[?&][^=&]*=)[^&]+")]
+    private static partial Regex QueryValuePattern();
+
+    [GeneratedRegex(@"(?<=://[^/\s:@]*:)[^/\s@]+(?=@)")]
+    private static partial Regex UrlPasswordPattern();
+}

@@ -1,0 +1,52 @@
+using System.Text.RegularExpressions;
+
+namespace HaActors.Config.Syntax;
+
+/// <summary>
+/// Guesses the cause of a syntax error, such as text pasted from a word processor or an email. The hint is appended to the error message.
+/// </summary>
+internal static partial class TypoHints
+{
+    private const string Typographic = "“”„‟‘’‚";
+
+    /// <summary>The Unicode replacement character, which stands for bytes that were not valid UTF-8.</summary>
+    public const char Unreadable = '\uFFFD';
+
+    private const string TypographicQuotesHint = "; typographic quotes are not valid: use \"";
+
+    /// <summary>Returns a hint for a line that is not valid HOCON, or empty if there is none.</summary>
+    public static string FindLineHint(string line)
+    {
+        var text = CommentPattern().Replace(line, "$1");
+        return text.AsSpan().IndexOfAny(Typographic) >= 0 ? TypographicQuotesHint
+            : text.Contains(Unreadable) ? "; it contains invalid UTF-8: save the file as UTF-8"
+            : SingleQuotedPattern().IsMatch(text) ? "; single quotes are not valid: use \""
+            : SemicolonPattern().IsMatch(text) ? "; a semicolon is not a separator: use a comma"
+            : SecondKeyOnLinePattern().Match(text) is { Success: true } next ? $"; a comma is missing before {next.Groups["key"].Value}"
+            : "";
+    }
+
+    /// <summary>Returns a hint for an invalid value, or empty if there is none.</summary>
+    public static string FindValueHint(string path, string value) =>
+        value.Length > 1 && (Typographic.Contains(value[0]) || Typographic.Contains(value[^1])) ? TypographicQuotesHint
+        : value is ['\'', _, .., '\''] ? "; single quotes are not valid: use \""
+        : MissingCommaPattern().IsMatch(value) && path.EndsWith(']') ? "; a comma is missing between the values"
+        : "";
+
+    /// <summary>Matches comments. Quoted strings are captured and kept, because they may contain a comment marker.</summary>
+    [GeneratedRegex("(\"(?:\\\\.|[^\"\\\\])*\")|(?:#|//).*")]
+    private static partial Regex CommentPattern();
+
+    [GeneratedRegex(@"[=:\[,]\s*'[^']*'")]
+    private static partial Regex SingleQuotedPattern();
+
+    [GeneratedRegex(@"^(?:[^""]|""[^""]*"")*;")]
+    private static partial Regex SemicolonPattern();
+
+    [GeneratedRegex(@"=\s*(?:""[^""]*""|[^\s"",{}\[\]=]+)\s+(?<key>[\w.-]+)\s*[={]")]
+    private static partial Regex SecondKeyOnLinePattern();
+
+    /// <summary>Matches two strings that HOCON concatenated, such as "*:80" "*:81" without a comma.</summary>
+    [GeneratedRegex(@"^\S*[:./]\S*( +\S*[:./]\S*)+$")]
+    private static partial Regex MissingCommaPattern();
+}

@@ -1,0 +1,129 @@
+using System.Security.Cryptography;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model.Tls;
+using HaActors.Net.Proxy.Tls;
+
+namespace HaActors.Config.Tls;
+
+/// <summary>Finds and loads certificates with their keys, in the layouts of HAProxy, certbot and other tools.</summary>
+internal static class CertificateFiles
+{
+    private const string CertbotChain = "fullchain.pem", CertbotKey = "privkey.pem";
+
+    /// <summary>
+    /// Expands a folder to its *.pem files in name order, like HAProxy's crt. A certbot certificate folder expands to its chain file, and
+    /// certbot's "live" folder to the chain files of all its subfolders.
+    /// </summary>
+    public static IEnumerable<ConfigScalar> Expand(ConfigReadContext reading, ConfigScalar file)
+    {
+        if (!Directory.Exists(file.Text))
+            return [file];
+        try
+        {
+            var inside = FindCertbotChain(file.Text) is { } chain ? [chain] : Directory.GetFiles(file.Text, "*.pem");
+            if (inside.Length == 0)
+                inside = [.. Directory.GetDirectories(file.Text).Select(FindCertbotChain).OfType<string>()];
+            if (inside.Length == 0)
+                reading.Fail(file, $"must contain at least one *.pem file, or folders with {CertbotChain} and {CertbotKey}");
+            return inside.Order(StringComparer.Ordinal).Select(name => file with { Text = name });
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            reading.Fail(file, $"must be a readable folder: {error.Message}");
+            return [];
+        }
+    }
+
+    /// <summary>Loads a certificate chain and its key. Returns null after an error.</summary>
+    /// <param name="key">The private key file. If null, the key is searched for in the chain file and then in files next to it.</param>
+    /// <param name="isPartOfConfiguration">Whether a reload treats a renewed file as a configuration change.</param>
+    public static TlsCertificate? Load(ConfigReadContext reading, ConfigScalar file, ConfigScalar? key, bool isPartOfConfiguration = true)
+    {
+        if (PemFile.ReadCertificates(reading, file) is not { } chain || PemFile.ReadText(reading, file) is not { } text)
+            return null;
+        if (text.AsSpan().Count("-----BEGIN CERTIFICATE-----") > text.AsSpan().Count("-----END CERTIFICATE-----"))
+            return Fail(file, $"is truncated after certificate {chain.Count}");
+        key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : FindAdjacentKeyFile(file);
+        if (key is null)
+        {
+            return Fail(file,
+                $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; set key to the path "
+                + $"of the private key file");
+        }
+        if (PemFile.ReadText(reading, key) is not { } keyText)
+            return null;
+        if (PemFile.ValidateKey(keyText) is { } error)
+            return Fail(key, error);
+        try
+        {
+            var certificate = CertificateFactory.Parse(new PemPair(text, keyText), file.Text, key.Text);
+            if (isPartOfConfiguration)
+                reading.RecordFingerprint(file.Path, certificate.Fingerprint, file.Text, DistinctName(file.Text));
+            return certificate;
+        }
+        catch (CryptographicException)
+        {
+            return Fail(key, "the private key does not match the first certificate");
+        }
+
+        TlsCertificate? Fail(ConfigScalar value, string rule)
+        {
+            reading.Fail(value, rule);
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Reads the <c>key</c> setting of a block, which is the private key file and is valid only with a single certificate. Returns null if
+    /// it is not set.
+    /// </summary>
+    public static ConfigScalar? ReadKey(Section section, int certificates)
+    {
+        if (section.GetScalar("key") is not { Text.Length: > 0 } key)
+            return null;
+        if (certificates == 1)
+            return key;
+        section.Reading.Fail(key, $"needs exactly one certificate file, and this block has {certificates}");
+        return null;
+    }
+
+    /// <summary>Reads a certificate's files again.</summary>
+    /// <param name="reason">If the result is null, a message that names the faulty file and describes the error.</param>
+    public static TlsCertificate? Reload(TlsCertificate certificate, out string reason)
+    {
+        var reading = new ConfigReadContext();
+        var file = new ConfigScalar("", "", certificate.ChainFile);
+        var loaded = Load(reading, file, file with { Text = certificate.KeyFile });
+        var error = loaded is null ? reading.Errors[0].Rule : TlsValidation.CheckCertificate(loaded);
+        reason = $"{certificate.ChainFile}: {error?.TrimEnd('.')}";
+        return error is null ? loaded : null;
+    }
+
+    /// <summary>Whether a certificate's files still have the content that was loaded. Much cheaper than <see cref="Reload"/>.</summary>
+    public static bool IsCurrent(TlsCertificate certificate)
+    {
+        return certificate.Pem is { } pem && TextOf(certificate.ChainFile) == pem.Chain && TextOf(certificate.KeyFile) == pem.Key;
+
+        static string? TextOf(string file) => PemFile.ReadText(new ConfigReadContext(), new ConfigScalar("", "", file));
+    }
+
+    private static string? FindCertbotChain(string folder) =>
+        Path.Combine(folder, CertbotChain) is var chain && File.Exists(chain) && File.Exists(Path.Combine(folder, CertbotKey))
+            ? chain
+            : null;
+
+    // Looks for the key file next to the chain. The first two names follow HAProxy's ssl-load-extra-files and ssl-load-extra-del-ext.
+    private static ConfigScalar? FindAdjacentKeyFile(ConfigScalar chain)
+    {
+        string[] candidates =
+            [$"{chain.Text}.key", Path.ChangeExtension(chain.Text, "key"), Path.Combine(Path.GetDirectoryName(chain.Text)!, CertbotKey)];
+        return Array.Find(candidates, File.Exists) is { } found ? chain with { Text = found } : null;
+    }
+
+    // Returns a name that distinguishes a certificate file from others. certbot gives all its chain files the same file name, so those are
+    // identified by their folder.
+    private static string DistinctName(string file) =>
+        Path.GetFileName(Path.GetFileName(file) == CertbotChain ? Path.GetDirectoryName(file)! : file);
+}

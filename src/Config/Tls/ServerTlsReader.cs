@@ -1,0 +1,40 @@
+using HaActors.Config.Values;
+using HaActors.Net.Model.Tls;
+
+namespace HaActors.Config.Tls;
+
+/// <summary>Reads a backend's <c>tls</c> block and the files that it refers to.</summary>
+internal static class ServerTlsReader
+{
+    /// <summary>Returns null if connections to the servers do not use TLS.</summary>
+    public static TlsServerSettings? Read(Section section)
+    {
+        var isEnabled = section.GetBool("enabled");
+        var trust = TlsReader.ReadVerification(section);
+        var certificate = section.GetScalar("certificate");
+        var key = CertificateFiles.ReadKey(section, certificate is { Text.Length: > 0 } ? 1 : 0);
+        var crlFile = ClientAuthReader.ReadCrlFile(section, "crl-file");
+        if (crlFile is not null && isEnabled && !trust.Verify)
+            section.Reading.Fail(section.GetScalar("crl-file")!, "needs verify = required");
+        var settings = new TlsServerSettings(trust.Sni, trust.Verify, trust.CaFile)
+        {
+            Protocols = BindTlsReader.ReadAlpnProtocols(section),
+            Minimum = section.GetChoice("min-version", BindTlsReader.Versions),
+            Certificate = certificate is { Text.Length: > 0 } ? CertificateFiles.Load(section.Reading, certificate, key) : null,
+            Algorithms = TlsAlgorithmReader.Read(section),
+            CrlFile = crlFile,
+            CaFingerprint =
+                (isEnabled && trust.CaFile is not null ? ReadFingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
+        };
+        section.RejectUnknownKeys();
+        return isEnabled ? settings : null;
+    }
+
+    private static string ReadFingerprint(Section section)
+    {
+        var file = section.GetScalar("ca-file")!;
+        var fingerprint = BindTlsReader.FingerprintOf(PemFile.ReadText(section.Reading, file) ?? "");
+        section.Reading.RecordFingerprint(file.Path, fingerprint, file.Text);
+        return fingerprint;
+    }
+}

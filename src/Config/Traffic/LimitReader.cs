@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using HaActors.Config.Routing;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>Reads a frontend's <c>limits</c>, which use the keywords of HAProxy's stick tables.</summary>
+internal static class LimitReader
+{
+    private const long MaxThreshold = 1_000_000_000_000;
+
+    private const string OverSyntaxMessage =
+        "must be \"KEY COUNTER NUMBER/PERIOD\", such as \"src conn-rate 20/10s\". KEY is src, src/24, src/24/64, hdr(NAME) or cook(NAME). "
+            + "COUNTER is conn-cur (without a period), conn-rate, http-req-rate, http-err-rate or bytes-out-rate";
+
+    private const string ThenSyntaxMessage = "must be one of: log; reject; deny [STATUS]; tarpit TIME; ban TIME";
+
+    private static readonly Dictionary<string, LimitCount> Counts = new()
+    {
+        ["conn-cur"] = LimitCount.OpenConnections,
+        ["conn-rate"] = LimitCount.Connections,
+        ["http-req-rate"] = LimitCount.Requests,
+        ["http-err-rate"] = LimitCount.Errors,
+        ["bytes-out-rate"] = LimitCount.BytesOut,
+    };
+
+    public static ImmutableArray<LimitSettings> Read(Section frontend, AclReader acls, bool isHttp)
+    {
+        var limits = ImmutableArray.CreateBuilder<LimitSettings>();
+        foreach (var (name, block) in frontend.GetEntries("limits"))
+        {
+            var section = new Section(frontend.Reading, block);
+            if (Read(name, section, acls, isHttp || frontend.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)) is { } limit)
+                limits.Add(limit);
+            section.RejectUnknownKeys();
+        }
+
+        if (limits.Count > LimitSettings.MaxPerFrontend)
+        {
+            frontend.Reading.Fail(
+                $"{frontend.Path}.limits", $"{limits.Count}", $"must have at most {LimitSettings.MaxPerFrontend} limits", frontend.Source);
+        }
+
+        return limits.ToImmutable();
+    }
+
+    private static LimitSettings? Read(string name, Section section, AclReader acls, bool isHttp)
+    {
+        var size = section.Find("size") is null ? DefaultTableSize : section.GetInt("size", 64, 10_000_000);
+        var over = Parse(section, "over", ParseThreshold);
+        var then = Parse(section, "then", ParseAction);
+        if (over is null || then is null)
+            return null;
+        var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size };
+        if (limit.NeedsHttp && !isHttp)
+            section.Reading.Fail(section.GetScalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");
+        if (limit.Key.On != StickKey.Source && then is LimitAction.Ban)
+            section.Reading.Fail(section.GetScalar("then")!, "needs a limit on src: only addresses can be banned");
+        return section.Find("if") is null ? limit : limit with { When = ReadCondition(section, acls, limit) };
+    }
+
+    // The default size of a limit's table, which is the same as the size of the tables that rate conditions in rules use.
+    private static int DefaultTableSize =>
+        new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
+
+    private static HttpCondition? ReadCondition(Section section, AclReader acls, LimitSettings limit)
+    {
+        if (section.GetScalar("if") is not { } text || acls.ParseCondition(text.Text, text) is not { } when)
+            return null;
+        try
+        {
+            foreach (var leaf in when.Leaves)
+                RuleReader.ValidateConditionScope(leaf, limit.Count is LimitCount.Requests ? RuleKind.Request : RuleKind.HttpConnection);
+        }
+        catch (FormatException error)
+        {
+            section.Reading.Fail(text, error.Message);
+        }
+
+        return when;
+    }
+
+    private static T? Parse<T>(Section section, string key, Func<string[], T> parse)
+        where T : class
+    {
+        if (section.GetScalar(key) is not { } text)
+            return null;
+        try
+        {
+            return parse(text.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        }
+        catch (FormatException error)
+        {
+            section.Reading.Fail(text, error.Message);
+            return null;
+        }
+    }
+
+    private static LimitSettings ParseThreshold(string[] words)
+    {
+        if (words is not [var keyText, var counterName, var threshold] || !Counts.TryGetValue(counterName, out var count))
+            throw new FormatException(OverSyntaxMessage);
+        var key = ParseKey(keyText);
+        if (key.On != StickKey.Source && count != LimitCount.Requests)
+            throw new FormatException($"{keyText}: this key supports only http-req-rate; use src for other counters");
+        var (number, period) = count == LimitCount.OpenConnections ? (threshold, TimeSpan.Zero)
+            : threshold.Split('/') is [var amount, var time] ? (amount, RuleTokenizer.ParsePeriod(time))
+            : throw new FormatException(OverSyntaxMessage);
+        return new LimitSettings("", key, count, ParseNumber(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
+    }
+
+    private static LimitKey ParseKey(string keyText)
+    {
+        var (name, argument) = RuleTokenizer.SplitCall(keyText);
+        if (name is "hdr" or "cook" && argument is not null && HttpNames.IsToken(argument))
+            return new LimitKey(name == "hdr" ? StickKey.Header : StickKey.Cookie, argument);
+        return keyText.Split('/') switch
+        {
+            ["src"] => new LimitKey(StickKey.Source),
+            ["src", var length4] => new LimitKey(StickKey.Source, "", ParsePrefixLength(length4, 32)),
+            ["src", var length4, var length6] =>
+                new LimitKey(StickKey.Source, "", ParsePrefixLength(length4, 32), ParsePrefixLength(length6, 128)),
+            _ => throw new FormatException(OverSyntaxMessage),
+        };
+    }
+
+    private static LimitAction ParseAction(string[] words) => words switch
+    {
+        ["log"] => new LimitAction.Log(),
+        ["reject"] => new LimitAction.Reject(),
+        ["deny"] => new LimitAction.Deny(429),
+        ["deny", var status] => new LimitAction.Deny(ResponseActions.ParseErrorStatus(status)),
+        ["tarpit", var time] => new LimitAction.Tarpit(ParseDuration(time, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1))),
+        ["ban", var time] => new LimitAction.Ban(ParseDuration(time, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365))),
+        _ => throw new FormatException(ThenSyntaxMessage),
+    };
+
+    private static TimeSpan ParseDuration(string text, TimeSpan min, TimeSpan max) =>
+        Durations.TryParse(text, out var time) && time >= min && time <= max
+            ? time
+            : throw new FormatException($"{text}: must be a duration with a unit, {Durations.Format(min)}-{Durations.Format(max)}");
+
+    private static int ParsePrefixLength(string text, int max) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var length) && length >= 1 && length <= max
+            ? length
+            : throw new FormatException($"{text}: must be a prefix length, 1-{max}");
+
+    private static long ParseNumber(string text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number <= MaxThreshold
+            ? number
+            : throw new FormatException($"{text}: must be a whole number, 0-{MaxThreshold}");
+}

@@ -1,0 +1,330 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config.Checks;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Net.Names;
+using HaActors.Net.Proxy.Log;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>Reads <c>ha.frontends</c> and <c>ha.backends</c>, with their defaults.</summary>
+internal static class TrafficReader
+{
+    private enum FrontendMode
+    {
+        Tcp,
+        Http,
+        Kernel,
+    }
+
+    private static readonly Dictionary<string, FrontendMode> Modes = new()
+    {
+        ["tcp"] = FrontendMode.Tcp,
+        ["http"] = FrontendMode.Http,
+        ["kernel"] = FrontendMode.Kernel,
+    };
+
+    private const string UdpPrefix = "udp ";
+
+    private static readonly Dictionary<string, Redispatch> Redispatches = new()
+    {
+        ["each"] = Redispatch.Each,
+        ["last"] = Redispatch.Last,
+        ["never"] = Redispatch.Never,
+    };
+
+    private static readonly Dictionary<string, ProxyHeader> ProxyHeaders = new()
+    {
+        ["none"] = ProxyHeader.None,
+        ["v1"] = ProxyHeader.Version1,
+        ["v2"] = ProxyHeader.Version2,
+        ["v2-ssl"] = ProxyHeader.Version2Tls,
+        ["v2-ssl-cn"] = ProxyHeader.Version2TlsName,
+    };
+
+    // As in HAProxy, hash-balance-factor must be either 0 or at least 101.
+    private const int MinBalanceFactor = 101;
+
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromMilliseconds(10);
+
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(24);
+
+    public static ImmutableArray<FrontendSettings> ReadFrontends(Section ha)
+    {
+        var defaults = ha.GetSection("frontend-defaults");
+        var blank = new FrontendSettings("", [], "", 1, new TrafficTimeouts(default, default, default));
+        ReadCommon(defaults, blank);
+        defaults.RejectUnknownKeys();
+        return [.. ha.GetEntries("frontends").Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
+    }
+
+    public static ImmutableArray<BackendSettings> ReadBackends(Section ha)
+    {
+        var defaults = ha.GetSection("backend-defaults");
+        var serverDefaults = ha.GetSection("server-defaults");
+        var checkDefaults = ha.GetSection("check-defaults");
+        ReadCommon(defaults, "", null, []);
+        defaults.GetBool("disabled");
+        HttpReader.ReadBackend(defaults);
+        ServerTlsReader.Read(defaults.GetSection("tls"));
+        ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
+        CheckReader.Read(checkDefaults, areDefaults: true);
+        foreach (var section in new[] { defaults, serverDefaults, checkDefaults })
+            section.RejectUnknownKeys();
+        return
+        [
+            .. ha.GetEntries("backends").Select(entry =>
+                ReadBackend(entry.Key, defaults.DefaultsFor(entry.Value), serverDefaults, checkDefaults)),
+        ];
+    }
+
+    private static FrontendSettings ReadFrontend(string name, Section section, FrontendSettings blank)
+    {
+        var (binds, udpBinds) = (ImmutableArray.CreateBuilder<IPEndPoint>(), ImmutableArray.CreateBuilder<IPEndPoint>());
+        var isKernel = section.GetChoice("mode", Modes) == FrontendMode.Kernel;
+        var texts = section.GetList("bind");
+        foreach (var text in texts)
+        {
+            var isUdp = text.Text.StartsWith(UdpPrefix, StringComparison.Ordinal);
+            if (isUdp && !isKernel)
+            {
+                section.Reading.Fail(text, "needs mode = kernel: the proxy does not support UDP");
+            }
+            else if (Endpoints.ParseBinds(isUdp ? text.Text[UdpPrefix.Length..] : text.Text) is { IsEmpty: false } endpoints)
+            {
+                (isUdp ? udpBinds : binds).AddRange(endpoints);
+            }
+            else
+            {
+                section.Reading.Fail(text, "must be \"*:PORT\", \"ADDRESS:PORT\" or \"[IPV6-ADDRESS]:PORT\", in quotes, with a port "
+                    + "1-65535 or a range FIRST-LAST of at most 1000 ports");
+            }
+        }
+
+        if (texts.Length == 0 && section.Find("bind") is ConfigList empty)
+            section.Reading.Fail(empty, "must name at least one endpoint");
+        var frontend = ReadCommon(
+            section,
+            blank with { Name = name, Binds = binds.ToImmutable(), Kernel = isKernel ? new KernelSettings(udpBinds.ToImmutable()) : null });
+        // In mode http the default backend is optional, because rules may respond to every request or select a backend for it.
+        frontend = frontend with
+        {
+            Backend = frontend.Http is not null && section.Find("backend") is null ? "" : section.GetText("backend")
+        };
+        section.RejectUnknownKeys();
+        return frontend;
+    }
+
+    private static FrontendSettings ReadCommon(Section section, FrontendSettings frontend)
+    {
+        var acls = new AclReader(section);
+        var http = HttpReader.ReadFrontend(section, acls, section.GetChoice("mode", Modes) == FrontendMode.Http);
+        var tls = BindTlsReader.Read(section.GetSection("tls"), http is not null);
+        var isDirect = section.GetBool("direct-routing");
+        return frontend with
+        {
+            Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect } : null,
+            Http = http,
+            Tls = tls,
+            AcceptProxy = section.GetBool("accept-proxy"),
+            ServerNames = ReadServerNames(section),
+            ConnectionRules =
+                RuleReader.Read(section, "connection-rules", acls, http is null ? RuleKind.Connection : RuleKind.HttpConnection),
+            Limits = LimitReader.Read(section, acls, http is not null),
+            GreetingDelay = ReadGreetingDelay(section, http is not null || tls is not null),
+            InspectTimeout = section.GetDuration("inspect-timeout", MinTimeout, MaxTimeout),
+            DeferAccept = section.GetBool("defer-accept"),
+            TcpKeepAlive = section.GetBool("tcpka"),
+            Log = section.GetBool("log"),
+            LogFormat = ReadLogFormat(section),
+            Disabled = section.GetBool("disabled"),
+            MaxConnections = section.GetInt("maxconn", 1, 1_000_000),
+            Timeouts = new TrafficTimeouts(
+                section.GetDuration("timeout-connect", MinTimeout, MaxTimeout),
+                section.GetDuration("timeout-client", MinTimeout, MaxTimeout),
+                section.GetDuration("timeout-server", MinTimeout, MaxTimeout))
+            {
+                Tunnel = section.GetDuration("timeout-tunnel", TimeSpan.Zero, MaxTimeout),
+            },
+        };
+    }
+
+    private static TimeSpan ReadGreetingDelay(Section section, bool clientSpeaksFirst)
+    {
+        var delay = section.GetDuration("greeting-delay", TimeSpan.Zero, TimeSpan.FromMinutes(1));
+        if (delay > TimeSpan.Zero && clientSpeaksFirst)
+        {
+            section.Reading.Fail(section.GetScalar("greeting-delay")!,
+                "needs mode = tcp without tls: this setting is for protocols in which the server sends data first");
+        }
+
+        return delay;
+    }
+
+    private static string ReadLogFormat(Section section)
+    {
+        if (section.GetScalar("log-format") is { } format)
+            RuleErrors.ParseOrReport(section.Reading, format, () => LogFormat.Parse(format.Text));
+        return section.GetText("log-format");
+    }
+
+    private static ImmutableArray<ServerNameRule> ReadServerNames(Section section)
+    {
+        var rules = ImmutableArray.CreateBuilder<ServerNameRule>();
+        foreach (var text in section.GetList("server-names"))
+        {
+            var words = text.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            if (words.Length != 2 || !Names.IsHostName(words[0].StartsWith("*.", StringComparison.Ordinal) ? words[0][2..] : words[0]))
+                section.Reading.Fail(text, "must be \"NAME BACKEND\" with a host name or \"*.DOMAIN\"");
+            else
+                rules.Add(new ServerNameRule(words[0], words[1]));
+        }
+
+        return rules.ToImmutable();
+    }
+
+    private static BackendSettings ReadBackend(string name, Section section, Section serverDefaults, Section checkDefaults)
+    {
+        var discovery = DiscoveryReader.Read(section);
+        if (section.GetBlock("server-defaults") is { } ownServerDefaults)
+            serverDefaults = serverDefaults.DefaultsFor(ownServerDefaults);
+        var defaultServer = ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
+        if (section.FindOwn("server-defaults") is not null)
+            serverDefaults.RejectUnknownKeys();
+        var trust = section.GetSection("tls");
+        var tls = ServerTlsReader.Read(trust);
+        // Health checks inherit the backend's TLS settings, because a server presents the same certificate to checks as to regular traffic.
+        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
+        var servers = section.GetEntries("servers")
+            .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
+        var http = HttpReader.ReadBackend(section);
+        if (servers.IsEmpty && discovery is null && http.Rules.IsEmpty && http.ErrorFiles.IsEmpty)
+        {
+            section.Reading.Fail($"{section.Path}.servers", null,
+                "must have at least one server, unless rules or error-files provide the responses", section.Source);
+        }
+
+        if (section.GetBool("disabled"))
+            servers = [.. servers.Select(server => server with { Disabled = true })];
+        var backend = ReadCommon(section, name, check, servers) with
+        {
+            Discovery = discovery,
+            ServerDefaults = section.GetBool("disabled") ? defaultServer with { Disabled = true } : defaultServer,
+            Http = http,
+            Tls = tls is { Protocols.IsEmpty: true } && http.UsesHttp2 ? tls with { Protocols = ["h2"] } : tls,
+        };
+        section.RejectUnknownKeys();
+        return backend;
+    }
+
+    /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>
+    private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults)
+    {
+        if (section.GetBlock("check") is not { } block)
+            return (null, defaults);
+        var checkSection = defaults.DefaultsFor(block);
+        var check = CheckReader.Read(checkSection);
+        checkSection.RejectUnknownKeys();
+        return (check, checkSection);
+    }
+
+    private static BackendSettings ReadCommon(
+        Section section, string name, CheckSettings? check, ImmutableArray<ServerSettings> servers) => new(
+        name,
+        BalanceReader.Algorithm(section).Algorithm,
+        section.GetBool("prefer-local"),
+        check,
+        servers)
+        {
+            Notify = NotifyReader.Read(section),
+            ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
+            Timeouts = new ServerTimeouts(
+                section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),
+                section.GetDuration("timeout-server", TimeSpan.Zero, MaxTimeout),
+                section.GetDuration("timeout-tunnel", TimeSpan.Zero, MaxTimeout)),
+            Balancing = new BalanceSettings
+            {
+                AllBackups = section.GetBool("all-backups"),
+                Spill = section.GetBool("spill"),
+                RandomDraws = section.GetInt("random-draws", 1, 64),
+                HashBalanceFactor = ReadBalanceFactor(section),
+                Retries = section.GetInt("retries", 0, 100),
+                SourceClient = section.GetBool("source-client"),
+                TcpKeepAlive = section.GetBool("tcpka"),
+                AbortOnClose = section.GetBool("abortonclose"),
+                Stick = BalanceReader.ReadStickSettings(section),
+                Redispatch = section.GetChoice("redispatch", Redispatches),
+                QueueTimeout = section.GetDuration("timeout-queue", MinTimeout, MaxTimeout),
+            },
+        };
+
+    private static int ReadBalanceFactor(Section section)
+    {
+        var factor = section.GetInt("hash-balance-factor", 0, 65535);
+        if (factor is > 0 and < MinBalanceFactor && section.GetScalar("hash-balance-factor") is { } scalar)
+            section.Reading.Fail(scalar, $"must be 0, or {MinBalanceFactor}-65535: it is a percentage of the average load");
+        return factor;
+    }
+
+    /// <summary>Reads one server or, with <c>template</c>, several that share a name prefix.</summary>
+    private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults)
+    {
+        var count = section.Find("template") is null ? 0 : section.GetInt("template", 1, TemplateAssignment.MaxSize);
+        var server = ReadServer(name, section, checkDefaults);
+        if (count > 0 && IPAddress.TryParse(server.Host, out _))
+        {
+            section.Reading.Fail(section.GetScalar("template")!,
+                "needs a host name as the address: a template creates its servers from DNS records");
+        }
+
+        return count == 0
+            ? [server]
+            : Enumerable.Range(1, count)
+                .Select(number => server with { Name = $"{name}{number}", AddressPosition = number, TemplateSize = count });
+    }
+
+    private static ServerSettings ReadServer(string name, Section section, Section checkDefaults)
+    {
+        var address = section.GetScalar("address");
+        HostPort hostPort = default;
+        if (address is not null && address.Text.StartsWith("unix:/", StringComparison.Ordinal))
+        {
+            hostPort = new HostPort(address.Text["unix:".Length..], 0);
+        }
+        else if (address is not null
+            && Endpoints.TryParseIPv6Endpoint(address.Text, out var v6)
+            && v6.Address is { IsIPv6Multicast: false, IsIPv6LinkLocal: false }
+            && !v6.Address.Equals(IPAddress.IPv6Any))
+        {
+            hostPort = new HostPort(v6.Address.ToString(), v6.Port);
+        }
+        else if (address is not null && !Endpoints.TryParseHostPort(address.Text, out hostPort))
+        {
+            section.Reading.Fail(
+                address, "must be \"HOST:PORT\", in quotes: an IPv4 address, an IPv6 one in brackets or a host name, and a port 1-65535");
+        }
+
+        var server = ReadServerCommon(section, new ServerSettings(name, hostPort.Host ?? "", hostPort.Port, 0, false));
+        server = server with { Health = server.Health with { Check = ReadCheck(section, checkDefaults).Check } };
+        section.RejectUnknownKeys();
+        return server;
+    }
+
+    private static ServerSettings ReadServerCommon(Section section, ServerSettings server) => server with
+    {
+        // As in HAProxy, the weight is 0-256, and a server with weight 0 gets no new connections.
+        Weight = section.GetInt("weight", 0, 256),
+        Backup = section.GetBool("backup"),
+        MaxConnections = section.GetInt("maxconn", 0, 1_000_000),
+        SendProxy = section.GetChoice("send-proxy", ProxyHeaders),
+        SkipsTls = section.GetBool("no-ssl"),
+        Cookie = HttpReader.ReadServerCookie(section),
+        Disabled = section.GetBool("disabled"),
+        Health = ServerHealthReader.Read(section),
+    };
+}

@@ -1,0 +1,20 @@
+namespace HaActors.Config.Values;
+
+/// <summary>Reads the user that a block's programs run as.</summary>
+internal static class ScriptUserReader
+{
+    public const string Key = "script-user";
+
+    /// <returns>ACCOUNT or ACCOUNT:GROUP; empty if neither the block nor the node sets one.</returns>
+    public static string Read(Section section)
+    {
+        if (section.GetScalar(Key) is not { Text.Length: > 0 } user)
+            return section.Reading.ScriptUser;
+        if (user.Text.Split(':') is { Length: <= 2 } parts && parts.All(Names.IsAccountName))
+            return user.Text;
+        section.Reading.Fail(
+            user,
+            "must be ACCOUNT, \"ACCOUNT:GROUP\" or empty; each has 1-32 letters, digits, '-', '_' or '.', and starts with a letter or '_'");
+        return "";
+    }
+}

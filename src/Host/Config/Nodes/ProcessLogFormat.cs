@@ -1,8 +1,0 @@
-namespace HaActors.Host.Config.Nodes;
-
-/// <summary>The values of <c>ha.log.format</c>.</summary>
-public enum ProcessLogFormat
-{
-    Text,
-    Json,
-}

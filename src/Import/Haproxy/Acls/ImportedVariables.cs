@@ -1,0 +1,41 @@
+using HaActors.Import.Haproxy.Syntax;
+
+namespace HaActors.Import.Haproxy.Acls;
+
+/// <summary>Tracks which variables the rules of a file set, and which of those assignments could not be imported.</summary>
+internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
+{
+    private readonly HashSet<string> _assigned =
+    [
+        .. from section in sections
+           from line in section.Lines
+           where line.Keyword is "http-request" or "http-response" or "tcp-request"
+           from word in line.Words
+           where word.StartsWith("set-var", StringComparison.Ordinal)
+           select NameOf(word),
+    ];
+
+    private readonly string[] _words = [.. sections.SelectMany(section => section.Lines).SelectMany(line => line.Words)];
+
+    // Scripts and filters may set any variable.
+    private readonly bool _hasScripts = sections.SelectMany(section => section.Lines).Any(line =>
+        line.Words is ["filter", not ("compression" or "cache"), ..]
+        || line.Words.Any(word => word.Contains("lua.", StringComparison.Ordinal)));
+
+    private readonly HashSet<string> _unsupported = [];
+
+    /// <summary>True if a rule modifies the pattern file or map at run time.</summary>
+    public bool IsModified(string file) =>
+        _words.Intersect([$"add-acl({file})", $"del-acl({file})", $"set-map({file})", $"del-map({file})"]).Any();
+
+    /// <summary>The name in <c>set-var(NAME)</c> or <c>set-var-fmt(NAME,CONDITION)</c>.</summary>
+    public static string NameOf(string word) => word[(word.IndexOf('(') + 1)..].TrimEnd(')').Split(',')[0];
+
+    /// <summary>Records that a line that sets the variable was dropped, so that tests of the variable cannot be imported.</summary>
+    public void MarkUnsupported(string name) => _unsupported.Add(name);
+
+    /// <summary>True if only imported rules set the variable, and it does not outlive the request.</summary>
+    public bool IsAvailable(string name) =>
+        !_hasScripts && _assigned.Contains(name) && !_unsupported.Contains(name) && name.Split('.')[0] is "txn" or "req" or "res"
+        && !_words.Any(word => word.Contains($",set-var({name}", StringComparison.Ordinal));
+}

@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Syntax;
+
+namespace HaActors.Import.Haproxy.Acls;
+
+/// <summary>
+/// Imports counters per client address: request rate, connection rate and open connections (<c>stick-table … store</c>, <c>track-sc0
+/// src</c> and the samples that read them; HAProxy manual, section 7.3.3). Other counters have no counterpart.
+/// </summary>
+internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
+{
+    // The period that is written for a table that counts only open connections. Such a table never uses its period.
+    private const string PlaceholderPeriod = "1m";
+
+    private readonly Dictionary<string, Statement> _tables = sections
+        .Select(section => (section.Name, Line: section.FindLast("stick-table")))
+        .Where(table => table.Line is not null)
+        .DistinctBy(table => table.Name)
+        .ToDictionary(table => table.Name, table => table.Line!);
+
+    private readonly (string Section, string Counter, string Table, bool IsSource, bool IsAlways, bool IsPerRequest)[] _tracks =
+    [
+        .. from section in sections
+           from line in section.Lines
+           let at = line.Words.ToList().FindIndex(word => word.StartsWith("track-sc", StringComparison.Ordinal))
+           where at > 0
+           select (section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name), line[at + 1] == "src",
+               !line.Words.Any(word => word is "if" or "unless"), section.IsHttp && line[1] is not ("connection" or "session")),
+    ];
+
+    public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
+
+    /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
+    public string? ToRequestRule(ImmutableArray<string> action, string section) =>
+        FindTrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period
+            ? $"track-src {ImportNames.Sanitize(table)} {period}"
+            : null;
+
+    /// <summary>Converts a tracking action to a connection rule; null if it tracks no supported connection counter.</summary>
+    public string? ToConnectionRule(ImmutableArray<string> action, string section) =>
+        FindTrackedTable(action, section) is { } table
+        && (PeriodOf(table, "conn_rate") ?? (StoresCounter(table, "conn_cur") ? PlaceholderPeriod : null)) is { } period
+            ? $"track-src {ConnectionTableName(table)} {period}"
+            : null;
+
+    /// <summary>Converts a sample to an ACL criterion; null if the counter is unsupported or is not keyed by client address.</summary>
+    /// <param name="isHttp">True if request counters are available.</param>
+    public string? ToAclCriterion(SampleCall fetch, string section, bool isHttp)
+    {
+        if (Find(fetch, section) is not var (table, counterType, _)
+            || (counterType is not ("conn_rate" or "conn_cur") && !(counterType == "http_req_rate" && isHttp)))
+        {
+            return null;
+        }
+
+        if (counterType == "conn_cur")
+            return StoresCounter(table, counterType) ? $"src-conns({ConnectionTableName(table)})" : null;
+        return PeriodOf(table, counterType) is { } period
+            ? $"src-rate({(counterType == "conn_rate" ? ConnectionTableName(table) : ImportNames.Sanitize(table))},{period})"
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the counter that a sample reads and its period (empty for <c>conn_cur</c>). Returns null if HaActors rate limits do not
+    /// support the counter, or if the HAProxy rules track only some clients.
+    /// </summary>
+    public (string What, string Period)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
+    {
+        (var table, "conn_cur", true) when StoresCounter(table, "conn_cur") => ("conn_cur", ""),
+        (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var counterType, true)
+            when PeriodOf(table, counterType) is { } period => (counterType, period),
+        _ => null,
+    };
+
+    /// <summary>True if the sample's table is tracked for each request, so that its connection counters count requests.</summary>
+    public bool IsTrackedPerRequest(SampleCall fetch, string section) =>
+        Find(fetch, section) is var (table, _, _) && _tracks.Where(track => track.Table == table).All(track => track.IsPerRequest);
+
+    /// <summary>
+    /// Finds the table, keyed by client address, and the counter that a sample reads; null unless exactly one table matches.
+    /// </summary>
+    private (string Table, string What, bool IsAlways)? Find(SampleCall fetch, string section)
+    {
+        // The sample has one of these forms: sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)] or src_http_req_rate[(TABLE)].
+        var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
+        var (counter, named) = prefix switch
+        {
+            "sc" => (fetch[0], fetch[1]),
+            "sc0" or "sc1" or "sc2" => (prefix[2..], fetch[0]),
+            "src" => ("", fetch[0].Length > 0 ? fetch[0] : section),
+            _ => (null, ""),
+        };
+        if (counter is null)
+            return null;
+        var tracks = Array.FindAll(
+            _tracks, track => (counter.Length == 0 || track.Counter == counter) && (named.Length == 0 || track.Table == named));
+        // Prefer the section's own tracking rules. A backend without any reads the counters that its frontend tracks.
+        var own = Array.FindAll(tracks, track => track.Section == section);
+        var counting = own.Length > 0 ? own : tracks;
+        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)]
+            ? (table, counterType, counting.Any(track => track.IsAlways))
+            : null;
+    }
+
+    private string? FindTrackedTable(ImmutableArray<string> action, string section) =>
+        action is [var name, "src", ..] && name.StartsWith("track-sc", StringComparison.Ordinal) ? TableOf(action, 0, section) : null;
+
+    // Returns the name of the table for connection counters. HaActors needs separate tables for the request and connection counters that
+    // HAProxy keeps in one stick table.
+    private static string ConnectionTableName(string table) => $"{ImportNames.Sanitize(table)}-conns";
+
+    private IEnumerable<string> StoredCounters(string table)
+    {
+        if (!_tables.TryGetValue(table, out var line))
+            return [];
+
+        // These options need no translation: HaActors counter tables have a fixed size, and their entries expire after the counting period.
+        foreach (var option in new[] { "type", "size", "expire", "store" })
+            line.Consume(1).ConsumeOption(option);
+        return line.Words.SelectMany(word => word.Split(','));
+    }
+
+    private bool StoresCounter(string table, string counterType) => StoredCounters(table).Contains(counterType);
+
+    private string? PeriodOf(string table, string rate) =>
+        StoredCounters(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored
+            && ImportDurations.TryParse(stored[(rate.Length + 1)..].TrimEnd(')'), 1) is { } period
+            && period >= TimeSpan.FromSeconds(1)
+            && period <= TimeSpan.FromHours(1)
+                ? ImportDurations.Format(period)
+                : null;
+
+    private static string CounterOf(string word) => word.Replace("track-sc", "").Trim('(', ')');
+
+    private static string TableOf(ImmutableArray<string> words, int at, string own) =>
+        words.IndexOf("table", at) is > 0 and var table && table + 1 < words.Length ? words[table + 1] : own;
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Syntax;
+
+namespace HaActors.Import.Haproxy.Acls;
+
+/// <summary>A user from a userlist.</summary>
+/// <param name="Password">Null if only the hash is known.</param>
+internal sealed record ImportedUser(string Name, string? Password, string Hash, ImmutableArray<string> Groups);
+
+/// <summary>Reads a <c>userlist</c> (configuration manual, section 3.4).</summary>
+internal static class UserlistImport
+{
+    public static ImmutableArray<ImportedUser> Read(HaproxySection list)
+    {
+        var groups = list.Lines.Where(line => line.Keyword == "group")
+            .Select(line => (Name: line[1], Users: ReadOptionValue(line, "users").Split(',')))
+            .ToArray();
+        return
+        [
+            .. list.Lines.Where(line => line.Keyword == "user").Select(line => new ImportedUser(
+                line[1],
+                ReadOptionValue(line, "insecure-password") is { Length: > 0 } password ? password : null,
+                ReadOptionValue(line, "password"),
+                [
+                    .. ReadOptionValue(line, "groups").Split(',', StringSplitOptions.RemoveEmptyEntries),
+                    .. groups.Where(group => group.Users.Contains(line[1])).Select(group => group.Name),
+                ])),
+        ];
+    }
+
+    private static string ReadOptionValue(Statement line, string word) => line.Consume(2).ConsumeOption(word, 2) ?? "";
+}

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using static HaActors.Import.KeywordNote;
+
+namespace HaActors.Import.Haproxy;
+
+/// <summary>
+/// Explanations for HAProxy keywords that have no translation. An untranslated keyword that is not listed here is reported as unsupported.
+/// </summary>
+internal static class HaproxyKeywords
+{
+    /// <summary>The <c>KeywordNote</c> scope for lines that open a section, such as <c>frontend NAME</c>.</summary>
+    public const string TopLevel = "top-level";
+
+    private const string Proxy = "frontend|backend|listen";
+    private const string Server = "server|default-server|server-template";
+    private const string Tls = "bind|ssl-default-*-options|" + Server;
+
+    public static readonly ImmutableArray<KeywordNote> Notes =
+    [
+        NoEffect("global", "daemon, master-worker ..., pidfile *, chroot *, user|uid|group|gid *, ulimit-n *, quiet",
+            "The service manager runs and confines the process."),
+        NoEffect("global", "nbproc|nbthread *, cpu-map|cpu-policy|cpu-set|thread-group|thread-groups ...",
+            "A node runs one event loop per processor."),
+        NoEffect("global", "external-check, insecure-fork-wanted, expose-*-directives, zero-warning", "Only permits other keywords."),
+        NoEffect("global", "setenv|presetenv * *, unsetenv ...", "Applied while the file is parsed."),
+        NoEffect("global", "tune.ssl.default-dh-param *, ssl-dh-param-file *", "Applies only to DHE ciphers, which are not offered."),
+        NoEffect("global", "stats timeout|maxconn *", "The statistics socket has its own limits."),
+        NoEffect("log", "info|debug", "These levels include the access log."),
+        NoEffect("stats", "expose-fd listeners", "A reload always keeps the listening sockets open."),
+        NoEffect(TopLevel + "|stick-table", "peers *", "All nodes share their stick tables."),
+        NoEffect(Proxy, "option http-keep-alive, http-reuse safe, hash-type consistent, enabled", "The default."),
+        NoEffect(Proxy, "option contstats|log-health-checks", "Counters are always current, and changes of health are always logged."),
+        NoEffect(Proxy, "option splice-*|tcp-smart-*|http-use-htx, bind-process ...", "Tunes HAProxy's own I/O."),
+        NoEffect(Proxy, "filter compression, http-check|tcp-check comment *", "A declaration or a comment."),
+        NoEffect(Proxy, "stats hide-version|show-legends|show-modules, stats refresh|realm|show-node|show-desc ...",
+            "Styles HAProxy's statistics page, which the status pages replace."),
+        NoEffect(Tls, "no-sslv3|no-tlsv10|no-tlsv11, ssl-min-ver TLSv1.2, ssl-max-ver TLSv1.3", "Only TLS 1.2 and 1.3 are supported."),
+        NoEffect(Server, "resolve-prefer ipv4", "The default."),
+        NoEffect(Proxy, "timeout tarpit *", "Applies only to tarpit rules, which are imported or reported separately."),
+        NoEffect("bind|stats", "process|thread|shards *", "Every event loop accepts connections."),
+
+        Changed(TopLevel, "log-forward *", "forward logs with a syslog daemon."),
+        Cosmetic("*", "description ..., id|guid|guid-prefix|name|node|localpeer *", "the status does not show this label."),
+        Cosmetic("*", "log ..., log-* ..., error-log-format *, capture ..., declare ..., ring *, traces, debug, "
+            + "option dontlog*|log*|socket-stats|httpslog", "the access log differs. See log.sessions and log-format."),
+        Cosmetic("log|option", "len|format|sample *, clf, emerg|alert|crit|err|warning|notice",
+            "the access log differs. See log.sessions and log-format."),
+        Changed("global", "tune.http.maxhdr *", "the limit is fixed at 101 headers per HTTP message."),
+        Cosmetic("global", "tune.* ..., noepoll|nopoll|nosplice|nokqueue|ssl-mode-async, maxpipes|maxzlibmem|maxcomp*|max-spread-checks *",
+            "this tuning option has no counterpart."),
+        Cosmetic("global", "mworker-max-reloads *, set-dumpable ..., no set-dumpable, strict-limits, no strict-limits, busy-polling, "
+            + "numa-cpu-mapping, no numa-cpu-mapping, profiling.* *, anonkey *, warn-blocked-traffic-after *",
+            "this option concerns only HAProxy's own processes."),
+        Cosmetic(Proxy + "|bind|" + Server, "backlog|fullconn|pool-*|max-reuse|mss|nice|npn *, tfo, allow-0rtt, http-reuse aggressive, "
+            + "option http-no-delay", "this tuning option has no counterpart."),
+        Changed(Proxy, "option http-pretend-keepalive", "with http-server-close, servers receive Connection: close."),
+        Changed(Proxy, "option nolinger", "connections are closed normally, not reset."),
+        Changed("resolvers", "timeout resolve *", "resolve-interval takes whole seconds up to 30. For SRV, set discovery.interval."),
+        Changed("resolvers", "hold * *", "a server keeps its last address while lookups fail."),
+        Cosmetic("resolvers", "accepted_payload_size|resolve_retries *, timeout retry *", "lookups have their own timeouts and retries."),
+        Cosmetic(Proxy, "hash-type ...", "hashing is always consistent."),
+        Cosmetic(Tls, "no-tls-tickets|no-ssl-reuse", "session resumption with servers cannot be configured."),
+        Cosmetic("stick-table", "store *", "only the counters that imported rules read are kept."),
+        Cosmetic(Proxy, "stick-table ...", "no imported rule uses this table."),
+        Cosmetic("*", "server-state-* ..., load-server-state-from-file *", "a node stores and replicates server states itself."),
+
+        NeedsAction("global", "hard-stop-after|grace *", "set node.shutdown-timeout."),
+        NeedsAction("global", "stats socket ...", "a node has one statistics socket, admin.haproxy-socket."),
+        NeedsAction("stats", "user|uid|gid *", "the socket belongs to the node's account. Grant access with admin.haproxy-socket.group."),
+        NeedsAction("*", "mailers *, email-alert ...", "send mail from the backend's notify-up and notify-down programs."),
+        NeedsAction(Proxy, "unique-id-format ...", "request IDs are random UUIDs. Update the programs that parse them."),
+        NeedsAction(TopLevel, "program *", "run the program in its own systemd unit."),
+        NeedsAction(TopLevel, "acme *", "set up certificate renewal again."),
+
+        Changed("global", "lua-* ...", "Lua is not supported. Move the logic to a backend server."),
+        Changed("*", "fcgi-app|use-fcgi-app *, proto fcgi", "FastCGI is not supported. Put a web server in front of the application."),
+        Changed("*", "resolvers *", "names are resolved by the system's name servers. "
+            + "Add this section's name servers to /etc/resolv.conf."),
+        Changed(TopLevel, "cache *", "responses are not cached."),
+        Changed(Proxy, "filter ...", "filters are not supported. Rules that test their variables fail closed."),
+        Changed(Proxy, "errorloc* ..., http-error ...", "add a complete response for this status to error-files."),
+        Changed(Proxy, "monitor-net *", "add a rule such as \"return 200 if monitors\"."),
+        Changed(Proxy, "persist|appsession ...", "use stick or cookie for persistence."),
+        Changed(Proxy, "rate-limit ...", "use maxconn, or limits for each client."),
+        Changed(Proxy, "timeout client-fin|server-fin *", "half-closed connections use the same timeouts as open connections."),
+        Changed(Proxy, "option accept-*-http-*", "messages that violate RFC 9112 are rejected."),
+        Changed(Proxy, "option http-buffer-request", "requests are forwarded without waiting for their bodies."),
+        Changed(Proxy, "option originalto ...", "add the rule \"add-header X-Original-To %[dst]\"."),
+        Changed(Proxy + "|" + Server, "source *", "the routing table selects the source address. Set it with src in ip route."),
+        Changed(Server, "redir *", "add the rule \"redirect prefix URL if { method GET HEAD }\"."),
+        Changed(Server, "minconn|maxqueue *", "only maxconn and timeout-queue limit the load of a server."),
+        Changed("cookie", "maxidle|maxlife *", "the cookie is valid until the browser closes."),
+    ];
+}

@@ -1,0 +1,206 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Import.Haproxy.Acls;
+using HaActors.Import.Haproxy.Syntax;
+using HaActors.Net.Proxy.Rules;
+
+namespace HaActors.Import.Haproxy.Rules;
+
+/// <summary>Converts strings in HAProxy's log format (HAProxy manual, section 8.2.6) to HaActors format strings.</summary>
+internal sealed partial class FormatImport(HaproxySection section, FrontendFacts facts, string backend, bool isResponse)
+{
+    private const string PlaceholderPattern =
+        @"%%|%(?:\{(?<flags>[^}]*)\})?(?:\[(?<sample>(?:[^\[\]""]|""[^""]*""|\[[^\]]*\])*)\]|(?<name>[A-Za-z]+))";
+
+    // In a replacement string (HAProxy's exp_replace), \xNN is a byte, a backslash with a digit refers to a capture group, and a backslash
+    // escapes any other character.
+    private const string EscapePattern = @"\\(?:x(?<hex>[0-9A-Fa-f]{2})|[^0-9])";
+
+    private static readonly Dictionary<string, string> Variables = new()
+    {
+        ["ci"] = "src",
+        ["ID"] = "unique-id",
+        ["cp"] = "src_port",
+        ["HM"] = "method",
+        ["HP"] = "path",
+        ["HPO"] = "path",
+        ["HU"] = "url",
+        ["f"] = "fe_name",
+        ["b"] = "be_name",
+        ["s"] = "srv_name",
+        ["sslv"] = "ssl_fc_protocol",
+        ["sslc"] = "ssl_fc_cipher",
+        ["fi"] = "dst",
+        ["fp"] = "dst_port",
+    };
+
+    public string SectionName => backend.Length > 0 ? backend : facts.Name;
+
+    /// <summary>The value of <c>be_name</c> in HAProxy; empty if it has none or depends on the request.</summary>
+    private string ConstantBackend =>
+        backend.Length > 0 || (section.IsBackend && !(isResponse && SelectsBackends)) ? section.GeneratedFrom ?? section.Name : "";
+
+    private bool SelectsBackends => section.Lines.Any(line => line.Keyword is "use_backend" or "default_backend");
+
+    /// <summary>Returns null if any part cannot be expressed.</summary>
+    public string? TranslateFormat(string format)
+    {
+        // In HaActors, %[query] includes the question mark, so that no question mark appears when there is no query.
+        var text = new StringBuilder();
+        var rest = format.Replace("?%[query]", "%[query-with-mark]").Replace("?%[req.query]", "%[query-with-mark]");
+        var at = 0;
+        foreach (Match placeholder in PlaceholderRegex().Matches(rest))
+        {
+            text.Append(rest, at, placeholder.Index - at);
+            at = placeholder.Index + placeholder.Length;
+            if (placeholder.Value == "%%")
+            {
+                text.Append("%%");
+                continue;
+            }
+
+            var value = placeholder.Groups["sample"] is { Success: true } sample
+                ? TranslateSample(sample.Value)
+                : TranslateVariable(placeholder.Groups["name"].Value);
+            if (value is null || placeholder.Groups["flags"].Value.Contains("+X", StringComparison.Ordinal))
+                return null;
+            text.Append(placeholder.Groups["flags"].Value.Contains("+Q", StringComparison.Ordinal) ? $"\"{value}\"" : value);
+        }
+
+        text.Append(rest, at, rest.Length - at);
+        var whole = text.ToString();
+        return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercentRegex().IsMatch(whole) ? null : whole;
+    }
+
+    /// <summary>
+    /// Decodes <c>\xNN</c> in the text of a <c>replace-</c> action. The other escape sequences are left unchanged, because HaActors rules
+    /// support them.
+    /// </summary>
+    public static string DecodeReplacement(string format) =>
+        PlaceholderOrEscapeRegex().Replace(format, match => match.Value is ['\\', 'x', ..]
+            ? Decode(match) switch { '\\' => @"\\", '%' => "%%", var character => $"{character}" }
+            : match.Value);
+
+    /// <summary>Converts a sample expression to a format string; null if there is no equivalent.</summary>
+    public string? TranslateSample(string expression)
+    {
+        if (expression == "query-with-mark")
+            return "%[query]";
+        if (Sample.Parse(expression) is not { } sample)
+            return null;
+        var fetch = sample.Fetch;
+        if (isResponse && expression.StartsWith("req.", StringComparison.Ordinal))
+            return null;
+        if (facts.GetConstant(fetch, ConstantBackend) is { } constant)
+            return ApplyConverters(constant, sample.Converters)?.Replace("%", "%%");
+        if (fetch is { Name: "base", Arguments: [] } && sample.Converters.IsEmpty && !isResponse)
+            return "%[host]%[path]";
+        var placeholder = (fetch.Name, fetch.Arguments.Length) switch
+        {
+            ("src" or "src_port" or "dst" or "dst_port" or "ssl_fc" or "ssl_fc_sni", _) => fetch.Name,
+            ("unique-id", 0) => "unique_id",
+            ("uuid", <= 1) when fetch[0] is "" or "4" => "uuid",
+            ("ssl_fc_protocol" or "ssl_fc_cipher" or "fe_name", 0) => fetch.Name,
+            ("be_name" or "srv_name", 0) when isResponse => fetch.Name,
+            ("var", 1) when facts.Variables.IsAvailable(fetch[0]) => $"var({fetch[0]})",
+            _ when isResponse && facts.CaptureVariableOf(fetch) is { } variable => $"var({variable})",
+            ("fhdr", >= 1) => $"fhdr({fetch[0]})",
+            // If a header has several values, HaActors format strings can read only the last one.
+            ("hdr", >= 1) when fetch[1] is "" or "-1" || !SampleLocation.IsListHeader(fetch[0]) =>
+                fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase) && !isResponse ? "host" : $"hdr({fetch[0]})",
+            _ when isResponse => null,
+            ("method" or "path", 0) => fetch.Name,
+            ("url_param", 1) => $"{fetch}",
+            ("url" or "pathq", 0) => "uri",
+            _ => null,
+        };
+        var converters = sample.Converters.Select(converter => converter.Name switch
+        {
+            "host_only" => "field(1,:)",
+            "regsub" => TranslateSubstitution(converter),
+            _ => converter.ToString(),
+        }).ToArray();
+        var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
+        try
+        {
+            return placeholder is null || converters.Contains(null) || TextFormat.TryParse(text) is null ? null : text;
+        }
+        catch (Exception error) when (error is FormatException or ArgumentException or NotSupportedException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Converts a log variable such as <c>%b</c>; null if there is no equivalent.</summary>
+    private string? TranslateVariable(string name) => name switch
+    {
+        // Unlike be_name and srv_name, these variables have a value before HAProxy has selected a backend or server.
+        "b" when !isResponse && backend.Length == 0 => TranslateSample("fe_name"),
+        "s" when !isResponse => "<NOSRV>",
+        "ft" => TranslateSample("fe_name") + TranslateSample("ssl_fc,iif(~,)"),
+        _ => TranslateSample(Variables.GetValueOrDefault(name, "")),
+    };
+
+    /// <summary>
+    /// Translates a <c>regsub</c> converter. Returns null if the replacement needs an escape sequence, which the <c>regsub</c> of HaActors
+    /// does not support.
+    /// </summary>
+    private static string? TranslateSubstitution(SampleCall call)
+    {
+        if (call.Arguments is not [var regex, var with, .. var flags]
+            || with.Contains(',')
+            || EscapeRegex().Matches(with).Select(Decode).Any(character => character is < ' ' or > '~' || @"\,()[]".Contains(character)))
+        {
+            return null;
+        }
+
+        var decodedReplacement = EscapeRegex().Replace(with, match => $"{Decode(match)}");
+        return $"{call with { Arguments = [PosixClasses.Expand(regex), decodedReplacement, .. flags] }}";
+    }
+
+    /// <summary>
+    /// Decodes one escape sequence. An incomplete <c>\x</c> becomes a null character, which HaActors does not allow in any text.
+    /// </summary>
+    private static char Decode(Match escape) => escape.Groups["hex"] is { Success: true } hex
+        ? (char)Convert.ToByte(hex.Value, 16)
+        : escape.Value[1] == 'x' ? '\0' : escape.Value[1];
+
+    private static string? ApplyConverters(string value, ImmutableArray<SampleCall> converters)
+    {
+        foreach (var converter in converters)
+        {
+            switch (converter.Name)
+            {
+                case "iif":
+                    value = value is not ("" or "0") ? converter[0] : converter[1];
+                    break;
+                case "not":
+                    value = value is "" or "0" ? "1" : "0";
+                    break;
+                case "lower":
+                    value = value.ToLowerInvariant();
+                    break;
+                case "upper":
+                    value = value.ToUpperInvariant();
+                    break;
+                default:
+                    return null;
+            }
+        }
+
+        return value;
+    }
+
+    [GeneratedRegex(PlaceholderPattern)]
+    private static partial Regex PlaceholderRegex();
+
+    [GeneratedRegex(EscapePattern)]
+    private static partial Regex EscapeRegex();
+
+    [GeneratedRegex($"{PlaceholderPattern}|{EscapePattern}")]
+    private static partial Regex PlaceholderOrEscapeRegex();
+
+    [GeneratedRegex(@"(?<!%)(?:%%)*%(?![%\[])")]
+    private static partial Regex LonePercentRegex();
+}

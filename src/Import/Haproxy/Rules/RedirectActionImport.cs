@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Acls;
+
+namespace HaActors.Import.Haproxy.Rules;
+
+/// <summary>Imports <c>redirect location|prefix|scheme TO</c> and its options, which may come before or after the target.</summary>
+internal static class RedirectActionImport
+{
+    public static ImportedAction? Read(ReadOnlySpan<string> words, FormatImport format)
+    {
+        var (kind, to, code) = ("", (string?)null, "302");
+        var (dropsQuery, loss) = (false, (string?)null);
+        var path = "%[path]";
+        for (var i = 0; i < words.Length; i++)
+        {
+            var value = i + 1 < words.Length ? words[i + 1] : "";
+            switch (words[i])
+            {
+                case "location" or "prefix" or "scheme":
+                    (kind, to) = (words[i], format.TranslateFormat(value));
+                    i++;
+                    break;
+                case "code":
+                    code = value;
+                    i++;
+                    break;
+                case "drop-query":
+                    dropsQuery = true;
+                    break;
+                case "set-cookie" or "clear-cookie":
+                    loss = $"{words[i]} is not imported. Let a server send this redirect.";
+                    i++;
+                    break;
+                case "append-slash" when words.Contains("drop-query"):
+                    path = "%[path,regsub(/?$,/)]";
+                    break;
+                case "append-slash" or "ignore-empty" or "keep-query":
+                    loss = $"{words[i]} is not imported. Adjust the target of the redirect.";
+                    break;
+                default:
+                    return null;
+            }
+        }
+
+        if (to is null)
+            return null;
+        // In HAProxy, a prefix of "/" alone keeps the request's path.
+        if (kind == "prefix")
+            (kind, to) = dropsQuery ? ("location", $"{(to == "/" ? "" : to)}{path}") : ("prefix", to == "/" ? "" : to);
+        if (kind == "scheme" && to is not ("http" or "https"))
+            return null;
+        if (kind == "scheme" && dropsQuery)
+            (kind, to) = ("location", $"{to}://%[host]{path}");
+        ImmutableArray<string> rule = ["redirect", kind, to, .. code == "302" ? [] : new[] { "code", code }];
+        return new ImportedAction(ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote))) { LossWarning = loss };
+    }
+}

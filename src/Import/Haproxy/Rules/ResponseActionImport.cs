@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using HaActors.Config.Routing;
+using HaActors.Config.Values;
+using HaActors.Import.Haproxy.Acls;
+
+namespace HaActors.Import.Haproxy.Rules;
+
+/// <summary>Imports <c>deny</c>, <c>tarpit</c>, <c>auth</c> and <c>return</c>, with a status, a body and headers in any order.</summary>
+internal static class ResponseActionImport
+{
+    // HAProxy's defaults (http-request deny, tarpit, auth, return).
+    private static readonly Dictionary<string, string> DefaultStatuses = new() { ["tarpit"] = "500", ["auth"] = "401", ["return"] = "200" };
+
+    /// <param name="name">The action's name.</param>
+    /// <param name="words">The words after the name.</param>
+    public static ImportedAction Read(string name, ReadOnlySpan<string> words, FormatImport format)
+    {
+        var status = DefaultStatuses.GetValueOrDefault(name, "403");
+        var (type, body) = ("text/plain", (string?)null);
+        var loss = name switch
+        {
+            "reject" or "silent-drop" => "the client receives status 403 instead of a closed connection.",
+            "tarpit" => "the response is sent at once. Only a rule in limits can delay a response.",
+            _ => null,
+        };
+        var headers = new List<string>();
+        if (name == "auth")
+        {
+            headers.AddRange(
+                ["hdr", "WWW-Authenticate", $"Basic realm=\"{(words is ["realm", var realm] ? realm : format.SectionName)}\""]);
+        }
+
+        for (var i = 0; i < words.Length && name != "auth"; i += 2)
+        {
+            var value = i + 1 < words.Length ? words[i + 1] : "";
+            switch (words[i])
+            {
+                case "status" or "deny_status":
+                    status = value;
+                    break;
+                case "content-type":
+                    type = value;
+                    break;
+                case "string":
+                    body = value;
+                    break;
+                case "lf-string" when !value.Contains('%') || format.TranslateFormat(value) is { } text && !text.Contains("%["):
+                    body = (format.TranslateFormat(value) ?? value).Replace("%%", "%");
+                    break;
+                case "file" when TryReadBody(value) is { } content:
+                    body = content;
+                    break;
+                case "hdr"
+                    when i + 2 < words.Length
+                        && HttpNames.IsToken(value)
+                        && format.TranslateFormat(words[i + 2]) is { } text
+                        && !text.Contains("%["):
+                    headers.AddRange(["hdr", value, text.Replace("%%", "%")]);
+                    i++;
+                    break;
+                case "hdr":
+                    loss = $"the response is sent without the {value} header.";
+                    i++;
+                    break;
+                case "default-errorfiles":
+                    i--;
+                    break;
+                default:
+                    loss = $"{words[i]} is not imported. Put the response body in error-files or in the rule.";
+                    break;
+            }
+        }
+
+        var isError = name != "return"
+            || (int.TryParse(status, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 400);
+        var usesErrorPage = name != "return" || words.Contains("default-errorfiles") || words.Contains("errorfiles");
+        var isPage = body is null && headers.Count == 0 && usesErrorPage && ErrorPages.Statuses.Any(known => $"{known}" == status);
+        ImmutableArray<string> rule = isPage ? status == "403" ? ["deny"] : ["deny", status]
+            : [.. new[] { "return", status }, .. body is null ? [] : new[] { type, body }, .. headers];
+        return new ImportedAction(
+            isError ? ActionKind.Guard : ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote)))
+        { LossWarning = loss };
+    }
+
+    private static string? TryReadBody(string file)
+    {
+        try
+        {
+            return ImportFile.Read(file) is { Length: <= 8000 } text ? text : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

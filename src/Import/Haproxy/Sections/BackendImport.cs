@@ -1,0 +1,203 @@
+using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Rules;
+using HaActors.Import.Haproxy.Syntax;
+
+namespace HaActors.Import.Haproxy.Sections;
+
+/// <summary>Writes a <c>backend</c> and its servers, or the backend part of a <c>listen</c> section.</summary>
+internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
+{
+    // The connection limit for servers that have none, which is never reached in practice. balance first fills each server up to its limit,
+    // so it then sends all connections to the first usable server.
+    private const string UnlimitedConnections = "1000000";
+
+    private readonly ImportWarnings _warnings = file.Warnings;
+
+    /// <param name="clientPort">The port that clients connect to; null if there are several.</param>
+    public void Write(HoconBlock block, string? clientPort)
+    {
+        if (section.IsDisabled)
+            block.Set("disabled", "true");
+        var servers = ReadServers();
+        var forwarding = section.IsHttp || file.FrontendsOf(section).Any() ? ForwardedImport.WriteBackend(block, section, file) : [];
+        ImportedRule[] lastRules = [.. forwarding, .. ReadRedirect(servers)];
+        if ((section.IsHttp || file.FrontendsOf(section).Any()) && file.HasOwnRules(section))
+            WriteRules(block, lastRules, isEmpty: servers.IsEmpty);
+        else
+            new RuleWriter(block).Write("rules", lastRules);
+        if (servers.IsEmpty)
+            return;
+        BalanceImport.Write(block, section, _warnings);
+        WriteSettings(block, servers);
+        RetryImport.Write(block, section, servers, _warnings);
+        TimeoutImport.WriteServer(block, section, _warnings);
+        ResolverImport.WriteInterval(block, servers, file);
+        StickImport.Write(section, block, file);
+        if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
+            block.Set("proto", "h2");
+        ServerTlsImport.Write(block, servers, file.Global.Stores, _warnings);
+        var check = new CheckImport(section, _warnings);
+        check.Write(block, servers);
+        var written = new List<HoconBlock>();
+        foreach (var server in servers)
+        {
+            // The check settings of servers that are discovered through SRV records are set on the backend, so they would also affect the
+            // backend's static servers.
+            if (server.SrvName is not null && servers.Length > 1)
+            {
+                _warnings.AddChanged(server.Line, "not imported: SRV records cannot be mixed with other servers. "
+                    + "Add a discovery block to the backend.");
+                continue;
+            }
+
+            var one = server.SrvName is null
+                ? block.GetOrAddBlock("servers").GetOrAddBlock(server.Name, server.Line)
+                : ResolverImport.WriteDiscovery(block, server, file);
+            written.Add(one);
+            if (server.SrvName is null)
+                server.Write(one, ResolveTrackedServer, clientPort);
+            else
+                server.WriteOptions(one, ResolveTrackedServer);
+            ServerTlsImport.WriteExemption(block, one, server, _warnings);
+            if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
+                one.Set("maxconn", UnlimitedConnections);
+            check.WriteServerOverrides(server.SrvName is null ? one : block, server, servers);
+        }
+
+        ImportWeights.ApplyDefaults(written);
+    }
+
+    private ImportedRule[] ReadRedirect(ImmutableArray<ServerImport> servers)
+    {
+        if (!section.IsHttp || servers.Select(server => server.PeekOption("redir")).Distinct().ToArray() is not [{ } prefix])
+            return [];
+        foreach (var server in servers)
+            server.GetOption("redir");
+        return [ServerRedirectImport.CreateRule(prefix, file.BackendName(section.Name)!, servers[0].Line)];
+    }
+
+    private void WriteRules(HoconBlock block, ImportedRule[] lastRules, bool isEmpty)
+    {
+        var facts = file.FactsOf(section);
+        var rules = new SectionRuleImport(section, facts, section.Name, _warnings) { HasLaterRules = lastRules.Length > 0 };
+        rules.Read();
+
+        // Rules always see the complete request head, so they need no delay.
+        section.Consume("tcp-request", "inspect-delay");
+        if (section.IsFrontend && rules.Rules.Count > 0)
+        {
+            _warnings.AddChanged(
+                section.Head, section.Title, "this section's rules run twice for clients that connect to its own bind addresses. "
+                    + "Split the section into a frontend and a backend.");
+        }
+
+        HttpSectionImport.Write(
+            block, section, [.. rules.Rules, .. lastRules], ResponseRuleImport.Read(section, facts, section.Name, _warnings), file);
+        // Without servers, HAProxy responds with 503.
+        if (isEmpty && !block.Has("rules"))
+            block.SetList("rules", ["deny 503"]);
+    }
+
+    /// <summary>Returns the imported name of a tracked server, or null if it does not exist.</summary>
+    private string? ResolveTrackedServer(string track)
+    {
+        var (backend, server) = track.Split('/') is [var named, var other] ? (named, other) : (section.Name, track);
+        return file.Backends.TryGetValue(backend, out var found)
+            && file.Servers(found).FirstOrDefault(each => each.Line[1] == server).Name is { } name
+            ? $"{file.Names.GetUniqueName(backend)}/{name}"
+            : null;
+    }
+
+    private ImmutableArray<ServerImport> ReadServers()
+    {
+        // A default-server line applies only to later servers and adds to the earlier default-server lines.
+        var defaults = ImmutableArray<Statement>.Empty;
+        var names = file.Servers(section).ToDictionary(each => each.Line, each => each.Name);
+        var servers = ImmutableArray.CreateBuilder<ServerImport>();
+        foreach (var line in section.Lines)
+        {
+            if (line.Keyword == "default-server")
+                defaults = defaults.Add(line.Consume(1));
+            else if (names.TryGetValue(line, out var name))
+                servers.Add(new ServerImport(line, name, defaults, file));
+        }
+
+        // HAProxy manual, balance first: servers are ordered by id, if they have one.
+        return section.FindLast("balance")?[1] == "first" ? [.. servers.OrderBy(server => server.Id)] : servers.ToImmutable();
+    }
+
+    private void WriteSettings(HoconBlock block, ImmutableArray<ServerImport> servers)
+    {
+        if (section.ConsumeOption("allbackups") is not null)
+            block.Set("all-backups", "true");
+        if (file.FrontendsOf(section).Append(section).Count(ClosesServerConnections) > 0)
+            block.Set("http-server-close", "true");
+        if (section.FindEffective(line => line.Words is ["option", "srvtcpka" or "tcpka", ..])?.Consume(2) is { } keepAlive)
+            block.Set("tcpka", "true", keepAlive);
+        if (section.ConsumeOption("abortonclose") is { } abort)
+            block.Set("abortonclose", "true", abort);
+        // Without an idle pool, a client's server connection is never reused for another client.
+        var reuse = section.FindEffective(line => line.Keyword == "http-reuse");
+        if (reuse?.Words is [_, "always"])
+            block.Set("http-reuse", "always", reuse.Consume());
+        else if (reuse?.Words is [_, "never"])
+            block.Set("pool-max-conn", "0", reuse.Consume());
+        if (section.FindLast("source") is { Words: [_, _, "usesrc", "clientip" or "client", ..] } source)
+            block.Set("source-client", "true", source.Consume(4));
+        if (!section.IsHttp || section.FindEffective(line => line.Keyword == "cookie") is not { } cookie)
+            return;
+        WriteCookie(block.GetOrAddBlock("cookie"), cookie.Consume(2));
+        foreach (var server in servers.Where(server => server.PeekOption("cookie") is null && !cookie.Words.Contains("dynamic")))
+        {
+            _warnings.AddChanged(server.Line, $"server {server.Name}", "the server has no cookie value, but clients now stick to it, "
+                + "with its name as the value.");
+        }
+    }
+
+    private bool ClosesServerConnections(HaproxySection proxy)
+    {
+        var mode =
+            proxy.FindEffective(line => line.Words is ["option", "http-server-close" or "httpclose" or "http-keep-alive"])?.Consume();
+        if (mode?[1] == "httpclose" && proxy.IsHttp)
+            _warnings.AddChanged(mode, "server connections are closed after each request, but client connections stay open.");
+        return proxy.IsHttp && mode?[1] is "http-server-close" or "httpclose";
+    }
+
+    /// <summary>
+    /// Imports <c>cookie</c>. HaActors always inserts its own cookie. If HAProxy reused the application's cookie, the HaActors cookie needs
+    /// a different name, because HaActors drops any cookie that a server sets under that name.
+    /// </summary>
+    private void WriteCookie(HoconBlock block, Statement line)
+    {
+        var isInserted = line.Words.Contains("insert");
+        block.SetQuoted("name", isInserted ? line[1] : $"{line[1]}-SRV", line);
+        if (!isInserted)
+        {
+            _warnings.AddChanged(line, $"{line}",
+                $"the application's cookie is not modified. Persistence uses a separate cookie, {line[1]}-SRV.");
+        }
+
+        for (var i = 2; i < line.Words.Length; i++)
+        {
+            var start = i;
+            switch (line[i])
+            {
+                case "indirect" or "nocache" or "httponly" or "secure":
+                    block.Set(line[i], "true");
+                    break;
+                case "domain" when !block.Has("domain"):
+                    block.SetQuoted("domain", line[++i], line);
+                    break;
+                case "attr" when line[i + 1].StartsWith("SameSite=", StringComparison.OrdinalIgnoreCase):
+                    block.Set("same-site", line[++i].Split('=')[1].ToLowerInvariant(), line);
+                    break;
+                case "insert" or "prefix" or "rewrite":
+                    break;
+                default:
+                    continue;
+            }
+
+            line.Consume(start, i - start + 1);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Globalization;
+using HaActors.Import.Haproxy.Acls;
+using HaActors.Import.Haproxy.Syntax;
+
+namespace HaActors.Import.Haproxy.Sections;
+
+/// <summary>Imports the <c>stick-table</c> and <c>stick on</c> of a backend (HAProxy manual, section 4.2).</summary>
+internal static class StickImport
+{
+    public static void Write(HaproxySection section, HoconBlock backend, HaproxyFile file)
+    {
+        // Without a stick rule the table only holds counters for rules, which are imported separately.
+        if (section.Lines.FirstOrDefault(line => line.Keyword == "stick") is not { } stick)
+            return;
+        if (stick.Words is ["stick", "on", "dst"])
+        {
+            WriteSingleActiveServer(stick, backend, file.Warnings);
+            return;
+        }
+
+        if (stick.Words is not ["stick", "on" or "match" or "store-request", var expression, ..]
+            || TranslateKey(expression, section.IsHttp) is not { } key)
+        {
+            file.Warnings.AddChanged(stick, "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".");
+            backend.SetQuoted("stick", "on src");
+            return;
+        }
+
+        var rules =
+            section.Lines.Where(line => line.Words is ["stick", "on" or "match" or "store-request", var same, ..] && same == expression);
+        if (rules.Select(line => line.Consume(3)[1]).ToArray() is [not "on"])
+            file.Warnings.AddChanged(stick, $"{stick}", "imported as stick on, which both stores and matches entries.");
+        backend.SetQuoted("stick", key);
+        var owner = stick.ConsumeOption("table") ?? section.Name;
+        if (owner != section.Name)
+        {
+            file.Warnings.AddChanged(
+                stick, $"stick … table {owner}", "backends do not share a table, so a client may get a different server in each.");
+        }
+
+        if (file.Backends.GetValueOrDefault(owner)?.FindLast("stick-table") is { } table)
+            WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"));
+    }
+
+    /// <summary><c>stick on dst</c> keeps all clients on one server, typically a database.</summary>
+    private static void WriteSingleActiveServer(Statement stick, HoconBlock backend, ImportWarnings warnings)
+    {
+        backend.Set("balance", "first");
+        warnings.AddChanged(
+            stick, "imported as balance = first. All clients use one server, but return to the first server when it recovers.");
+    }
+
+    private static string? TranslateKey(string expression, bool isHttp) =>
+        Sample.Parse(expression) is not { Converters.IsEmpty: true, Fetch: var fetch } ? null : (fetch.Name, fetch.Arguments.Length) switch
+        {
+            ("src", 0) => "on src",
+            ("hdr", 1) when isHttp => $"on hdr({fetch[0]})",
+            ("cook", 1) when isHttp => $"on cook({fetch[0]})",
+            _ => null,
+        };
+
+    private static void WriteTable(Statement line, HoconBlock table)
+    {
+        table.Set("type", line.ConsumeOption("type") is "string" ? "string" : "ip");
+        if (line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
+            table.Set("len", $"{Math.Clamp(length, 1, 64)}", line.Consume(at, length <= 64 ? 2 : 0));
+        if (ParseSize(line.ConsumeOption("size") ?? "") is { } size)
+            table.Set("size", Math.Clamp(size, 8, 10_000_000).ToString(CultureInfo.InvariantCulture));
+
+        // Without expire, HAProxy keeps an entry until the table is full.
+        var expiry = ImportDurations.TryParse(line.ConsumeOption("expire") ?? "", 1) is { Ticks: > 0 } given
+            ? given
+            : TimeSpan.FromDays(365);
+        table.Set("expire", ImportDurations.Format(expiry < TimeSpan.FromSeconds(1) ? TimeSpan.FromSeconds(1) : expiry));
+    }
+
+    /// <summary>Parses a number of entries. The suffix k means 1024 and m means 1048576.</summary>
+    private static long? ParseSize(string text)
+    {
+        var factor = text is [.., 'k' or 'K'] ? 1024 : text is [.., 'm' or 'M'] ? 1024 * 1024 : 1;
+        return long.TryParse(factor == 1 ? text : text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number * factor
+            : null;
+    }
+}

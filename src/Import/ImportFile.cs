@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using HaActors.Config.Syntax;
+
+namespace HaActors.Import;
+
+/// <summary>Reads the files of other programs, which treat them as raw bytes and require no particular encoding.</summary>
+internal static class ImportFile
+{
+    private const int MaxFileSize = 4 * 1024 * 1024;
+
+    /// <summary>Reads the configuration files of one imported program, such as HAProxy.</summary>
+    /// <param name="pattern">Selects the files of a folder, which are read in name order; null if folders are not accepted.</param>
+    /// <exception cref="IOException">An input is missing, or all of them hold only comments.</exception>
+    public static ImmutableArray<(string File, string Text)> ReadAll(ImmutableArray<string> paths, string? pattern = null)
+    {
+        ImmutableArray<(string File, string Text)> files = [.. paths.SelectMany(Expand).Select(file => (file, Read(file)))];
+        return files.SelectMany(file => file.Text.Split('\r', '\n')).Any(line => line.Trim() is [not ('#' or '!'), ..])
+            ? files
+            : throw new IOException($"{string.Join(", ", paths)}: the input is empty, so there is nothing to import");
+
+        IEnumerable<string> Expand(string path) => pattern is not null && Directory.Exists(path)
+            ? Directory.GetFiles(path, pattern).Where(file => Path.GetFileName(file)[0] != '.').Order(StringComparer.Ordinal)
+            : File.Exists(path) ? [path] : throw new IOException($"{path}: no such file");
+    }
+
+    /// <exception cref="IOException">The file is missing or too large.</exception>
+    public static string Read(string file)
+    {
+        if (new FileInfo(file).Length > MaxFileSize)
+            throw new IOException($"{file}: the file is larger than {MaxFileSize} bytes");
+        return FileText.Decode(File.ReadAllBytes(file), out _);
+    }
+}
