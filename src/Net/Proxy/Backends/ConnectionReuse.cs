@@ -9,7 +9,11 @@ namespace HaActors.Net.Proxy.Backends;
 /// </summary>
 internal sealed class ConnectionReuse
 {
-    private ServerConnection? _private;     // kept for this client's next request
+    /// <summary>The connections of the client connection that sent the request.</summary>
+    public PrivateConnections Private { get; set; } = new();
+
+    /// <summary>True if the request has credentials that authenticate the server connection (NTLM, Negotiate).</summary>
+    public bool AuthenticatesConnection { get; set; }
 
     /// <summary>True if the request may safely be sent twice.</summary>
     public bool IsRepeatable { get; set; }
@@ -17,32 +21,21 @@ internal sealed class ConnectionReuse
     /// <summary>True for the client's first request.</summary>
     public bool IsFirst { get; set; }
 
-    /// <summary>
-    /// Returns the server of this backend to which connection-based authentication (NTLM, Negotiate) has pinned the client, or null.
-    /// </summary>
-    public LoopServer? GetPinnedServer(LoopBackend backend) =>
-        _private is { PinsClient: true, CanReuse: true } own && ReferenceEquals(own.Server.Backend, backend) ? own.Server : null;
-
-    /// <summary>
-    /// Returns a reusable connection to the server, or null. Closes the client's private connection if it leads to another server.
-    /// </summary>
+    /// <summary>Returns a reusable connection to the server, or null.</summary>
     public ServerConnection? TryAcquire(LoopServer server, Exchange user)
     {
-        if (_private is { } own)
+        while (Private.Find(server) is { } own)
         {
-            _private = null;
-            // Do not reuse the connection if the server now expects a PROXY header or source address that it was opened without.
-            if (own.CanReuse && ReferenceEquals(own.Server, server) && (own.PinsClient || server.IsPrivate)
-                && AttachAndCheckIdle(own, user))
-            {
+            if (server.UsesHttp2)
+                return own.OpenStream(user, uses: 1);
+            if (AttachAndCheckIdle(own, user))
                 return own;
-            }
             own.Close();
         }
 
         var pool = server.Backend.Settings.Http;
         if (server.UsesHttp2)
-            return pool.ServerClose || server.IsPrivate ? null : server.OpenStream(user);
+            return pool.ServerClose || server.IsPrivate || AuthenticatesConnection ? null : server.OpenStream(user);
         if (pool.ServerClose || server.IsPrivate || (IsFirst && !IsRepeatable && pool.Reuse != HttpReuse.Always))
             return null;
         while (server.Idle.TakeNewest() is { } idle)
@@ -61,17 +54,10 @@ internal sealed class ConnectionReuse
     {
         if (!connection.IsPrivate)
             connection.Release();
-        else if (clientKeepAlive && connection.TryKeepForClient())
-            _private = connection;
+        else if (clientKeepAlive && connection.CanReuse)
+            connection.KeepFor(Private);
         else
             connection.Close();
-    }
-
-    /// <summary>Closes the client's private connection, because the server has closed it or the session has ended.</summary>
-    public void ClosePrivateConnection()
-    {
-        _private?.Close();
-        _private = null;
     }
 
     // Checks that the connection is still idle. This costs a system call, so it is done only for a request that cannot be resent.

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Proxy.Backends.Queueing;
 using HaActors.Net.Proxy.Stats;
@@ -27,6 +28,7 @@ namespace HaActors.Net.Proxy.Backends;
 internal sealed class Exchange(Session session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer
 {
     private StickLookup? _stick;    // created for the first backend with a stick table
+    private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
     private long _deadline;
     private int _earlyBytes;        // received from the client before a server was connected
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
@@ -93,9 +95,10 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
     public void AcquireServer(ulong hash, LoopServer? bound = null)
     {
         (Hash, _attempts) = (hash, 0);
-        bound ??= reuse?.GetPinnedServer(Backend!) ?? _stick?.Server;
+        _tried?.Clear();
+        bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
         Connect(
-            Backend!.TryAcquireSlot(hash, null, bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, null, wanted),
+            Backend!.TryAcquireSlot(hash, [], bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
     }
 
@@ -225,6 +228,8 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         switch (result)
         {
             case ConnectResult.Connected:
+                if (reuse is { AuthenticatesConnection: true })
+                    Connection!.PinToClient();
                 if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
                     Connection = Connection.StartHttp2(this);
                 State = ExchangeState.Open;
@@ -278,7 +283,8 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         else if (next == NextAttempt.Elsewhere)
         {
             ReleaseSlot();
-            var other = Backend.TryAcquireSlot(Hash, failed, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, failed, wanted);
+            var avoided = AvoidServer(failed);
+            var other = Backend.TryAcquireSlot(Hash, avoided, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, avoided, wanted);
             if (!ReferenceEquals(other, failed))
             {
                 if (other is not null)
@@ -300,6 +306,18 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
     }
 
+    /// <summary>Returns the servers that the next attempt skips. Once all have failed, the one that failed first is tried again.</summary>
+    private ReadOnlySpan<LoopServer> AvoidServer(LoopServer failed)
+    {
+        _tried ??= [];
+        _tried.Remove(failed);
+        _tried.Add(failed);
+        _tried.RemoveAll(static server => !server.AcceptsNewSessions);
+        if (_tried.Count > 0 && _tried.Count == Backend!.ServerCount)
+            _tried.RemoveAt(0);
+        return CollectionsMarshal.AsSpan(_tried);
+    }
+
     private void RetryAfterPause(LoopServer server)
     {
         if (server.InPool || Backend!.Settings is not ServerPool { SelectsByRole: true })
@@ -311,7 +329,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         // A failed primary may have restarted as a replica during the pause.
         ReleaseSlot();
         Connect(
-            Backend.TryAcquireSlot(Hash, null, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, null, wanted),
+            Backend.TryAcquireSlot(Hash, [], null, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
     }
 

@@ -85,7 +85,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         if (former.Length == 0)
         {
             for (var i = 0; i < loop.Index % Math.Max(first.Length, 1); i++)
-                _balancer.Pick(0, null);
+                _balancer.Pick(0, []);
         }
 
         foreach (var removed in former.Where(server => !server.InPool))
@@ -154,13 +154,13 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     }
 
     /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
-    /// <param name="failed">The server of the previous, failed attempt. Its slot has already been released.</param>
+    /// <param name="failed">The servers that have failed for this session, which are skipped.</param>
     /// <param name="bound">The server required by persistence, or null.</param>
     /// <param name="wanted">
     /// Receives the server that the session must wait for because it has no free slot; null if any server will do.
     /// </param>
     /// <returns>Null if there is no server, or all eligible ones are full.</returns>
-    public LoopServer? TryAcquireSlot(ulong hash, LoopServer? failed, LoopServer? bound, out LoopServer? wanted)
+    public LoopServer? TryAcquireSlot(ulong hash, ReadOnlySpan<LoopServer> failed, LoopServer? bound, out LoopServer? wanted)
     {
         wanted = bound;
         if (bound is not null)
@@ -188,7 +188,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     /// The server, if a slot became free while the exchange was being queued. Null if the exchange is queued or there is no server to wait
     /// for.
     /// </returns>
-    public LoopServer? EnqueueOrAcquire(Exchange exchange, LoopServer? failed, LoopServer? wanted)
+    public LoopServer? EnqueueOrAcquire(Exchange exchange, ReadOnlySpan<LoopServer> failed, LoopServer? wanted)
     {
         if (wanted is null && ServerCount == 0)
             return null;
@@ -280,7 +280,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
         }
 
         while (_backendQueue!.First is { } ticket
-            && (TryAcquireSlot(ticket.Exchange.Hash, null, null, out _) ?? TryAcquireAnySlot()) is { } server)
+            && (TryAcquireSlot(ticket.Exchange.Hash, [], null, out _) ?? TryAcquireAnySlot()) is { } server)
         {
             GrantSlotTo(server, ticket);
         }

@@ -41,7 +41,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     private LoopServer? _server;
     private Exchange? _user;
     private int _generation;
-    private bool _isKept;       // between two requests of its only client
+    private PrivateConnections? _owner;       // set while the connection is kept for its only client
     private bool _isHandshaking;
     private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
@@ -62,7 +62,9 @@ internal sealed class ServerConnection(EventLoop loop, int index)
 
     /// <summary>True if the connection can carry another request. May read from the socket to check.</summary>
     // A readable connection must be probed, because unexpected data or a close would be mistaken for the next response.
-    public bool CanReuse => !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation && (!Readable || ProbeIdle());
+    public bool CanReuse =>
+        !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation
+        && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
 
     /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>
     public bool IsWebSocketDenied => IsStream && _ownStream!.IsWebSocketDenied;
@@ -70,7 +72,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <summary>See <see cref="Http2Stream.WasRefused"/>.</summary>
     public bool WasRefused => IsStream && _ownStream!.WasRefused;
 
-    /// <summary>True for an HTTP/2 connection that has no streams and is in the idle pool.</summary>
+    /// <summary>True for an HTTP/2 connection that has no streams and is kept for later requests.</summary>
     public bool IsIdleHttp2 { get; private set; }
 
     /// <summary>The node for the idle pool's list.</summary>
@@ -81,7 +83,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     public ConnectResult Connect(LoopServer server, Exchange user, in SocketName client)
     {
         (_server, _user, _generation) = (server, user, server.Generation);
-        (Uses, IsPrivate, PinsClient, _isHandshaking, _isKept) = (0, server.IsPrivate, false, false, false);
+        (Uses, IsPrivate, PinsClient, _isHandshaking) = (0, server.IsPrivate, false, false);
         var fd = Sockets.Open(server.UnixAddress is null ? server.Address.Family : SocketName.FamilyUnix);
         if (fd < 0)
             return ConnectResult.NoResources;
@@ -118,7 +120,9 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         _user = null;
         _http2 = Loop.Streams.RentServer();
         _http2.Begin(this);
-        if (!IsPrivate)
+        if (PinsClient)
+            KeepFor(user.Reuse!.Private);
+        else if (!IsPrivate)
             _server!.Http2Connections.Add(_http2);
         return OpenStream(user, uses: 0);
     }
@@ -127,7 +131,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <param name="uses">0 for the first stream of a new connection; 1 if the connection is reused.</param>
     public ServerConnection OpenStream(Exchange user, int uses)
     {
-        if (IsIdleHttp2)
+        if (IsIdleHttp2 && !IsPrivate)
             _server!.Idle.Remove(this);
         IsIdleHttp2 = false;
         var connection = Loop.ServerConnections.Rent();
@@ -139,7 +143,11 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <param name="canReuse">True if the server would accept more streams.</param>
     public void OnLastStreamClosed(bool canReuse)
     {
-        if (canReuse
+        if (canReuse && _owner is not null)
+        {
+            IsIdleHttp2 = true;
+        }
+        else if (canReuse
             && !IsPrivate
             && !_server!.Backend.Settings.Http.ServerClose
             && !HungUp
@@ -169,7 +177,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     private void AttachStream(ServerConnection transport, Exchange user, int uses)
     {
         (_server, _user, _generation) = (transport._server, user, transport._generation);
-        (Uses, IsPrivate, PinsClient, _isHandshaking, _isKept) = (uses, false, false, false, false);
+        (Uses, IsPrivate, PinsClient, _isHandshaking) = (uses, false, false, false);
         _ownStream ??= new Http2Stream(Loop.Streams.Memory, this);
         Attach(_ownStream, transport);
         transport._http2!.OpenStream(_ownStream);
@@ -214,13 +222,33 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <summary>Assigns the connection to another request.</summary>
     public void AssignTo(Exchange user)
     {
-        (_user, _isKept) = (user, false);
+        LeaveOwner();
+        _user = user;
         Uses++;
         LastActive = Loop.Now;
     }
 
-    /// <summary>Keeps the connection for its client's next request. Returns false if it is not reusable.</summary>
-    public bool TryKeepForClient() => _isKept = CanReuse;
+    /// <summary>Keeps the connection for its client's next request.</summary>
+    public void KeepFor(PrivateConnections owner)
+    {
+        _user = null;
+        _owner = owner;
+        owner.Add(this);
+    }
+
+    /// <summary>Closes a connection that was kept for a client, as soon as no request uses it.</summary>
+    public void Disown()
+    {
+        LeaveOwner();
+        if (_http2 is null || IsIdleHttp2)
+            Close();
+    }
+
+    private void LeaveOwner()
+    {
+        _owner?.Remove(this);
+        _owner = null;
+    }
 
     /// <summary>Returns the connection to the idle pool if it is reusable, and closes it otherwise.</summary>
     public void Release()
@@ -248,7 +276,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
             return;
         }
 
-        if (_user is not { } user || _isKept)
+        if (_user is not { } user)
         {
             OnIdleEvent();
             return;
@@ -274,11 +302,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         // section 4.6.1). ProbeIdle consumes what has arrived, including close_notify, so the connection must not be reused if ProbeIdle
         // returns false.
         var isQuiet = IsPlain ? !Readable && !HungUp : !HungUp && ProbeIdle();
-        if (isQuiet)
-            return;
-        if (_user is not null)
-            _user.Reuse!.ClosePrivateConnection();
-        else
+        if (!isQuiet)
             Close();
     }
 
@@ -295,7 +319,8 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         // failed.
         if (_user is null && Fd < 0)
             return;
-        if (_user is null && (_http2 is null || IsIdleHttp2))
+        LeaveOwner();
+        if (_user is null && !IsPrivate && (_http2 is null || IsIdleHttp2))
             _server!.Idle.Remove(this);
         IsIdleHttp2 = false;
         if (_http2 is { } streams)
@@ -307,7 +332,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         }
 
         Close(abort);
-        (_user, _isKept) = (null, false);
+        _user = null;
         Loop.ServerConnections.Return(this);
     }
 }

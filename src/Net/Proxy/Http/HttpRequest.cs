@@ -90,6 +90,7 @@ internal sealed unsafe class HttpRequest(Session session)
     {
         (IsHead, IsHttp10, AwaitsContinue) = (head.Method == RequestMethod.Head, head.IsHttp10, false);
         (Upgrades, _isLogin) = (WantsUpgrade(head, bytes), false);
+        session.Exchange.Reuse!.AuthenticatesConnection = ConnectionAuth.HasCredentials(head, bytes);
         // Some clients send an extra CRLF after the body (RFC 9112 section 2.2).
         _mayHaveTrailingCrlf = head.Body != BodyKind.None || head.Method == RequestMethod.Post;
         Body.Begin(head.Body, head.ContentLength, session.Client, null);

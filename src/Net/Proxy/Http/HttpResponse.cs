@@ -1,4 +1,3 @@
-using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Compressors;
@@ -233,7 +232,7 @@ internal sealed unsafe class HttpResponse(Session session)
         transaction.Accounting.OnResponse(head, bytes);
         IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
         ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !server.Server.Backend.Settings.Http.ServerClose;
-        if (UsesConnectionAuth(head, bytes))
+        if (ConnectionAuth.IsChallenge(head, bytes))
             server.PinToClient();
         // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
         if (request.IsHttp10)
@@ -336,27 +335,4 @@ internal sealed unsafe class HttpResponse(Session session)
 
     // A 426 response lists the supported protocols in Upgrade (RFC 9110 section 15.5.22).
     private static bool AdvertisesUpgrade(ResponseHead head) => head.Status is 101 or 426;
-
-    // NTLM and Negotiate authenticate the connection rather than the request. HAProxy also marks such a connection private.
-    private static bool UsesConnectionAuth(ResponseHead head, ReadOnlySpan<byte> bytes)
-    {
-        if (head.Status is not (401 or 407))
-            return false;
-        foreach (ref readonly var field in head.Fields)
-        {
-            if (!MessageHead.IsNamed(bytes, field, "www-authenticate"u8) && !MessageHead.IsNamed(bytes, field, "proxy-authenticate"u8))
-                continue;
-            var list = head.GetValue(bytes, field);
-            while (HeadSyntax.TryReadElement(ref list, out var scheme))
-            {
-                if (IsScheme(scheme, "ntlm"u8) || IsScheme(scheme, "negotiate"u8))
-                    return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static bool IsScheme(ReadOnlySpan<byte> text, ReadOnlySpan<byte> name) =>
-        text.Length >= name.Length && Ascii.EqualsIgnoreCase(text[..name.Length], name);
 }

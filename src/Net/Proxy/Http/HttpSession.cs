@@ -412,6 +412,7 @@ internal class HttpSession : Session
         if (_streams is not null)
             Loop.Streams.Return(_streams);
         _streams = null;
+        Exchange.Reuse!.Private.Clear();
         Loop.HttpSessions.Return(this);
         LeaveFrontend(outcome);
     }

@@ -257,7 +257,6 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             phase = SessionPhase.Data;
         Exchange.Release();
         (Server, _tarpitUntil) = (null, 0);
-        _reuse.ClosePrivateConnection();
         Accounting.End(outcome, phase);
         Authentication?.Reset();
         _session.UntrackRequest();
@@ -331,7 +330,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     private void FinishForwardAuth()
     {
         if (Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
-            Exchange.Finish(clientKeepAlive: false);
+            Exchange.Finish(clientKeepAlive: true);
         else
             Exchange.Release();
         Exchange.Reset();
@@ -451,7 +450,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     {
         Exchange.CountBytes(0, Response.Body.TakeByteCount());
         if (Server is not null && Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
-            Exchange.Finish(ClientKeepAlive);
+            Exchange.Finish(ClientKeepAlive || _session.Client is { IsStream: true, IsBroken: false });
         else
             Exchange.Release();
         (Server, State) = (null, TransactionState.Completed);

@@ -25,6 +25,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
     {
         Client.Attach(_stream, owner.Client);
         Begin(owner);
+        Exchange.Reuse!.Private = owner.Exchange.Reuse!.Private;
         AwaitFirstRequest(owner.Http);
         _stream.Open(connection, id, request.IsHead ? OutgoingMessageKind.HeadResponse : OutgoingMessageKind.Response);
         _stream.ReceiveHead(request, isEnd);

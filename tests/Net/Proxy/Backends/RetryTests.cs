@@ -27,6 +27,26 @@ public sealed class RetryTests
         Assert.Equal([1, 1, 1, 0], plane.Plane.ReadCounters().Servers.Select(each => each.Redispatches));
     }
 
+    [Theory]
+    [InlineData(BalanceAlgorithm.First, false)]
+    [InlineData(BalanceAlgorithm.Source, false)]
+    [InlineData(BalanceAlgorithm.RoundRobin, true)]
+    public void Retry_avoids_every_server_that_was_tried(BalanceAlgorithm balance, bool isOverflow)
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var listener = plane.Listen();
+        var pool = Pool(0, listener);
+        var working = pool.Servers[0] with { Weight = 1, Overflow = isOverflow };
+        var dead = Enumerable.Range(1, 3).Select(i => new PoolServer($"dead{i}", FreePort(), 256));
+        plane.Plane.ReplacePool(pool with { Balance = balance, Servers = [.. dead, working] });
+
+        using var client = plane.Connect();
+        client.SendText("found");
+        using var server = Accept(listener);
+
+        server.Expect("found");
+    }
+
     [Fact]
     public void Single_refusing_server_is_retried_after_a_pause_until_retries_run_out()
     {

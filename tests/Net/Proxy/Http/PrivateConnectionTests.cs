@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Tests.Proxy.Http2;
 using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
@@ -10,6 +11,8 @@ namespace HaActors.Net.Tests.Proxy.Http;
 public sealed class PrivateConnectionTests
 {
     private const string Close = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok";
+
+    private static readonly string[] StreamGet = [":method=GET", ":scheme=http", ":authority=a", ":path=/"];
 
     [Theory]
     [InlineData("HTTP/1.1 401 No\r\nWWW-Authenticate: NTLM\r\nContent-Length: 0\r\n\r\n")]
@@ -44,6 +47,58 @@ public sealed class PrivateConnectionTests
         client.Dispose();
         own.ExpectReset();
         ProxyFixture.WaitUntil(() => plane.Plane.ReadCounters().Servers[0].Sessions == 0, "no session");
+    }
+
+    [Theory]
+    [InlineData("Authorization: Negotiate YQ==")]
+    [InlineData("proxy-authorization: ntlm YQ==")]
+    public void Connection_that_carried_credentials_without_a_challenge_is_not_shared(string header)
+    {
+        using var plane = new HttpProxyFixture();
+        (var client, var own) = plane.StartRequest($"GET / HTTP/1.1\r\nHost: a\r\n{header}\r\n\r\n");
+        own.SendText(Ok);
+        client.Expect(Ok);
+
+        plane.CompleteRequest();
+        client.SendText(Get);
+        own.Expect(Get);
+    }
+
+    [Fact]
+    public void Streams_of_one_client_share_its_authenticated_connection_until_the_client_closes()
+    {
+        using var plane = new HttpProxyFixture();
+        var socket = plane.Connect();
+        var client = new Http2TestPeer(socket);
+        client.SendRequest(1, isEnd: true, [.. StreamGet, "authorization=NTLM YQ=="]);
+        var own = plane.Accept();
+        own.Expect("GET / HTTP/1.1\r\nHost: a\r\nauthorization: NTLM YQ==\r\n\r\n");
+        own.SendText(Ok);
+        plane.NextLogLine();
+
+        plane.CompleteRequest();
+        client.SendRequest(3, isEnd: true, StreamGet);
+        own.Expect(Get);
+        own.SendText(Ok);
+        plane.NextLogLine();
+        socket.Dispose();
+        own.ExpectReset();
+    }
+
+    [Fact]
+    public void Credentials_for_an_HTTP2_server_get_a_connection_that_only_their_client_uses()
+    {
+        using var call = new Http2Call();
+        var client = call.Plane.Connect();
+        client.SendText("GET / HTTP/1.1\r\nHost: a\r\nAuthorization: Negotiate YQ==\r\n\r\n");
+        var own = Http2TestPeer.ForServer(call.Plane.Accept());
+        Assert.Contains("Negotiate", own.Next());
+        own.SendHeaders(1, isEnd: true, ":status=204");
+        call.Plane.NextLogLine();
+
+        call.Open(3);
+        client.SendText(Get);
+        Assert.StartsWith("HEADERS 3 ", own.Next());
     }
 
     [Fact]

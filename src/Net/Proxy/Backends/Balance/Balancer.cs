@@ -11,12 +11,12 @@ internal abstract class Balancer
 {
     /// <summary>Selects the server for a session.</summary>
     /// <param name="hash">The hash of the session's balancing key. Only the hashing algorithms use it.</param>
-    /// <param name="failed">The server that has just failed for this session, or null. It is skipped if there is another.</param>
+    /// <param name="failed">The servers that have failed for this session. They are never picked.</param>
     /// <returns>
     /// Null if no server has a free slot. A hashing algorithm returns its server even when that server is full, because the key must map to
     /// the same server; the session then waits for a slot on it.
     /// </returns>
-    public abstract LoopServer? Pick(ulong hash, LoopServer? failed);
+    public abstract LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed);
 
     /// <summary>The current position in the rotation.</summary>
     public virtual int Next => 0;
@@ -39,6 +39,6 @@ internal abstract class Balancer
     };
 
     /// <summary>True if a non-hashing algorithm may pick the server.</summary>
-    protected static bool IsEligible(LoopServer server, LoopServer? failed, int servers) =>
-        server.HasFreeSlot && (!ReferenceEquals(server, failed) || servers == 1);
+    protected static bool IsEligible(LoopServer server, ReadOnlySpan<LoopServer> failed) =>
+        server.HasFreeSlot && (failed.IsEmpty || !failed.Contains(server));
 }

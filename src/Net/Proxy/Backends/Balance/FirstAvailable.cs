@@ -6,11 +6,11 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// </summary>
 internal sealed class FirstAvailable(LoopServer[] servers) : Balancer
 {
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         foreach (var server in servers)
         {
-            if (IsEligible(server, failed, servers.Length))
+            if (IsEligible(server, failed))
                 return server;
         }
 

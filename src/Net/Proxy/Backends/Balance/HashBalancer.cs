@@ -17,7 +17,7 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
     // same time.
     private const int MaxRehashes = 16;
 
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         if (servers.Length == 0)
             return null;
@@ -31,19 +31,22 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
         }
 
         var start = table[hash];
+        LoopServer? overloaded = null;
         for (var i = 0; i < servers.Length; i++)
         {
             var server = servers[(start + i) % servers.Length];
             if (IsAcceptable(server, failed, total))
                 return server;
+            if (!failed.Contains(server))
+                overloaded ??= server;
         }
 
-        return servers[start];
+        return overloaded;
     }
 
-    private bool IsAcceptable(LoopServer server, LoopServer? failed, long total)
+    private bool IsAcceptable(LoopServer server, ReadOnlySpan<LoopServer> failed, long total)
     {
-        if (ReferenceEquals(server, failed) && servers.Length > 1)
+        if (failed.Contains(server))
             return false;
         if (balanceFactor == 0)
             return true;

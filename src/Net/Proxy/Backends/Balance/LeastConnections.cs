@@ -10,7 +10,7 @@ internal sealed class LeastConnections(LoopServer[] servers, int next) : Balance
 
     public override int Next => _start;
 
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         LoopServer? best = null;
         long bestLoad = 0;
@@ -18,7 +18,7 @@ internal sealed class LeastConnections(LoopServer[] servers, int next) : Balance
         for (int step = 0, i = _start; step < servers.Length; step++, i = i + 1 == servers.Length ? 0 : i + 1)
         {
             var server = servers[i];
-            if (!IsEligible(server, failed, servers.Length))
+            if (!IsEligible(server, failed))
                 continue;
             var load = server.Load.Open is > 0 and var open ? open + 1 : 0;
             if (best is not null && load * best.Weight >= bestLoad * server.Weight)

@@ -22,13 +22,13 @@ internal sealed class RandomBalancer : Balancer
             _cumulativeWeights[i] = sum += servers[i].Weight;
     }
 
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         LoopServer? best = null;
         for (var draw = 0; draw < _draws && _servers.Length > 0; draw++)
         {
             var server = DrawServer();
-            if (IsEligible(server, failed, _servers.Length) && (best is null || IsLessLoaded(server, best)))
+            if (IsEligible(server, failed) && (best is null || IsLessLoaded(server, best)))
                 best = server;
         }
 
@@ -36,12 +36,12 @@ internal sealed class RandomBalancer : Balancer
     }
 
     // The fallback when every randomly drawn server was full or had just failed. Other servers may still have a free slot.
-    private LoopServer? FindLeastLoaded(LoopServer? failed)
+    private LoopServer? FindLeastLoaded(ReadOnlySpan<LoopServer> failed)
     {
         LoopServer? best = null;
         foreach (var server in _servers)
         {
-            if (IsEligible(server, failed, _servers.Length) && (best is null || IsLessLoaded(server, best)))
+            if (IsEligible(server, failed) && (best is null || IsLessLoaded(server, best)))
                 best = server;
         }
 

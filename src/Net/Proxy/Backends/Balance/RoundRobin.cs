@@ -7,13 +7,13 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// </summary>
 internal sealed class RoundRobin(LoopServer[] servers) : Balancer
 {
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         LoopServer? best = null;
         var sum = 0;
         foreach (var server in servers)
         {
-            if (!IsEligible(server, failed, servers.Length))
+            if (!IsEligible(server, failed))
                 continue;
             server.Score += server.Weight;
             sum += server.Weight;

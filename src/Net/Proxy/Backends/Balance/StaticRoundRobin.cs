@@ -6,25 +6,23 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 internal sealed class StaticRoundRobin : Balancer
 {
     private readonly LoopServer[] _order;
-    private readonly int _serverCount;
     private int _next;
 
     public StaticRoundRobin(LoopServer[] servers, int next)
     {
-        _serverCount = servers.Length;
         _order = BuildRotation(servers);
         _next = _order.Length == 0 ? 0 : next % _order.Length;
     }
 
     public override int Next => _next;
 
-    public override LoopServer? Pick(ulong hash, LoopServer? failed)
+    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
     {
         for (var i = 0; i < _order.Length; i++)
         {
             var server = _order[_next];
             _next = _next + 1 == _order.Length ? 0 : _next + 1;
-            if (IsEligible(server, failed, _serverCount))
+            if (IsEligible(server, failed))
                 return server;
         }
 

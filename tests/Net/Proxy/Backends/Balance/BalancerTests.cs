@@ -105,13 +105,13 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.First)]
     [InlineData(BalanceAlgorithm.Random)]
     [InlineData(BalanceAlgorithm.Source)]
-    public void Failed_server_is_skipped_unless_it_is_the_only_one(BalanceAlgorithm algorithm)
+    public void Failed_server_is_never_picked(BalanceAlgorithm algorithm)
     {
         var set = new Servers(algorithm, [256, 1]);
         for (ulong hash = 0; hash < 5; hash++)
             Assert.Equal(1, set.Pick(hash, failed: 0));
 
-        Assert.Equal(0, new Servers(algorithm, [3]).Pick(failed: 0));
+        Assert.Equal(-1, new Servers(algorithm, [3]).Pick(failed: 0));
         Assert.Equal(-1, new Servers(algorithm, []).Pick());
     }
 
@@ -171,7 +171,7 @@ public sealed class BalancerTests
         }
 
         public int Pick(ulong hash = 0, int failed = -1) =>
-            Array.IndexOf(_servers, _balancer!.Pick(hash, failed < 0 ? null : _servers[failed]));
+            Array.IndexOf(_servers, _balancer!.Pick(hash, failed < 0 ? [] : [_servers[failed]]));
 
         public int Open(int server)
         {
