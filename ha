@@ -5,14 +5,21 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 cd "$root"
 artifacts=$root/artifacts
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
+# The analyzers take most of a build's time, so only ./ha format runs them.
+build_options=(-c Release -v quiet -p:RunAnalyzers=false)
+# A rolling upgrade must work from this commit.
+previous_release=2f36b7aa
 
 usage() {
     cat <<'TEXT'
 usage: ./ha COMMAND
 
   build                     builds artifacts/bin/haactors and artifacts/bin/pbm
-  test [NAME...]            builds and runs the tests; with names only those projects (Net, Actors, Host, Embedded, Engine, Cluster, Lab)
+  test                      builds and runs all tests
+  test NAME... [--filter EXPRESSION]
+                            only these projects, named like the folders in tests; the filter is that of dotnet test
   test quick                the tests that need neither root nor services
+  test coverage [NAME...]   writes a coverage report to artifacts/coverage
   lab [SCENARIO] [--keep]   runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
   lab explore [--seed N] [--minutes M]
                             injects random faults into a cluster and checks its invariants (docs/explore.md)
@@ -21,7 +28,7 @@ usage: ./ha COMMAND
   package [ARCHITECTURE]    builds a self-contained Debian package and tar.gz in artifacts/package; amd64 or arm64
   package image             builds a container image as an OCI archive, in artifacts/package
   package tool              builds packages for dotnet tool install, in artifacts/package
-  format [--check]          formats the source, or only checks it
+  format [--check]          formats the source, or only checks it; both run the analyzers
 
 environment:
   HaHocon=nuget, HaPetabridge=nuget
@@ -96,19 +103,31 @@ choose_packages() {
 build_programs() {
     need_sdk
     choose_packages
-    publish src/Host haactors
-    publish src/Pbm pbm
+    # The node names its commit.
+    publish src/Host haactors "$(git rev-parse HEAD 2>/dev/null || true) $(fingerprint src embedded hocon/reference.conf)"
+    publish src/Pbm pbm "$(fingerprint src/Pbm src/PbmProtocol)"
 }
 
-# publish PROJECT PROGRAM: into artifacts/app/PROGRAM, with a link from artifacts/bin.
+build_lab() { publish lab lab "$(fingerprint lab systemd hocon)"; }
+
+# fingerprint PATH...: a hash of these sources and of the settings that every build uses.
+fingerprint() {
+    {
+        echo "$HaHocon $HaPetabridge $(dotnet --list-sdks)"
+        find "$@" ha global.json Directory.* -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
+    } | sha256sum
+}
+
+# publish PROJECT PROGRAM FINGERPRINT: into artifacts/app/PROGRAM, with a link from artifacts/bin. An unchanged program is kept.
 publish() {
-    local log ready
+    local log ready stamp=$artifacts/app/$2/.fingerprint
+    if [ -x "$artifacts/bin/$2" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$3" ]; then return; fi
     log=$(mktemp)
     # Publish into a new folder: the old one has stale files and may be in use.
     rm -rf "$artifacts/app/$2.new"
     # Compile ahead of time if the compiler and runtime packages are available. Otherwise the program only starts more slowly.
     for ready in true false; do
-        patiently "building $2" "$log" dotnet publish "$1" -c Release -o "$artifacts/app/$2.new" -v quiet -p:HaReadyToRun=$ready && break
+        patiently "building $2" "$log" dotnet publish "$1" "${build_options[@]}" -o "$artifacts/app/$2.new" -p:HaReadyToRun=$ready && break
         [ $ready = true ] || { cat "$log" >&2; rm -f "$log"; die "building $2 failed"; }
     done
     rm -f "$log"
@@ -116,6 +135,7 @@ publish() {
     mv "$artifacts/app/$2.new" "$artifacts/app/$2"
     mkdir -p "$artifacts/bin"
     ln -sfn "../app/$2/$2" "$artifacts/bin/$2"
+    echo "$3" >"$stamp"
 }
 
 # build_earlier COMMIT: builds that version with its own ./ha and caches it in artifacts/earlier. Sets $earlier to the folder name.
@@ -130,17 +150,18 @@ build_earlier() {
     tree=$(mktemp -d "$artifacts/earlier/tree.XXXXXX")
     git archive "$commit" | tar -x -C "$tree"
     # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins.
-    env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded "$tree/ha" build </dev/null \
+    env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false \
+        "$tree/ha" build </dev/null \
         || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
     mv "$tree/artifacts/app" "$tree/artifacts/bin" "$folder"
     rm -rf "$tree"
 }
 
-# with_earlier NAME [--from COMMIT] [ARGUMENT...]: builds that version (default: the first release). Sets $arguments to the same arguments,
-# with COMMIT replaced by the folder name.
+# with_earlier NAME [--from COMMIT] [ARGUMENT...]: builds that version (default: the previous release). Sets $arguments to the same
+# arguments, with COMMIT replaced by the folder name.
 with_earlier() {
-    local name=$1 commit=1a9fdb5
+    local name=$1 commit=$previous_release
     shift
     if [ "${1:-}" = --from ]; then commit=${2:-}; shift $(($# < 2 ? 1 : 2)); fi
     build_earlier "$commit"
@@ -175,7 +196,7 @@ lab)
         set -- "${arguments[@]}"
     fi
     if [ "${1:-}" != down ]; then build_programs; else need_sdk; choose_packages; fi
-    publish lab lab
+    build_lab
     exec "$artifacts/bin/lab" "$@"
     ;;
 bench)

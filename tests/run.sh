@@ -1,18 +1,34 @@
-# Sourced by ./ha test: runs the test projects and counts what ran. Actors and Cluster mostly wait, so they run beside the small
-# projects. Net and Lab have the machine to themselves: they keep two cores busy, or measure.
+# Sourced by ./ha test: builds what the chosen test projects need, runs them and counts the results.
 tests_log=$artifacts/test-results
+in_process=(Net Actors Config Import Host Architecture Embedded Engine Cluster)
 declare -A filters=()
-quick=
-if [ "$*" = quick ]; then
-    # The tests that need no root, no services and no published programs.
-    quick=1
-    filters=([Net]='Tests.Wire&FullyQualifiedName!~HpackPeerTests|Tests.Redundancy|Tests.Proxy.Rules|Tests.Proxy.Matching' [Host]=Tests.Config)
-    set -- Net Actors Config Import Host Embedded
+filter= mode=
+test_options=(--results-directory "$tests_log" --blame-hang-timeout 15min --logger 'console;verbosity=minimal')
+if [ $# -ge 2 ] && [ "${*: -2:1}" = --filter ]; then
+    filter=${*: -1}
+    set -- "${@:1:$#-2}"
 fi
-if [ $# -eq 0 ]; then set -- Net Actors Config Import Host Embedded Engine Cluster Lab; fi
+case "${1:-}" in
+quick)
+    no_more "$@"
+    mode=quick
+    filters=([Net]='Tests.Wire&FullyQualifiedName!~HpackPeerTests|Tests.Redundancy|Tests.Proxy.Rules|Tests.Proxy.Matching')
+    set -- Net Actors Config Import Architecture Embedded
+    ;;
+coverage)
+    mode=coverage
+    shift
+    [ $# -gt 0 ] || set -- "${in_process[@]}"
+    test_options+=(--collect 'XPlat Code Coverage;SingleHit=true')
+    ;;
+'') set -- "${in_process[@]}" Lab ;;
+esac
 for name in "$@"; do
-    [ -f "tests/$name/HaActors.$name.Tests.csproj" ] || die "no such test project: $name (Net, Actors, Host, Embedded, Engine, Cluster, Lab)"
+    [ -f "tests/$name/HaActors.$name.Tests.csproj" ] || die "no such test project: $name (${in_process[*]} Lab)"
 done
+chosen=" $* "
+is_chosen() { [[ $chosen == *" $1 "* ]]; }
+
 # Without root the namespace tests skip themselves and say why.
 install_packages() {
 need_debian "the tests in namespaces and against real services" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' tcpdump=tcpdump keepalived=keepalived ucarp=ucarp bird=bird2 nft=nftables iptables-legacy=iptables /usr/lib/frr/vrrpd=frr \
@@ -24,41 +40,65 @@ need_debian "the tests in namespaces and against real services" ip=iproute2 '/us
 }
 need_sdk
 choose_packages
-if [ -z "$quick" ]; then
+if is_chosen Lab; then
     # The installation mostly waits for the network and the disk, so it runs during the build.
     install_packages &
     installation=$!
     build_programs
-    publish lab lab
+    build_lab
+    # A shallow clone lacks the commit. The upgrade test then skips itself.
+    if git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
+        build_earlier "$previous_release"
+        export HA_PREVIOUS_RELEASE=$earlier
+    fi
+    wait "$installation"
+elif [ "$mode" != quick ] && { is_chosen Net || is_chosen Host; }; then
+    need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables openssl=openssl \
+        /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
 fi
 
 rm -rf "$tests_log"
 mkdir -p "$tests_log"
-chosen=" $* "
-# For several projects one build of the solution is faster, because it checks their common references once.
-target=HaActors.sln
-[ $# -gt 1 ] || target=tests/$1/HaActors.$1.Tests.csproj
-patiently "building the tests" "$tests_log/build.log" dotnet build "$target" -c Release -v quiet \
+# A solution filter builds the common references of the chosen projects once.
+projects=$(for name in "$@"; do echo "\"tests/$name/HaActors.$name.Tests.csproj\""; done | paste -sd,)
+echo "{ \"solution\": { \"path\": \"../../HaActors.sln\", \"projects\": [$projects] } }" >"$tests_log/chosen.slnf"
+patiently "building the tests" "$tests_log/build.log" dotnet build "$tests_log/chosen.slnf" "${build_options[@]}" \
     || { cat "$tests_log/build.log" >&2; die "building the tests failed"; }
-[ -n "$quick" ] || wait "$installation"
+
+# isolated NAME COMMAND...: runs a project in its own network namespace if possible, so that it shares no ports with other programs.
+# Lab creates its own namespaces, and downloads packages.
+isolated() {
+    if [ "$1" != Lab ] && unshare --net ip link set lo up 2>/dev/null; then
+        unshare --net sh -c 'ip link set lo up && exec "$@"' "$@"
+    else "${@:2}"; fi
+}
 
 # run NAME...: those of the projects that were chosen, one after the other.
 run() {
-    local name
+    local name only
     for name in "$@"; do
-        [[ $chosen == *" $name "* ]] || continue
+        is_chosen "$name" || continue
         say "testing $name"
-        dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build --logger "trx;LogFileName=$name.trx" --results-directory "$tests_log" \
-            ${filters[$name]:+--filter "${filters[$name]}"} \
-            --blame-hang-timeout 15min --logger 'console;verbosity=minimal' </dev/null || touch "$tests_log/$name.failed"
+        only=${filter:-${filters[$name]:-}}
+        isolated "$name" dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build "${test_options[@]}" \
+            --logger "trx;LogFileName=$name.trx" ${only:+--filter "$only"} </dev/null || touch "$tests_log/$name.failed"
     done
 }
+# Net and Lab have the machine to themselves: they keep two cores busy, or measure. Actors and Cluster mostly wait.
 run Net
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-run Actors >"$tests_log/Actors.log" | run Config Import Host
+run Actors Architecture Config Import >"$tests_log/Actors.log" | run Host
 run Cluster >"$tests_log/Cluster.log" | run Embedded Engine
 cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
 run Lab
+
+if [ "$mode" = coverage ]; then
+    dotnet tool restore >/dev/null
+    dotnet reportgenerator "-reports:$tests_log/*/coverage.cobertura.xml" "-targetdir:$artifacts/coverage" \
+        '-reporttypes:Html;TextSummary' '-filefilters:-*.g.cs' -verbosity:Error
+    grep -E '^[^ ].*%|(Line|Branch) coverage' "$artifacts/coverage/Summary.txt" | tr -s ' '
+    say "wrote artifacts/coverage/index.html"
+fi
 
 failed_projects=()
 for name in "$@"; do

@@ -7,8 +7,15 @@ namespace HaActors.Host.Common;
 /// <summary>The output of <c>haactors version</c>.</summary>
 internal static class VersionInfo
 {
+    private const int CommitLength = 12;
+
     /// <summary>Version of the product.</summary>
     public static string Product { get; } = VersionOf(typeof(VersionInfo).Assembly);
+
+    /// <summary>The abbreviated commit, or "unknown" for a build outside a Git checkout.</summary>
+    public static string Commit { get; } = VersionParts(typeof(VersionInfo).Assembly) is [_, var commit]
+        ? commit[..Math.Min(commit.Length, CommitLength)]
+        : "unknown";
 
     /// <summary>When this program was installed or built.</summary>
     public static DateTime Built => File.GetLastWriteTimeUtc(Environment.ProcessPath ?? "");
@@ -16,6 +23,7 @@ internal static class VersionInfo
     public static IEnumerable<string> GetLines()
     {
         yield return $"haactors {Product}";
+        yield return $"commit: {Commit}";
         yield return $"runtime: {RuntimeInformation.FrameworkDescription} {RuntimeInformation.RuntimeIdentifier}";
         yield return DescribePackage("engine", "Akka.NET", "Akka");
         yield return DescribePackage("configuration", "Hocon", "Hocon.Configuration");
@@ -31,7 +39,9 @@ internal static class VersionInfo
             : $"{role}: {name} {VersionOf(assembly)}";
     }
 
-    private static string VersionOf(Assembly assembly) =>
-        assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0]
-        ?? assembly.GetName().Version?.ToString() ?? "?";
+    private static string VersionOf(Assembly assembly) => VersionParts(assembly)[0];
+
+    private static string[] VersionParts(Assembly assembly) =>
+        assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')
+        ?? [assembly.GetName().Version?.ToString() ?? "?"];
 }

@@ -1,12 +1,11 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace HaActors.Actors.Tests;
+namespace HaActors.Architecture.Tests;
 
 /// <summary>Verifies that the log lines quoted in the operator docs, and the targets of their links, exist.</summary>
 public sealed partial class DocumentationTests
 {
-    private static readonly string Root = Path.GetFullPath(Path.Combine(TestFolder(), "../.."));
+    private static readonly string Root = Repository.Root;
 
     private static readonly string[] Pages = Directory.GetFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories);
 
@@ -90,8 +89,6 @@ public sealed partial class DocumentationTests
         from line in File.ReadLines(page)
         where line.StartsWith('#')
         select Punctuation().Replace(line.TrimStart('#').Trim().ToLowerInvariant(), "").Replace(' ', '-');
-
-    private static string TestFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 
     /// <summary>Matches the point where a string literal continues on the next line.</summary>
     [GeneratedRegex("""

@@ -1,12 +1,11 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
-namespace HaActors.Actors.Tests;
+namespace HaActors.Architecture.Tests;
 
 /// <summary>Enforces the design's dependency rules by scanning the sources. Comments and strings are ignored.</summary>
 public sealed partial class ArchitectureTests
 {
-    private static readonly string Source = Path.GetFullPath(Path.Combine(SourceFolder(), "../../src"));
+    private static readonly string Source = Path.Combine(Repository.Root, "src");
 
     [Theory]
     [InlineData("Net/Wire")]
@@ -105,6 +104,4 @@ public sealed partial class ArchitectureTests
 
     private static IEnumerable<string> Files(string folder) =>
         Directory.EnumerateFiles(Path.Combine(Source, folder), "*.cs", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
-
-    private static string SourceFolder([CallerFilePath] string path = "") => Path.GetDirectoryName(path)!;
 }

@@ -1,0 +1,25 @@
+using System.Text.RegularExpressions;
+
+namespace HaActors.Architecture.Tests;
+
+public sealed partial class SourceLayoutTests
+{
+    private const int MaxFilesPerFolder = 24;
+    private const int MaxLineLength = 140;
+
+    [Fact]
+    public void No_source_folder_has_too_many_files() => Assert.All(
+        Repository.Sources("src").CountBy(file => Path.GetDirectoryName(file)!),
+        folder => Assert.InRange(folder.Value, 1, MaxFilesPerFolder));
+
+    [Fact]
+    public void Lines_outside_raw_strings_fit_the_max_length() => Assert.All(
+        from file in Repository.Sources("src", "embedded", "tests", "lab", "bench")
+        from line in RawString().Replace(File.ReadAllText(file), "\n").Split('\n')
+        where line.Length > MaxLineLength
+        select $"{Path.GetFileName(file)}: {line.Trim()}",
+        line => Assert.Fail(line));
+
+    [GeneratedRegex("(\"{3,}).*?\\1", RegexOptions.Singleline)]
+    private static partial Regex RawString();
+}
