@@ -1,5 +1,5 @@
 using HaActors.Net.Native.Processes;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Bench.Growth;
 
@@ -15,7 +15,7 @@ internal static class ConnectionGrowth
     public static void Measure(string programs)
     {
         var limit = DescriptorLimit.Read();
-        var possible = new DescriptorBudget(limit, Math.Min(Environment.ProcessorCount, 64)).MaxSessions(listeners: 0) - Spare;
+        var possible = new ResourceBudget(limit, Math.Min(Environment.ProcessorCount, 64)).MaxSessions(listeners: 0) - Spare;
         using var pair = new NodePair(programs, "open connections", Math.Min(Wanted, possible / 100 * 100));
         if (possible < Wanted)
             Console.WriteLine($"  (the descriptor limit of {limit} is too low for {Wanted} connections; see ulimit -Hn)");

@@ -8,7 +8,7 @@ using HaActors.Actors.Traffic.Stats;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests;

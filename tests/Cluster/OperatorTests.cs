@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Tests.Fakes;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Actors.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Messages;
 

@@ -7,6 +7,7 @@ using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Traffic;
 

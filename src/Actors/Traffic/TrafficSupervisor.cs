@@ -10,6 +10,7 @@ using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Traffic;
 

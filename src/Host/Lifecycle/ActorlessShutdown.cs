@@ -1,7 +1,7 @@
 using HaActors.Actors;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Redundancy;
 using Microsoft.Extensions.Logging;
 

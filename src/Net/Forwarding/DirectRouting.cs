@@ -3,7 +3,7 @@ using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
 using HaActors.Net.Wire;
 

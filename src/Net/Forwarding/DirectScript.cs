@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Steering;
 
 namespace HaActors.Net.Forwarding;

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Forwarding;
 

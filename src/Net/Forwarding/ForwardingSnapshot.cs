@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
 
 namespace HaActors.Net.Forwarding;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Steering;
 using HaActors.Net.Wire;
 

@@ -6,7 +6,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Wire;

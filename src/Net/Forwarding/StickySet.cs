@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Forwarding;
 

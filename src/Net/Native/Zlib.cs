@@ -34,7 +34,11 @@ internal sealed unsafe partial class Zlib : IDisposable
     }
 
     /// <summary>Continues the CRC-32 of gzip, which starts at 0.</summary>
-    public static uint Crc32(uint crc, byte* bytes, int count) => count == 0 ? crc : (uint)crc32(crc, bytes, (uint)count);
+    public static uint Crc32(uint crc, ReadOnlySpan<byte> bytes)
+    {
+        fixed (byte* start = bytes)
+            return bytes.IsEmpty ? crc : (uint)crc32(crc, start, (uint)bytes.Length);
+    }
 
     /// <summary>Resets the stream for a new body.</summary>
     public void Reset() => _ = deflateReset(_stream);
@@ -43,12 +47,12 @@ internal sealed unsafe partial class Zlib : IDisposable
     /// <param name="destination">Must have room for the input length plus 64 bytes.</param>
     /// <returns>The number of bytes written.</returns>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public int Compress(byte* bytes, int count, Span<byte> destination, bool isEnd)
+    public int Compress(ReadOnlySpan<byte> bytes, Span<byte> destination, bool isEnd)
     {
-        fixed (byte* start = destination)
+        fixed (byte* input = bytes, start = destination)
         {
-            _stream->NextIn = bytes;
-            _stream->AvailableIn = (uint)count;
+            _stream->NextIn = input;
+            _stream->AvailableIn = (uint)bytes.Length;
             _stream->NextOut = start;
             _stream->AvailableOut = (uint)destination.Length;
             _ = deflate(_stream, isEnd ? Finish : SyncFlush);

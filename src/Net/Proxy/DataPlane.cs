@@ -6,6 +6,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http2;
@@ -37,7 +38,7 @@ public sealed class DataPlane : IDataPlane
     private readonly Lock _lock = new();
     private readonly EventLoop[] _loops;
     private readonly SessionLimit _sessionLimit = new();
-    private readonly DescriptorBudget _shares;
+    private readonly ResourceBudget _budget;
     private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
     private readonly StickTableRegistry _stick = new();
@@ -66,12 +67,10 @@ public sealed class DataPlane : IDataPlane
         _log = log;
         var count = loops ?? Math.Min(Environment.ProcessorCount, 64);
         ArgumentOutOfRangeException.ThrowIfNotEqual(count, Math.Clamp(count, 1, 64), nameof(loops));
-        _shares = new DescriptorBudget(descriptors ?? DescriptorLimit.Read(), count);
-        _loops = new EventLoop[count];
+        _budget = new ResourceBudget(descriptors ?? DescriptorLimit.Read(), count);
         Http2Memory = new MemoryBudget((long)http2MemoryMegabytes << 20, count);
-        var rates = new RateTableRegistry();
-        for (var i = 0; i < count; i++)
-            _loops[i] = new EventLoop(i, log, _shares, bufferSize, Http2Memory, _violations) { Rates = rates, Certificates = Certificates };
+        var factory = new LoopFactory(_budget, Http2Memory, bufferSize, log) { Violations = _violations, Certificates = Certificates };
+        _loops = [.. Enumerable.Range(0, count).Select(factory.Create)];
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in _loops)
             loop.Start();
@@ -120,9 +119,9 @@ public sealed class DataPlane : IDataPlane
                 var local = shared.Loops[i];
                 local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
                 foreach (var sockets in added.Values)
-                    loop.AddListener(local, sockets[i]);
+                    loop.Frontends.AddListener(local, sockets[i]);
                 foreach (var (former, _, sockets) in taken)
-                    loop.MoveListener(former.Loops[i], local, sockets[i]);
+                    loop.Frontends.MoveListener(former.Loops[i], local, sockets[i]);
             });
             foreach (var (former, endpoint, sockets) in taken)
             {
@@ -186,7 +185,7 @@ public sealed class DataPlane : IDataPlane
             var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
             // Do not wait for the loops to apply the new pool. It is acceptable that a connection arriving meanwhile uses a server of the
             // previous pool.
-            PostToEveryLoop((loop, _) => loop.GetBackend(pool.Name).ReplacePool(plan));
+            PostToEveryLoop((loop, _) => loop.Backends.Get(pool.Name).ReplacePool(plan));
         }
     }
 
@@ -197,7 +196,7 @@ public sealed class DataPlane : IDataPlane
             if (_disposed)
                 return;
             foreach (var loop in _loops)
-                loop.Post(each => each.IsNodeStopping = isStopping);
+                loop.Post(each => each.Frontends.IsNodeStopping = isStopping);
         }
     }
 
@@ -207,7 +206,7 @@ public sealed class DataPlane : IDataPlane
         {
             var killed = 0;
             if (!_disposed)
-                RunOnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.KillSessions(filter, outcome)));
+                RunOnEveryLoop((loop, _) => Interlocked.Add(ref killed, loop.Frontends.KillSessions(filter, outcome)));
             return killed;
         }
     }
@@ -218,7 +217,7 @@ public sealed class DataPlane : IDataPlane
         {
             var found = new ConcurrentBag<SessionInfo>();
             if (!_disposed)
-                RunOnEveryLoop((loop, _) => loop.ListSessions(filter, max, found));
+                RunOnEveryLoop((loop, _) => loop.Frontends.ListSessions(filter, max, found));
             return [.. found.OrderBy(session => session.Id).Take(max)];
         }
     }
@@ -251,10 +250,10 @@ public sealed class DataPlane : IDataPlane
     {
         lock (_lock)
         {
-            if (_disposed || _loops.All(loop => loop.Failures.IsEmpty))
+            if (_disposed || _loops.All(loop => loop.Frontends.Failures.IsEmpty))
                 return [];
             FailureRecorder[] recorders = [.. _loops.Select(_ => new FailureRecorder())];
-            RunOnEveryLoop((loop, i) => (loop.Failures, recorders[i]) = (recorders[i], loop.Failures));
+            RunOnEveryLoop((loop, i) => (loop.Frontends.Failures, recorders[i]) = (recorders[i], loop.Frontends.Failures));
             return [.. recorders.SelectMany(recorder => recorder.Read())];
         }
     }
@@ -297,7 +296,7 @@ public sealed class DataPlane : IDataPlane
             {
                 LostLogLines = _log?.Dropped ?? 0,
                 Places = _sessionLimit.MaxSessions,
-                Descriptors = _shares.Limit,
+                Descriptors = _budget.Descriptors,
                 Kernel = _kernel,
                 Memory = MemoryLoad.Read(),
                 Http2Violations = _violations.Read(),
@@ -312,7 +311,7 @@ public sealed class DataPlane : IDataPlane
         (var buffers, var pipes) = (0, 0);
         RunOnEveryLoop((loop, _) =>
         {
-            Interlocked.Add(ref buffers, loop.Memory.HeldBuffers + loop.Streams.Memory.HeldBlocks + loop.Streams.Memory.HeldSegments);
+            Interlocked.Add(ref buffers, loop.Memory.HeldBuffers);
             Interlocked.Add(ref pipes, loop.Memory.HeldPipes);
         });
         return (buffers, pipes);
@@ -339,7 +338,7 @@ public sealed class DataPlane : IDataPlane
     private void UpdateGuardedPorts()
     {
         Guard.Ports = [.. _frontends.Values.SelectMany(shared => shared.Binds.Keys).Select(endpoint => endpoint.Port)];
-        _sessionLimit.MaxSessions = _shares.MaxSessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
+        _sessionLimit.MaxSessions = _budget.MaxSessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
     }
 
     private void SampleRates()
@@ -384,7 +383,7 @@ public sealed class DataPlane : IDataPlane
         RunOnEveryLoop((loop, i) =>
         {
             foreach (var endpoint in endpoints)
-                loop.RemoveListener(shared.Loops[i], shared.Binds[endpoint][i]);
+                loop.Frontends.RemoveListener(shared.Loops[i], shared.Binds[endpoint][i]);
         });
         foreach (var endpoint in endpoints)
             shared.Binds.Remove(endpoint);

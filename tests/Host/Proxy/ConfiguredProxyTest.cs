@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Unicode;
 using System.Threading.Channels;
+using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Log;
 using HaActors.Tests.Shared;

@@ -3,6 +3,7 @@ using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Lab.Tests.Traffic;
 

@@ -5,7 +5,6 @@ using HaActors.Net.Forwarding;
 using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,7 +4,6 @@ using HaActors.Net.Forwarding;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Link;
 
 namespace HaActors.Net.Tests.Forwarding;

@@ -6,7 +6,6 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Link;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,7 +4,6 @@ using HaActors.Net.Forwarding;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Link;
 using Microsoft.Extensions.Logging.Abstractions;
 

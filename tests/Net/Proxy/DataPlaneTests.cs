@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Stats;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
@@ -47,7 +48,7 @@ public sealed class DataPlaneTests
         var clients = Enumerable.Range(0, 200).Select(_ => plane.Connect()).ToList();
         WaitUntil(() => plane.Www.Sessions == 200, "200 sessions");
         var relays = new int[4];
-        plane.Plane.RunOnEveryLoop((loop, i) => relays[i] = loop.TcpSessions.All.Count);
+        plane.Plane.RunOnEveryLoop((loop, i) => relays[i] = loop.Frontends.TcpSessions.All.Count);
 
         Assert.All(relays, count => Assert.InRange(count, 1, 199));
         clients.ForEach(client => client.Dispose());

@@ -1,4 +1,4 @@
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -10,7 +10,7 @@ public sealed class DescriptorBudgetTests
     [InlineData(1_048_576, 64, 6400)]
     public void Session_limit_leaves_a_tenth_of_the_file_descriptors_plus_200_unused(int maxDescriptors, int loops, int listeners)
     {
-        var shares = new DescriptorBudget(maxDescriptors, loops);
+        var shares = new ResourceBudget(maxDescriptors, loops);
         var taken = (2 * shares.MaxSessions(listeners)) + listeners + (loops * ((2 * shares.Pipes) + shares.IdleConnections));
 
         Assert.InRange(maxDescriptors - taken, (maxDescriptors / 10) + 200, (maxDescriptors / 10) + 201);
@@ -19,5 +19,5 @@ public sealed class DescriptorBudgetTests
 
     [Fact]
     public void Process_with_too_few_descriptors_serves_one_client_at_a_time() =>
-        Assert.Equal(1, new DescriptorBudget(256, 2).MaxSessions(4));
+        Assert.Equal(1, new ResourceBudget(256, 2).MaxSessions(4));
 }

@@ -1,4 +1,4 @@
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Tests.Proxy;
 

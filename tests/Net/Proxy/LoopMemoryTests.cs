@@ -1,6 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Tests.Proxy;
 
@@ -9,7 +9,7 @@ public sealed class LoopMemoryTests
     [Fact]
     public void Renting_a_splice_pipe_fails_while_the_maximum_number_is_in_use()
     {
-        using var memory = new LoopMemory(maxPipes: 3, NodeSettings.MinBufferSize);
+        using var memory = new LoopMemory(new ResourceBudget(descriptors: 96, loops: 1), NodeSettings.MinBufferSize);
         Pipe?[] held = [.. Enumerable.Range(0, 3).Select(_ => memory.RentPipe())];
         Assert.DoesNotContain(null, held);
 

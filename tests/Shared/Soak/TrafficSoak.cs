@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Tests.Shared;
 

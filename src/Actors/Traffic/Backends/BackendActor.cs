@@ -9,7 +9,6 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;

@@ -1,7 +1,6 @@
 using System.Net;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Traffic.Backends;
 

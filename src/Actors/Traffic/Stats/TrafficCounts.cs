@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Traffic.Stats;

@@ -8,8 +8,8 @@ using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Host.Admin.Commands;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
-using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

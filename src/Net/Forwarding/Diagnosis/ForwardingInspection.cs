@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy;
 
 namespace HaActors.Net.Forwarding.Diagnosis;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 

@@ -95,10 +95,18 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>Returns the bytes received, 0 at the end of the stream, or a negative value with errno set.</summary>
-    public static int Receive(int fd, byte* buffer, int size) => (int)recv(fd, buffer, (nuint)size, 0);
+    public static int Receive(int fd, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+            return (int)recv(fd, start, (nuint)buffer.Length, 0);
+    }
 
     /// <summary>Like <see cref="Receive"/>, without consuming the bytes.</summary>
-    public static int Peek(int fd, byte* buffer, int size) => (int)recv(fd, buffer, (nuint)size, PeekOnly);
+    public static int Peek(int fd, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+            return (int)recv(fd, start, (nuint)buffer.Length, PeekOnly);
+    }
 
     /// <summary>The local endpoint of a connection.</summary>
     public static SocketName GetLocalName(int fd)
@@ -150,8 +158,11 @@ internal static unsafe partial class Sockets
 
     /// <summary>Returns the bytes sent, or a negative value with errno set.</summary>
     /// <param name="more">Holds the last packet for up to 200 ms, so that more data or the FIN can share it.</param>
-    public static int Send(int fd, byte* buffer, int size, bool more = false) =>
-        (int)send(fd, buffer, (nuint)size, more ? NoSignal | More : NoSignal);
+    public static int Send(int fd, ReadOnlySpan<byte> buffer, bool more = false)
+    {
+        fixed (byte* start = buffer)
+            return (int)send(fd, start, (nuint)buffer.Length, more ? NoSignal | More : NoSignal);
+    }
 
     /// <summary>Sends data held back by MSG_MORE. Setting TCP_NODELAY flushes even if it was already set (tcp(7)).</summary>
     public static void Flush(int fd)
@@ -165,13 +176,6 @@ internal static unsafe partial class Sockets
     {
         byte next;
         return recv(fd, &next, 1, PeekOnly) < 0 && Marshal.GetLastSystemError() == Errno.Again;
-    }
-
-    /// <summary>Returns the bytes sent, or a negative value with errno set.</summary>
-    public static int Send(int fd, ReadOnlySpan<byte> bytes)
-    {
-        fixed (byte* start = bytes)
-            return Send(fd, start, bytes.Length);
     }
 
     /// <summary>Shuts down the sending side. Data already sent is still delivered.</summary>

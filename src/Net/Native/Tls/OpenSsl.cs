@@ -218,21 +218,23 @@ internal static unsafe partial class OpenSsl
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static TlsResult Read(nint connection, byte* buffer, int size, out int received)
+    public static TlsResult Read(nint connection, Span<byte> buffer, out int received)
     {
-        received = SSL_read(connection, buffer, size);
+        fixed (byte* start = buffer)
+            received = SSL_read(connection, start, buffer.Length);
         return received > 0 ? TlsResult.Done : ToTlsResult(connection, received);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static TlsResult Write(nint connection, byte* buffer, int size, out int sent)
+    public static TlsResult Write(nint connection, ReadOnlySpan<byte> buffer, out int sent)
     {
-        sent = SSL_write(connection, buffer, size);
+        fixed (byte* start = buffer)
+            sent = SSL_write(connection, start, buffer.Length);
         return sent > 0 ? TlsResult.Done : ToTlsResult(connection, sent);
     }
 
     /// <summary>The socket under a connection. Valid as long as the connection.</summary>
-    public static TlsSocket* SocketOf(nint connection) => TlsSocket.FromBio(SSL_get_rbio(connection));
+    public static TlsSocketHandle SocketOf(nint connection) => new(SSL_get_rbio(connection));
 
     /// <summary>True if OpenSSL holds received bytes, decrypted or not, that <see cref="Read"/> has not returned.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]

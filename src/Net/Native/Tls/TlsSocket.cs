@@ -65,7 +65,7 @@ internal unsafe partial struct TlsSocket
     private static int OnRead(nint bio, byte* buffer, int size)
     {
         var socket = FromBio(bio);
-        var received = Sockets.Receive(socket->_fd, buffer, size);
+        var received = Sockets.Receive(socket->_fd, new Span<byte>(buffer, size));
         SetRetry(bio, received, RetryRead);
         socket->IsDrained = received > 0 && received < size;
         socket->_hasEnded = received == 0;
@@ -76,7 +76,7 @@ internal unsafe partial struct TlsSocket
     private static int OnWrite(nint bio, byte* buffer, int size)
     {
         var socket = FromBio(bio);
-        var sent = Sockets.Send(socket->_fd, buffer, size, socket->HoldsBack);
+        var sent = Sockets.Send(socket->_fd, new Span<byte>(buffer, size), socket->HoldsBack);
         SetRetry(bio, sent, RetryWrite);
         if (sent > 0)
             socket->IsCorked = socket->HoldsBack;
@@ -141,4 +141,12 @@ internal unsafe partial struct TlsSocket
     [LibraryImport(Crypto)]
     [SuppressGCTransition]
     private static partial void BIO_clear_flags(nint bio, int flags);
+}
+
+/// <summary>Refers to the <see cref="TlsSocket"/> of a connection. Valid until that connection is freed.</summary>
+internal readonly unsafe struct TlsSocketHandle(nint bio)
+{
+    private readonly TlsSocket* _socket = TlsSocket.FromBio(bio);
+
+    public ref TlsSocket State => ref *_socket;
 }

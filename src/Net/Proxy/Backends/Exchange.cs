@@ -1,6 +1,8 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends.Queueing;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
 
@@ -25,7 +27,7 @@ namespace HaActors.Net.Proxy.Backends;
 /// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
 /// </remarks>
 /// <param name="reuse">The source of reusable connections in mode http; null in mode tcp.</param>
-internal sealed class Exchange(Session session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer
+internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer, IFaultScope
 {
     private StickLookup? _stick;    // created for the first backend with a stick table
     private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
@@ -34,7 +36,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
 
-    public Session Session => session;
+    public IExchangeClient Session => session;
 
     public IExchangeOwner Owner => owner;
 
@@ -108,6 +110,8 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         Connect(server, SessionOutcome.NoServer);
         owner.Process();
     }
+
+    public void OnFault() => session.OnFault();
 
     public override void Expire()
     {
@@ -185,7 +189,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
     // on a reused connection.
     private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
 
-    private EventLoop Loop => session.Client.Loop;
+    private EventLoop Loop { get; } = session.Client.Loop;
 
     /// <summary>Gets a connection to a server.</summary>
     /// <param name="server">
@@ -218,7 +222,7 @@ internal sealed class Exchange(Session session, IExchangeOwner owner, Connection
         _attempts++;
         server.CountAttempt();
         SetTimer(this.ConnectTimeout());
-        Connection = Loop.ServerConnections.Rent();
+        Connection = Loop.Backends.Connections.Rent();
         ContinueConnect(Connection.Connect(server, this, session.Endpoints.Source));
     }
 

@@ -4,14 +4,20 @@ namespace HaActors.Net.Proxy.Backends;
 internal static class ExchangeTimeouts
 {
     public static long ConnectTimeout(this Exchange exchange) =>
-        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Connect) is > 0 and var own ? own : exchange.Session.Frontend.ConnectTimeout;
+        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Connect) is > 0 and var own
+            ? own
+            : ToMilliseconds(exchange.Session.Timeouts.Connect);
 
     public static long ServerTimeout(this Exchange exchange) =>
-        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Server) is > 0 and var own ? own : exchange.Session.Frontend.ServerTimeout;
+        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Server) is > 0 and var own
+            ? own
+            : ToMilliseconds(exchange.Session.Timeouts.Server);
 
     /// <summary>Returns 0 if no separate tunnel timeout is configured.</summary>
     public static long TunnelTimeout(this Exchange exchange) =>
-        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Tunnel) is > 0 and var own ? own : exchange.Session.Frontend.TunnelTimeout;
+        ToMilliseconds(exchange.Backend!.Settings.Timeouts.Tunnel) is > 0 and var own
+            ? own
+            : ToMilliseconds(exchange.Session.Timeouts.Tunnel);
 
     private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 }

@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Wire.Http2;
 

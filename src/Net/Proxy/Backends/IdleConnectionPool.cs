@@ -15,7 +15,7 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
     public void Add(ServerConnection connection)
     {
         _all.AddLast(connection.IdleNode);
-        backend.Loop.IdleConnections++;
+        backend.Loop.Backends.IdleConnections++;
         if (Slot < 0)
             backend.Loop.Wheel.Set(this, ExpiryOf(connection));
     }
@@ -32,7 +32,7 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
     public void Remove(ServerConnection connection)
     {
         _all.Remove(connection.IdleNode);
-        backend.Loop.IdleConnections--;
+        backend.Loop.Backends.IdleConnections--;
     }
 
     /// <summary>Closes all idle connections.</summary>

@@ -2,6 +2,8 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends.Balance;
 using HaActors.Net.Proxy.Backends.Queueing;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Tls;

@@ -2,6 +2,7 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Backends.Queueing;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Tls;
 

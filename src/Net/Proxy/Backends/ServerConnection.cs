@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Tls;
 
@@ -34,9 +35,7 @@ internal enum ConnectResult
 /// (<see cref="ConnectionReuse"/>) or idle (<see cref="IdleConnectionPool"/>). With HTTP/2, one instance owns the socket, and each exchange
 /// uses a further instance that represents its stream. Instances are reused for successive connections.
 /// </summary>
-/// <param name="index">The index in <see cref="EventLoop.ServerConnections"/>.</param>
-internal sealed class ServerConnection(EventLoop loop, int index)
-    : Connection(loop, EventLoop.CreateToken(TokenKind.Server, index)), IStreamOwner
+internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
 {
     private LoopServer? _server;
     private Exchange? _user;
@@ -45,6 +44,9 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     private bool _isHandshaking;
     private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
+
+    public ServerConnection(EventLoop loop)
+        : base(loop) => Handler = this;
 
     /// <summary>The number of requests carried before the current one.</summary>
     public int Uses { get; private set; }
@@ -118,7 +120,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     public ServerConnection StartHttp2(Exchange user)
     {
         _user = null;
-        _http2 = Loop.Streams.RentServer();
+        _http2 = Loop.Backends.Http2Connections.Rent();
         _http2.Begin(this);
         if (PinsClient)
             KeepFor(user.Reuse!.Private);
@@ -134,7 +136,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
         if (IsIdleHttp2 && !IsPrivate)
             _server!.Idle.Remove(this);
         IsIdleHttp2 = false;
-        var connection = Loop.ServerConnections.Rent();
+        var connection = Loop.Backends.Connections.Rent();
         connection.AttachStream(this, user, uses);
         return connection;
     }
@@ -153,7 +155,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
             && !HungUp
             && _server.InPool
             && _generation == _server.Generation
-            && _server.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.CanKeepIdle)
+            && _server.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.Backends.CanKeepIdle)
         {
             LastActive = Loop.Now;
             IsIdleHttp2 = true;
@@ -189,7 +191,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <summary>Starts or continues the TLS handshake.</summary>
     private ConnectResult ContinueHandshake(TlsClientState peer)
     {
-        if (!_isHandshaking && !ConnectTls(peer))
+        if (!_isHandshaking && !TryStartTls(peer))
             return ConnectResult.NoResources;
         _isHandshaking = true;
         switch (Handshake())
@@ -253,7 +255,7 @@ internal sealed class ServerConnection(EventLoop loop, int index)
     /// <summary>Returns the connection to the idle pool if it is reusable, and closes it otherwise.</summary>
     public void Release()
     {
-        if (_server!.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.CanKeepIdle && CanReuse)
+        if (_server!.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.Backends.CanKeepIdle && CanReuse)
         {
             _user = null;
             LastActive = Loop.Now;
@@ -287,12 +289,19 @@ internal sealed class ServerConnection(EventLoop loop, int index)
             // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts
             // the connection.
             var isEstablished = _isHandshaking
-                || (!TakeSocketError(events) && user.Session.Endpoints.TrySendProxyHeader(_server!, Fd, user.Session.Client));
+                || (!TakeSocketError(events)
+                    && user.Session.Endpoints.TrySendProxyHeader(_server!.Settings!.SendProxy, Fd, user.Session.Client));
             user.ContinueConnect(
                 !isEstablished ? ConnectResult.Refused : _server!.Tls is { } peer ? ContinueHandshake(peer) : ConnectResult.Connected);
         }
 
         user.Owner.Process();
+    }
+
+    public void OnFault()
+    {
+        _user?.OnFault();
+        Close();
     }
 
     /// <summary>Closes the connection if data or a close has arrived between requests.</summary>
@@ -328,11 +337,11 @@ internal sealed class ServerConnection(EventLoop loop, int index)
             _http2 = null;
             _server!.Http2Connections.Remove(streams);
             streams.End();
-            Loop.Streams.Return(streams);
+            Loop.Backends.Http2Connections.Return(streams);
         }
 
         Close(abort);
         _user = null;
-        Loop.ServerConnections.Return(this);
+        Loop.Backends.Connections.Return(this);
     }
 }

@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Http;
 
 namespace HaActors.Net.Proxy.Compressors;
 
@@ -12,7 +12,7 @@ namespace HaActors.Net.Proxy.Compressors;
 /// Compresses a response body as it passes and frames it as chunks (RFC 9112 section 7.1). Every part is flushed, so the client can read it
 /// immediately. The compression state is in <see cref="SharedCompressors"/>. Reused for one response after another, on the loop's thread.
 /// </summary>
-internal sealed unsafe class BodyEncoder(EventLoop loop)
+internal sealed class BodyEncoder(EventLoop loop)
 {
     // The chunk framing in bytes: four size digits and CRLF before the data; CRLF and the terminating chunk after it.
     private const int ChunkHead = 6;
@@ -43,17 +43,17 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
     /// <param name="bytes">On entry, the part. On return, the encoded bytes, valid until the loop writes another head.</param>
     /// <param name="isEnd">True for the last part.</param>
     /// <param name="trailers">With <paramref name="isEnd"/>: the trailer fields and the empty line after them.</param>
-    public void Encode(ref byte* bytes, ref int count, bool isEnd, ReadOnlySpan<byte> trailers)
+    public void Encode(ref ReadOnlySpan<byte> bytes, bool isEnd, scoped ReadOnlySpan<byte> trailers)
     {
         var room = loop.Memory.HeadBuffer;
         var end = _headLength;
         _headLength = 0;
-        if (count > 0 || isEnd)
+        if (!bytes.IsEmpty || isEnd)
         {
             var content = room[(end + ChunkHead)..^ChunkTail];
             var length = _coding == ContentCoding.Gzip
-                ? WriteGzip(bytes, count, content, isEnd)
-                : loop.Messages.Compressors.CompressBrotli(new ReadOnlySpan<byte>(bytes, count), content, _isFirst, isEnd);
+                ? WriteGzip(bytes, content, isEnd)
+                : loop.Messages.Compressors.CompressBrotli(bytes, content, _isFirst, isEnd);
             _isFirst = false;
             if (length > 0)
             {
@@ -72,20 +72,19 @@ internal sealed unsafe class BodyEncoder(EventLoop loop)
             end += 3 + trailers.Length;
         }
 
-        bytes = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(room));
-        count = end;
+        bytes = room[..end];
     }
 
     /// <summary>Returns the encoder to its pool after a complete or aborted response.</summary>
     public void End() => loop.Messages.Return(this);
 
-    private int WriteGzip(byte* bytes, int count, Span<byte> into, bool isEnd)
+    private int WriteGzip(ReadOnlySpan<byte> bytes, Span<byte> into, bool isEnd)
     {
         var header = _isFirst ? GzipHeader : default;
         header.CopyTo(into);
-        var length = header.Length + loop.Messages.Compressors.Deflate(this, bytes, count, into[header.Length..], _isFirst, isEnd);
-        _crc = Zlib.Crc32(_crc, bytes, count);
-        _size += (uint)count;
+        var length = header.Length + loop.Messages.Compressors.Deflate(this, bytes, into[header.Length..], _isFirst, isEnd);
+        _crc = Zlib.Crc32(_crc, bytes);
+        _size += (uint)bytes.Length;
         if (!isEnd)
             return length;
         BinaryPrimitives.WriteUInt32LittleEndian(into[length..], _crc);

@@ -7,7 +7,7 @@ namespace HaActors.Net.Proxy.Compressors;
 /// The one deflate and the one brotli compressor that all responses of an event loop share, so that memory does not grow with the number of
 /// responses. Each call produces whole, byte-aligned blocks that refer to no other response. HAProxy's default, libslz, works the same way.
 /// </summary>
-internal sealed unsafe class SharedCompressors : IDisposable
+internal sealed class SharedCompressors : IDisposable
 {
     // The same as HAProxy's tune.comp.maxlevel. Higher levels cost CPU time and gain little.
     private const int DeflateLevel = 1;
@@ -30,13 +30,13 @@ internal sealed unsafe class SharedCompressors : IDisposable
     /// <param name="isFirst">
     /// True for the first part of a response. The flag is needed because the same owner object may have been used for an earlier response.
     /// </param>
-    public int Deflate(object owner, byte* bytes, int count, Span<byte> into, bool isFirst, bool isLast)
+    public int Deflate(object owner, ReadOnlySpan<byte> bytes, Span<byte> into, bool isFirst, bool isLast)
     {
         _deflate ??= new Zlib(DeflateLevel);
         if (isFirst || _windowOwner != owner)
             _deflate.Reset();
         _windowOwner = owner;
-        return _deflate.Compress(bytes, count, into, isLast);
+        return _deflate.Compress(bytes, into, isLast);
     }
 
     /// <summary>Writes brotli meta-blocks, with the stream header before the first part and the end marker after the last.</summary>

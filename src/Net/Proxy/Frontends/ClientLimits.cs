@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Wire.Http1;

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Rules.Auth;

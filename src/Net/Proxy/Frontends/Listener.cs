@@ -2,12 +2,13 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>One listening socket of one loop. It is level-triggered, so connections left in the queue are reported again.</summary>
-internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ulong token) : WheelTimer
+internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : WheelTimer, IEventHandler
 {
     // The limit keeps new connections from starving open ones (HAProxy: tune.maxaccept). Accepting 64 clients and starting their server
     // connections takes one or two milliseconds.
@@ -21,6 +22,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     // continuously would waste CPU.
     private const long ResourcePauseMilliseconds = 100;
 
+    private ulong _token;
     private bool _isRegistered;
     private bool _paused;
     private bool _atLimit;
@@ -30,10 +32,13 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     /// <summary>Starts accepting connections. Retries later if epoll cannot register the socket (fs.epoll.max_user_watches).</summary>
     public void Start()
     {
-        _isRegistered = loop.Epoll.TryAdd(fd, EpollEvents.In, token);
-        if (!_isRegistered)
-            PauseForResources(FrontendCounter.AcceptPauses);
+        _token = loop.Handlers.Add(this);
+        Register();
     }
+
+    public void OnEvent(EpollEvents events) => Accept();
+
+    public void OnFault() => PauseForResources(FrontendCounter.AcceptPauses);
 
     /// <summary>Accepts connections until the queue is empty, the frontend is full or other work is due.</summary>
     public void Accept(int max = AcceptsPerTurn)
@@ -68,9 +73,9 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
 
             frontend.Counters.Add(FrontendCounter.Accepted, 1);
             if (frontend.Http is null)
-                loop.TcpSessions.Rent().Start(frontend, client, source);
+                loop.Frontends.TcpSessions.Rent().Start(frontend, client, source);
             else
-                loop.HttpSessions.Rent().Start(frontend, client, source);
+                loop.Frontends.HttpSessions.Rent().Start(frontend, client, source);
         }
     }
 
@@ -82,6 +87,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
         _paused = false;
         Accept(int.MaxValue);
         loop.Wheel.Cancel(this);
+        loop.Handlers.Remove(_token);
         _ = FileDescriptor.Close(fd);
     }
 
@@ -103,9 +109,16 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
         loop.Wheel.Cancel(this);
         _paused = _atLimit = false;
         if (_isRegistered)
-            loop.Epoll.Modify(fd, EpollEvents.In, token);
+            loop.Epoll.Modify(fd, EpollEvents.In, _token);
         else
-            Start();
+            Register();
+    }
+
+    private void Register()
+    {
+        _isRegistered = loop.Epoll.TryAdd(fd, EpollEvents.In, _token);
+        if (!_isRegistered)
+            PauseForResources(FrontendCounter.AcceptPauses);
     }
 
     private void PauseAtLimit()
@@ -126,7 +139,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd, ul
     private void Pause(long milliseconds)
     {
         if (!_paused && _isRegistered)
-            loop.Epoll.Modify(fd, EpollEvents.None, token);
+            loop.Epoll.Modify(fd, EpollEvents.None, _token);
         _paused = true;
         loop.Wheel.Set(this, loop.Now + milliseconds);
     }

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Preface;
@@ -34,12 +35,7 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public bool IsClosed => Listeners.Count == 0;
 
     // The timeouts in milliseconds.
-    public long ConnectTimeout => ToMilliseconds(Settings.Timeouts.Connect);
     public long ClientTimeout => ToMilliseconds(Settings.Timeouts.Client);
-    public long ServerTimeout => ToMilliseconds(Settings.Timeouts.Server);
-
-    /// <summary>0 if no separate tunnel timeout is configured.</summary>
-    public long TunnelTimeout => ToMilliseconds(Settings.Timeouts.Tunnel);
 
     public long GreetingDelay => ToMilliseconds(Settings.GreetingDelay);
 
@@ -73,15 +69,15 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public LogFormat Format { get; private set; } = LogFormat.Tcp;
 
     /// <summary>True if the frontend's sessions or, in mode http, its requests are logged.</summary>
-    public bool IsLogging => Settings.Log && Backend.Loop.HasLog;
+    public bool IsLogging => Settings.Log && Backend.Loop.Frontends.HasLog;
 
     public void Apply(
         FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
     {
-        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.GetBackend(settings.Backend), tls, http, rules, limits);
+        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backends.Get(settings.Backend), tls, http, rules, limits);
         ServerNames = settings.ServerNames.IsEmpty
             ? null
-            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.GetBackend(rule.Backend)))]);
+            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
         Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
     }
 
@@ -95,26 +91,27 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public void ReleaseSlot() => limit.Release();
 
     /// <summary>Counts and logs the end of a session of mode tcp.</summary>
-    public void Log(Exchange exchange, SessionOutcome outcome, SessionPhase phase)
+    public void Log(Session session, SessionOutcome outcome, SessionPhase phase)
     {
-        var loop = exchange.Session.Client.Loop;
+        var exchange = session.Exchange;
+        var loop = session.Client.Loop;
         if (FailureRecorder.IsFailure(0, outcome))
-            loop.Failures.Record(DescribeFailure(exchange, 0, outcome, exchange.Session.LimitDecision.Blocks), default, default);
+            loop.Frontends.Failures.Record(DescribeFailure(exchange, 0, outcome, session.LimitDecision.Blocks), default, default);
         if (exchange.Backend is { } backend)
         {
             if (outcome == SessionOutcome.NoServer)
                 backend.Counters.Add(ExchangeCounter.NoServer, 1);
-            CountExchange(backend.Counters, 0, exchange, outcome, loop.Now);
+            CountExchange(backend.Counters, 0, session, outcome, loop.Now);
         }
 
         if (exchange.Server is { } server)
-            CountExchange(server.Counters, ServerCounter.Exchange, exchange, outcome, loop.Now);
+            CountExchange(server.Counters, ServerCounter.Exchange, session, outcome, loop.Now);
         // A client that is rejected repeatedly must not fill the log.
         if (IsLogging
-            && exchange.Session.LimitDecision is not { Blocks: true, ShouldLog: false }
-            && loop.SampleForLog(succeeded: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
+            && session.LimitDecision is not { Blocks: true, ShouldLog: false }
+            && loop.Frontends.SampleForLog(succeeded: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
         {
-            var record = CreateRecord(exchange, outcome, phase, loop.Now);
+            var record = CreateRecord(session, exchange, outcome, phase, loop.Now);
             Log(ref record, default, loop);
         }
     }
@@ -123,24 +120,24 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public void Log(ref SessionRecord record, ReadOnlySpan<byte> text, EventLoop loop)
     {
         (record.OpenOfNode, record.OpenOfFrontend) = ((int)limit.OpenOfAll, (int)limit.Open);
-        loop.Log(record, text);
+        loop.Frontends.Log(record, text);
     }
 
     /// <summary>Creates a log record with the fields that both modes share.</summary>
-    public SessionRecord CreateRecord(Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
+    public SessionRecord CreateRecord(Session session, Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
     {
-        Client = exchange.Session.Endpoints.Source,
+        Client = session.Endpoints.Source,
         Frontend = Name,
         Backend = (exchange.Backend ?? Backend).Name,
         Server = exchange.Server?.Name ?? "",
         ServerEndpoint = exchange.Server?.Settings?.Endpoint,
         Format = Format,
         IsTls = Tls is not null,
-        Began = exchange.Session.Accepted,
-        Waited = SessionRecord.Elapsed(exchange.Session.Accepted, exchange.Search.Assigned),
+        Began = session.Accepted,
+        Waited = SessionRecord.Elapsed(session.Accepted, exchange.Search.Assigned),
         Connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected),
-        Total = SessionRecord.Elapsed(exchange.Session.Accepted, now),
-        Bytes = exchange.Session.BytesOut,
+        Total = SessionRecord.Elapsed(session.Accepted, now),
+        Bytes = session.BytesOut,
         Outcome = outcome,
         Phase = phase,
         OpenOfBackend = (int)(exchange.Backend?.OpenSessions ?? 0),
@@ -180,9 +177,10 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
 
     private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
 
-    private static void CountExchange(CounterCell cell, int first, Exchange exchange, SessionOutcome outcome, long now)
+    private static void CountExchange(CounterCell cell, int first, Session session, SessionOutcome outcome, long now)
     {
-        var accepted = exchange.Session.Accepted;
+        var exchange = session.Exchange;
+        var accepted = session.Accepted;
         var waited = SessionRecord.Elapsed(accepted, exchange.Search.Assigned);
         var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
         ExchangeCounter.CountOutcome(cell, first, outcome);

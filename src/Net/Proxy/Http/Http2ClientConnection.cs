@@ -1,3 +1,5 @@
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Stats;
@@ -185,7 +187,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         else if (StreamCount >= MaxStreams || _isClosing)
             RejectStream(stream, Http2Error.RefusedStream);
         else
-            Loop.Streams.Sessions.Rent().Start(_owner, this, stream, request, isEnd);
+            ((StreamSession)Loop.Frontends.StreamSessions.Rent()).Start(_owner, this, stream, request, isEnd);
         if (!_owner.AllowsKeepAlive)
             BeginShutdown();
     }

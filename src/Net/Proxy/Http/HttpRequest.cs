@@ -3,8 +3,11 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Compressors;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Wire.Http1;
@@ -15,9 +18,9 @@ namespace HaActors.Net.Proxy.Http;
 /// Forwards a client's request to a server: the rewritten head, then the body. Reused for successive requests. Used only on the loop's
 /// thread.
 /// </summary>
-internal sealed unsafe class HttpRequest(Session session)
+internal sealed class HttpRequest(Session session)
 {
-    private byte* _initialData;       // rented from the request head until the response head
+    private PooledBuffer _initialData;       // rented from the request head until the response head
     private int _initialLength;
     private int _variablesLength;
     private bool _mayHaveTrailingCrlf;
@@ -50,7 +53,7 @@ internal sealed unsafe class HttpRequest(Session session)
         || (!session.Client.HungUp && (_mayHaveTrailingCrlf || Unread.Count > 0 || !Body.IsAllRead || session.Client.IsSecure));
 
     /// <summary>The variables that rules have set for this request. Valid until the response head has been written.</summary>
-    public ReadOnlySpan<byte> Variables => new(_initialData + _initialLength, _variablesLength);
+    public ReadOnlySpan<byte> Variables => _variablesLength == 0 ? default : _initialData.Span.Slice(_initialLength, _variablesLength);
 
     /// <summary>The server named by the client's persistence cookie, or null.</summary>
     public LoopServer? CookieServer { get; private set; }
@@ -73,7 +76,7 @@ internal sealed unsafe class HttpRequest(Session session)
     {
         while ((result = Unread.Receive(session.Client, out available)) == ReceiveResult.Bytes)
         {
-            var input = new Span<byte>(Loop.Memory.Input, available);
+            var input = Loop.Memory.Input[..available];
             var error = Loop.Messages.Request.Parse(input, session.Client.IsStream);
             if (error != HeadError.Incomplete)
                 return error;
@@ -112,11 +115,11 @@ internal sealed unsafe class HttpRequest(Session session)
     {
         var head = Loop.Messages.Request;
         var compression = IsHttp10 || IsHead ? null : backend.Http?.Compression ?? http.Compression;
-        Coding = compression?.Negotiate(head, new ReadOnlySpan<byte>(Loop.Memory.Input, available)) ?? ContentCoding.None;
-        IsGrpc = backend.Settings.Http.UsesHttp2 && StreamingContent.IsGrpc(head, new ReadOnlySpan<byte>(Loop.Memory.Input, available));
-        var buffer = new Span<byte>(_initialData = Loop.Memory.RentBuffer(), Loop.Memory.BufferSize + LoopMemory.BufferMargin);
+        Coding = compression?.Negotiate(head, Loop.Memory.Input[..available]) ?? ContentCoding.None;
+        IsGrpc = backend.Settings.Http.UsesHttp2 && StreamingContent.IsGrpc(head, Loop.Memory.Input[..available]);
+        var buffer = (_initialData = Loop.Memory.RentBuffer()).Span;
         var writer = new HeadWriter(buffer);
-        WriteHead(ref writer, http, backend, changes, head, new ReadOnlySpan<byte>(Loop.Memory.Input, available), ref record);
+        WriteHead(ref writer, http, backend, changes, head, Loop.Memory.Input[..available], ref record);
         Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, available - head.Length, out var start, out var length);
         if (writer.Overflowed || writer.Length + length > buffer.Length)
             return 431;
@@ -141,7 +144,7 @@ internal sealed unsafe class HttpRequest(Session session)
     {
         (_isLogin, Upgrades, IsGrpc, Coding, CookieServer) = (true, false, false, ContentCoding.None, null);
         var writer = new HeadWriter(
-            new Span<byte>(_initialData = Loop.Memory.RentBuffer(), Loop.Memory.BufferSize + LoopMemory.BufferMargin));
+            (_initialData = Loop.Memory.RentBuffer()).Span);
         service.WriteRequest(ref writer, request, added);
         _initialLength = writer.Length;
         Body.Begin(BodyKind.None, 0, session.Client, null);
@@ -168,12 +171,12 @@ internal sealed unsafe class HttpRequest(Session session)
         if (!server.IsStream)
             Body.Replay?.StopRecording();
         else if (Body.Replay is null && !Body.IsAllRead)
-            (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory.Budget)).Begin();
+            (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory)).Begin();
         Body.SetSink(server);
         // The request to a forward-auth service has no body, so it must not wait for the trailers of the client's HTTP/2 stream.
         if (_isLogin && server.Stream is { } stream)
             stream.Source = null;
-        Body.Deliver(_initialData, _initialLength);
+        Body.Deliver(_initialData.Span[.._initialLength]);
     }
 
     /// <summary>Stores the bytes after the body, which are pipelined requests.</summary>
@@ -197,9 +200,7 @@ internal sealed unsafe class HttpRequest(Session session)
 
     private void ReleaseInitialData()
     {
-        if (_initialData != null)
-            Loop.Memory.Return(_initialData);
-        _initialData = null;
+        _initialData.Return();
         _variablesLength = 0;
     }
 

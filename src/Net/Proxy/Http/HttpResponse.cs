@@ -1,6 +1,9 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Compressors;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Wire.Http1;
@@ -41,7 +44,7 @@ internal enum ResponseState
 /// Forwards a server's response to the client: the rewritten head, then the body. Reused for successive responses. Used only on the loop's
 /// thread.
 /// </summary>
-internal sealed unsafe class HttpResponse(Session session)
+internal sealed class HttpResponse(Session session)
 {
     public const string MalformedChunk = "the chunked encoding of the body is malformed";
 
@@ -94,7 +97,7 @@ internal sealed unsafe class HttpResponse(Session session)
                 return result == ReceiveResult.Nothing ? ResponseState.Pending : ResponseState.ServerClosed;
             HasBegun = true;
             var request = transaction.Request;
-            var bytes = new Span<byte>(Loop.Memory.Input, available);
+            var bytes = Loop.Memory.Input[..available];
             var error = head.Parse(bytes, request.IsHead);
             if (error == HeadError.Incomplete && available < Loop.Memory.BufferSize)
             {
@@ -162,8 +165,7 @@ internal sealed unsafe class HttpResponse(Session session)
         Body.Release();
         Body.Begin(BodyKind.None, 0, session.Client, session.Client);
         (Body.IsLast, _file) = (isLast && file.IsEmpty, file);
-        fixed (byte* bytes = response)
-            Body.Deliver(bytes, response.Length);
+        Body.Deliver(response);
         return response.Length;
     }
 
@@ -213,8 +215,7 @@ internal sealed unsafe class HttpResponse(Session session)
         if (!TryWriteHead(ref writer, transaction, head, bytes, changes, ContentCoding.None) || writer.Length > Loop.Memory.BufferSize)
             return ResponseState.Invalid;
         Body.Begin(BodyKind.None, 0, transaction.Server!, session.Client);
-        fixed (byte* written = writer.Written)
-            Body.Deliver(written, writer.Length);
+        Body.Deliver(writer.Written);
         return Body.State == PumpState.SinkBroken ? ResponseState.ClientFailed : ResponseState.Started;
     }
 
@@ -279,8 +280,7 @@ internal sealed unsafe class HttpResponse(Session session)
             writer.Written.CopyTo(whole);
         else
             Body.Encoder = Loop.Messages.RentEncoder(Loop, coding, headLength: writer.Length);
-        fixed (byte* first = whole)
-            Body.Deliver(first, whole.Length);
+        Body.Deliver(whole);
         transaction.Exchange.CountBytes(0, head.Length + Body.TakeByteCount());
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;
     }

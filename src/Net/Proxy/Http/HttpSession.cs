@@ -1,9 +1,11 @@
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Preface;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
 
@@ -55,14 +57,8 @@ internal class HttpSession : Session
     private long _deadline;                 // applies in Idle and Lingering
     private long _timerDeadline = long.MaxValue;    // the time that the timer is set to
 
-    /// <param name="index">The index in <see cref="EventLoop.HttpSessions"/>.</param>
-    public HttpSession(EventLoop loop, int index)
-        : this(new Connection(loop, EventLoop.CreateToken(TokenKind.HttpClient, index)))
-    {
-    }
-
-    protected HttpSession(Connection client)
-        : base(client)
+    public HttpSession(EventLoop loop)
+        : base(loop)
     {
         _transaction = new HttpTransaction(this);
     }
@@ -94,8 +90,7 @@ internal class HttpSession : Session
         _ => _deadline,
     };
 
-    /// <summary>Takes over an accepted socket.</summary>
-    public void Start(LoopFrontend frontend, int client, in SocketName source)
+    public override void Start(LoopFrontend frontend, int client, in SocketName source)
     {
         Begin(frontend, client, source);
         frontend.Pending.Add(this);
@@ -121,7 +116,7 @@ internal class HttpSession : Session
             End(outcome, abort: true);
     }
 
-    public override void OnClientEvent(EpollEvents events)
+    public override void OnEvent(EpollEvents events)
     {
         if (_phase == Phase.Free)
             return;
@@ -137,7 +132,7 @@ internal class HttpSession : Session
     /// Closes an idle client soon after its frontend has closed. The short delay lets a request that is already in flight arrive. That
     /// request is served, and its response announces that the connection will close.
     /// </summary>
-    public void CloseWhenIdle(LoopFrontend frontend)
+    public override void CloseWhenIdle(LoopFrontend frontend)
     {
         if (!ReferenceEquals(Frontend, frontend) || _phase is not (Phase.Idle or Phase.Streams) || _headBegun)
             return;
@@ -278,19 +273,19 @@ internal class HttpSession : Session
         EndIfFinished(
             !TryAdmit(default)
                 ? SessionOutcome.BadRequest
-                : Frontend.Tls is { } tls && !Client.AcceptTls(tls) ? SessionOutcome.NoResources : null);
+                : Frontend.Tls is { } tls && !Client.TryStartTls(tls) ? SessionOutcome.NoResources : null);
         return _phase != Phase.Free;
     }
 
     /// <summary>Switches to HTTP/2 if the client's first line or ALPN selects it.</summary>
-    private unsafe bool TryStartHttp2(int available)
+    private bool TryStartHttp2(int available)
     {
-        var received = new ReadOnlySpan<byte>(Loop.Memory.Input, available);
-        if (Client.IsStream || !(received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.HasNegotiatedHttp2))
+        var received = Loop.Memory.Input[..available];
+        if (Client.IsStream || !(received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.NegotiatedProtocol.SequenceEqual("h2"u8)))
             return false;
         _phase = Phase.Streams;
         _transaction.ReleaseBuffers();
-        (_streams = Loop.Streams.RentClient()).Begin(this, received);
+        (_streams = Loop.Http2Clients.Rent()).Begin(this, received);
         return true;
     }
 
@@ -352,7 +347,8 @@ internal class HttpSession : Session
                 return false;
             case TransactionState.Upgraded:
                 _phase = Phase.Tunnel;
-                (_tunnel ??= new Tunnel(Exchange, _transaction.Request.Body, _transaction.Response.Body)).Begin(hasPendingResponse: true);
+                (_tunnel ??= new Tunnel(this, Exchange, _transaction.Request.Body, _transaction.Response.Body))
+                    .Begin(hasPendingResponse: true);
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);
                 return true;
             case TransactionState.Completed when _transaction.ClientKeepAlive:
@@ -410,10 +406,10 @@ internal class HttpSession : Session
     protected virtual void Release(SessionOutcome outcome)
     {
         if (_streams is not null)
-            Loop.Streams.Return(_streams);
+            Loop.Http2Clients.Return(_streams);
         _streams = null;
         Exchange.Reuse!.Private.Clear();
-        Loop.HttpSessions.Return(this);
+        Loop.Frontends.HttpSessions.Return(this);
         LeaveFrontend(outcome);
     }
 }

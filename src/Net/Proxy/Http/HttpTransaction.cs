@@ -1,7 +1,9 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Proxy.Stats;
@@ -30,10 +32,12 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     {
         _session = session;
         Exchange = new Exchange(session, this, _reuse);
-        Accounting = new RequestAccounting(Exchange, this);
+        Accounting = new RequestAccounting(session, Exchange, this);
         Request = new HttpRequest(session);
         Response = new HttpResponse(session);
     }
+
+    public Session Session => _session;
 
     public Exchange Exchange { get; }
 
@@ -67,7 +71,7 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     public bool ClientKeepAlive { get; set; }
 
     /// <summary>True if clients may stay connected: the frontend is open and still in mode http, and the node is not draining.</summary>
-    public bool AllowsKeepAlive => _session.Frontend is { IsClosed: false, Http: not null } && !_session.Client.Loop.IsNodeStopping;
+    public bool AllowsKeepAlive => _session.Frontend is { IsClosed: false, Http: not null } && !_session.Client.Loop.Frontends.IsNodeStopping;
 
     /// <summary>True if the client may have sent more than was read, so closing the socket now would send an RST.</summary>
     public bool MayHaveUnreadInput => !_session.Client.IsStream && ((_hasFailed && !_session.Client.HungUp) || Request.MayHaveMore);

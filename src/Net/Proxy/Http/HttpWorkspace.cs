@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Compressors;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Wire.Http1;

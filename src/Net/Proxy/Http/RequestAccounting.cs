@@ -1,4 +1,5 @@
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Log;
@@ -12,7 +13,7 @@ namespace HaActors.Net.Proxy.Http;
 /// Counts and logs the successive requests of a session. Times are loop time in milliseconds; -1 means that the step was not reached. Used
 /// only on the loop's thread.
 /// </summary>
-internal sealed class RequestAccounting(Exchange exchange, IRequestState request)
+internal sealed class RequestAccounting(Session session, Exchange exchange, IRequestState request)
 {
     private HttpFrontend _http = null!;
     // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
@@ -36,7 +37,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
 
-    private EventLoop Loop => exchange.Session.Client.Loop;
+    private EventLoop Loop => session.Client.Loop;
 
     /// <summary>Starts accounting once the head is complete.</summary>
     /// <param name="http">The frontend, which specifies the headers to capture.</param>
@@ -46,11 +47,11 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         _http = http;
         _headAt = Loop.Now;
         _excerpt.Set(head.RequestLine(bytes));
-        if (!exchange.Session.Frontend.IsLogging)
+        if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.RentLogText();
         _logText.Begin(head.RequestLine(bytes));
-        if (exchange.Session.Frontend.Format.NeedsDetails)
+        if (session.Frontend.Format.NeedsDetails)
             _logText.AddDetails(head, bytes);
         if (!http.RequestCaptures.IsEmpty)
             _logText.AddRequest(http.RequestCaptures, head, bytes);
@@ -80,8 +81,8 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
     {
         Begin();
         _isOpen = false;
-        StartedAt = exchange.Session.Accepted;
-        if (exchange.Session.Frontend.IsLogging)
+        StartedAt = session.Accepted;
+        if (session.Frontend.IsLogging)
             Log(SessionOutcome.HandshakeFailed, SessionPhase.Request, -1, -1, -1, (int)(Loop.Now - StartedAt));
     }
 
@@ -96,7 +97,7 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         var total = (int)(Loop.Now - StartedAt);
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
         var statusClass = ExchangeCounter.StatusClassOf(_record.Status);
-        exchange.Session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, isDenied);
+        session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, isDenied);
         if (FailureRecorder.IsFailure(_record.Status, outcome))
             RecordFailure(outcome, isDenied);
         if (exchange.Backend is { } backend)
@@ -122,8 +123,8 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
         // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
-            exchange.Session.Frontend.Limits.OnClientError(exchange.Session.Endpoints.Source, Loop.Now);
-        if (exchange.Session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
+            session.Frontend.Limits.OnClientError(session.Endpoints.Source, Loop.Now);
+        if (session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
             Log(outcome, phase, wait, connect, response, total);
         Discard();
     }
@@ -143,12 +144,12 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };
-        _bytesBefore = exchange.Session.BytesOut;
+        _bytesBefore = session.BytesOut;
         exchange.Reset();
     }
 
-    private void RecordFailure(SessionOutcome outcome, bool isDenied) => Loop.Failures.Record(
-        exchange.Session.Frontend.DescribeFailure(exchange, Math.Max(_record.Status, 0), outcome, isDenied),
+    private void RecordFailure(SessionOutcome outcome, bool isDenied) => Loop.Frontends.Failures.Record(
+        session.Frontend.DescribeFailure(exchange, Math.Max(_record.Status, 0), outcome, isDenied),
         _record.Id.GetOrCreate(),
         _headAt >= 0 ? _excerpt : default);
 
@@ -156,14 +157,14 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
     {
         var succeeded = outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed && _record.Status < 500;
         // Skip a request whose log text was not captured, because a reload enabled the log after the request began.
-        if ((_headAt >= 0 && _logText is null) || !Loop.SampleForLog(succeeded))
+        if ((_headAt >= 0 && _logText is null) || !Loop.Frontends.SampleForLog(succeeded))
             return;
-        var record = exchange.Session.Frontend.CreateRecord(exchange, outcome, phase, Loop.Now);
+        var record = session.Frontend.CreateRecord(session, exchange, outcome, phase, Loop.Now);
         record.Http = _record;
         (record.Began, record.Waited, record.Connect, record.Total) = (StartedAt, wait, connect, total);
         // As in HAProxy, the frontend's name is logged until a backend has been selected.
-        record.Backend = exchange.Backend?.Name ?? exchange.Session.Frontend.Name;
-        record.Bytes = exchange.Session.BytesOut - _bytesBefore;
+        record.Backend = exchange.Backend?.Name ?? session.Frontend.Name;
+        record.Bytes = session.BytesOut - _bytesBefore;
         ref var http = ref record.Http;
         (http.RequestTime, http.ResponseTime) = (SessionRecord.Elapsed(StartedAt, _headAt), response);
         ReadOnlySpan<byte> text = default;
@@ -176,6 +177,6 @@ internal sealed class RequestAccounting(Exchange exchange, IRequestState request
                 (_logText.LineLength, _logText.RequestHeadersLength, _logText.ResponseHeadersLength);
         }
 
-        exchange.Session.Frontend.Log(ref record, text, Loop);
+        session.Frontend.Log(ref record, text, Loop);
     }
 }

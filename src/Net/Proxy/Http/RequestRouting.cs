@@ -3,6 +3,8 @@ using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
@@ -20,11 +22,11 @@ internal static class RequestRouting
     /// <summary>Routes a request whose head has been parsed.</summary>
     /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
     /// <param name="isFirst">True for the client's first request.</param>
-    public static unsafe void Route(HttpTransaction transaction, Session session, int available, bool isFirst)
+    public static void Route(HttpTransaction transaction, Session session, int available, bool isFirst)
     {
         var loop = session.Client.Loop;
         var head = loop.Messages.Request;
-        var bytes = new ReadOnlySpan<byte>(loop.Memory.Input, available);
+        var bytes = loop.Memory.Input[..available];
         // A reload applies to existing connections from their next request.
         var http = transaction.Http = session.Frontend.Http ?? transaction.Http;
         transaction.ClientKeepAlive = head.KeepsAlive && !session.Client.IsStream;
@@ -34,7 +36,7 @@ internal static class RequestRouting
         (head.NormalizesPath, head.NormalizesHost) = (http.Settings.NormalizesPath, http.Settings.NormalizesHost);
 
         // Handle ACME challenges before limits and rules, so that no redirect or login blocks the CA.
-        if (loop.Certificates.Challenges is { } challenges && TryRespondToChallenge(transaction, challenges, head, bytes))
+        if (loop.Frontends.Certificates.Challenges is { } challenges && TryRespondToChallenge(transaction, challenges, head, bytes))
             return;
 
         if (http.MonitorUri.Length > 0 && IsMonitorRequest(new MessageView(bytes, head, head, 0, session, null), http.MonitorUri))
@@ -75,13 +77,13 @@ internal static class RequestRouting
     }
 
     /// <summary>Routes a suspended request again, now that the authentication result has arrived.</summary>
-    public static unsafe void Resume(HttpTransaction transaction, Session session)
+    public static void Resume(HttpTransaction transaction, Session session)
     {
         var (http, loop) = (transaction.Http, session.Client.Loop);
         transaction.Authentication!.Resume();
         transaction.Request.ReadHead(out var available, out _);
         var head = loop.Messages.Request;
-        var bytes = new ReadOnlySpan<byte>(loop.Memory.Input, available);
+        var bytes = loop.Memory.Input[..available];
         transaction.ClientKeepAlive = head.KeepsAlive && !session.Client.IsStream;
         http.Reserved?.RemoveFrom(head, bytes);
         transaction.Request.Begin(head, bytes);
@@ -91,11 +93,11 @@ internal static class RequestRouting
     }
 
     /// <summary>Applies the rules, and passes the request to its backend unless they respond to it or suspend it.</summary>
-    private static unsafe void Dispatch(HttpTransaction transaction, Session session, int available, bool isFirst)
+    private static void Dispatch(HttpTransaction transaction, Session session, int available, bool isFirst)
     {
         var (http, loop) = (transaction.Http, session.Client.Loop);
         var head = loop.Messages.Request;
-        var bytes = new ReadOnlySpan<byte>(loop.Memory.Input, available);
+        var bytes = loop.Memory.Input[..available];
         MessageChanges? changes = null;
         LoopBackend? chosen = null;
         if (!http.Rules.IsEmpty && TryRespondByRules(transaction, http.Rules, ref changes, available, ref chosen))
@@ -157,7 +159,7 @@ internal static class RequestRouting
         body.Add(token);
         body.Add("."u8);
         body.Add(thumbprint);
-        var writer = new HeadWriter(transaction.Exchange.Session.Client.Loop.Memory.HeadBuffer);
+        var writer = new HeadWriter(transaction.Session.Client.Loop.Memory.HeadBuffer);
         writer.Add("HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\nCache-Control: no-store\r\nContent-Length: "u8);
         writer.Add(body.Length);
         writer.Add("\r\n"u8);
@@ -170,15 +172,15 @@ internal static class RequestRouting
         request.RawPath.SequenceEqual(uri) || request.NormalizedPath.SequenceEqual(uri);
 
     /// <summary>Applies the rules to the request. Returns true if they responded to it or suspended it.</summary>
-    private static unsafe bool TryRespondByRules(
+    private static bool TryRespondByRules(
         HttpTransaction transaction, RuleSet rules, ref MessageChanges? changes, int available, ref LoopBackend? chosen)
     {
-        var session = transaction.Exchange.Session;
+        var session = transaction.Session;
         var loop = session.Client.Loop;
         var head = loop.Messages.Request;
         if (changes is null)
             (changes = loop.Messages.Changes).Begin(default);
-        var bytes = new ReadOnlySpan<byte>(loop.Memory.Input, available);
+        var bytes = loop.Memory.Input[..available];
         var view = new MessageView(bytes, head, head, 0, session, rules.VisibleChanges(changes)) { Identity = changes.Identity };
         var rule = rules.Apply(changes, view, ref chosen);
         if (rule is null && !changes.Failed)
@@ -213,7 +215,7 @@ internal static class RequestRouting
         {
             exchange.Backend = rule.Login.Backend;
             exchange.FindStickyServer(view.Request, view.Bytes);
-            hash = ComputeBalanceHash(exchange.Backend, exchange.Session, view.Request!, view.Bytes);
+            hash = ComputeBalanceHash(exchange.Backend, transaction.Session, view.Request!, view.Bytes);
         }
 
         var status = rule.Login is null

@@ -1,4 +1,6 @@
 using HaActors.Net.Native;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.Translation;
 using HaActors.Net.Proxy.Stats;
@@ -13,7 +15,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
     private readonly Http2Stream _stream;
 
     public StreamSession(EventLoop loop)
-        : base(new Connection(loop, 0))
+        : base(loop)
     {
         _stream = new Http2Stream(loop.Streams.Memory, this);
     }
@@ -31,7 +33,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
         _stream.ReceiveHead(request, isEnd);
     }
 
-    public void OnStreamEvent(EpollEvents events) => OnClientEvent(events);
+    public void OnStreamEvent(EpollEvents events) => OnEvent(events);
 
-    protected override void Release(SessionOutcome outcome) => Loop.Streams.Sessions.Return(this);
+    protected override void Release(SessionOutcome outcome) => Loop.Frontends.StreamSessions.Return(this);
 }

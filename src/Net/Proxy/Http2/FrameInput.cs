@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Wire.Http2;
 
@@ -26,12 +27,12 @@ internal enum FrameReadResult
 /// Splits a connection's input into frames. DATA is delivered as it arrives; other frames are delivered whole. Only bytes that cannot be
 /// processed yet are buffered. Used only on the loop's thread.
 /// </summary>
-internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection connection)
+internal sealed class FrameInput(StreamMemory memory, Http2Connection connection)
 {
     // The consecutive reads before yielding to other connections.
     private const int TurnsBeforeYield = 4;
 
-    private byte* _pending;
+    private PooledBuffer _pending;
     private int _count;
     private bool _isUnparsed;        // the pending bytes have not been parsed yet
     private bool _awaitsPreface;
@@ -44,8 +45,7 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
     public void Begin(ReadOnlySpan<byte> received, bool awaitsPreface)
     {
         (_dataLeft, _paddingLeft, _stream, _awaitsPreface) = (0, 0, null, awaitsPreface);
-        fixed (byte* bytes = received)
-            StorePending(bytes, received.Length, isUnparsed: !received.IsEmpty);
+        StorePending(received, isUnparsed: !received.IsEmpty);
     }
 
     /// <summary>Reads and processes the available frames.</summary>
@@ -57,14 +57,14 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
                 return FrameReadResult.Waiting;
             var available = _count;
             if (available > 0)
-                Buffer.MemoryCopy(_pending, memory.Input, StreamMemory.InputSize, available);
+                _pending.Span[..available].CopyTo(memory.Input);
             if (!_isUnparsed)
             {
                 if (!socket.Readable)
                     return FrameReadResult.Waiting;
                 if (turn++ == TurnsBeforeYield)
                     return FrameReadResult.Yielded;
-                var received = socket.Receive(memory.Input + available, StreamMemory.InputSize - available);
+                var received = socket.Receive(memory.Input.AsSpan(available));
                 if (received <= 0)
                 {
                     return received == 0
@@ -78,12 +78,12 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
             var consumed = ParseFrames(memory.Input, available);
             if (connection.HasFailed)
                 return FrameReadResult.Failed;
-            StorePending(memory.Input + consumed, available - consumed, isUnparsed: connection.Output.IsBackedUp);
+            StorePending(memory.Input.AsSpan(consumed..available), isUnparsed: connection.Output.IsBackedUp);
         }
     }
 
     /// <summary>Discards the buffered bytes.</summary>
-    public void Clear() => StorePending(null, 0, isUnparsed: false);
+    public void Clear() => StorePending(default, isUnparsed: false);
 
     /// <summary>Discards the rest of the current DATA frame if it belongs to this closed stream.</summary>
     public void DetachStream(Http2Stream stream)
@@ -92,26 +92,27 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
             _stream = null;
     }
 
-    private void StorePending(byte* bytes, int count, bool isUnparsed)
+    private void StorePending(ReadOnlySpan<byte> bytes, bool isUnparsed)
     {
-        if (count > 0 && _pending == null)
-            _pending = memory.Rent();
-        if (count > 0)
-            Buffer.MemoryCopy(bytes, _pending, StreamMemory.BlockSize, count);
-        else if (_pending != null)
-            memory.Return(_pending);
-        if (count == 0)
-            _pending = null;
-        (_count, _isUnparsed) = (count, isUnparsed && count > 0);
+        _count = bytes.Length;
+        _isUnparsed = isUnparsed && !bytes.IsEmpty;
+        if (bytes.IsEmpty)
+        {
+            _pending.Return();
+            return;
+        }
+
+        memory.Buffers.EnsureSize(ref _pending, bytes.Length);
+        bytes.CopyTo(_pending.Span);
     }
 
     /// <returns>The bytes consumed.</returns>
-    private int ParseFrames(byte* bytes, int available)
+    private int ParseFrames(byte[] bytes, int available)
     {
         var at = 0;
         if (_awaitsPreface)
         {
-            var start = new ReadOnlySpan<byte>(bytes, Math.Min(available, FrameHeader.Preface.Length));
+            var start = bytes.AsSpan(0, Math.Min(available, FrameHeader.Preface.Length));
             if (!FrameHeader.Preface.StartsWith(start))
                 connection.Fail(Http2Violation.InvalidPreface);
             if (start.Length < FrameHeader.Preface.Length)
@@ -124,30 +125,30 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
         {
             if (_dataLeft + _paddingLeft > 0)
             {
-                at += ConsumeData(bytes + at, available - at);
+                at += ConsumeData(bytes.AsMemory(at, available - at));
                 continue;
             }
 
             if (available - at < FrameHeader.Size)
                 break;
-            var header = FrameHeader.Read(new ReadOnlySpan<byte>(bytes + at, FrameHeader.Size));
+            var header = FrameHeader.Read(bytes.AsSpan(at, FrameHeader.Size));
             if (!connection.ValidateFrame(header))
                 break;
-            var payload = bytes + at + FrameHeader.Size;
+            var payload = at + FrameHeader.Size;
             if (header.Type == FrameType.Data)
             {
                 var isPadded = header.Has(FrameFlags.Padded) && header.Length > 0;
                 if (isPadded && available - at == FrameHeader.Size)
                     break;
                 at += FrameHeader.Size + (isPadded ? 1 : 0);
-                BeginData(header, isPadded ? *payload : -1);
+                BeginData(header, isPadded ? bytes[payload] : -1);
                 continue;
             }
 
             if (available - at < FrameHeader.Size + header.Length)
                 break;
             at += FrameHeader.Size + header.Length;
-            connection.ProcessFrame(header, new ReadOnlySpan<byte>(payload, header.Length));
+            connection.ProcessFrame(header, bytes.AsMemory(payload, header.Length));
         }
 
         return at;
@@ -170,11 +171,12 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
         if (header.Length > _dataLeft)
             _stream?.ReleaseWindow(header.Length - _dataLeft);
         if (_dataLeft == 0)
-            DeliverData(null, 0, _isLastData);
+            DeliverData(default, _isLastData);
     }
 
-    private int ConsumeData(byte* bytes, int count)
+    private int ConsumeData(ReadOnlyMemory<byte> bytes)
     {
+        var count = bytes.Length;
         if (_dataLeft == 0)
         {
             count = Math.Min(count, _paddingLeft);
@@ -184,15 +186,15 @@ internal sealed unsafe class FrameInput(StreamMemory memory, Http2Connection con
 
         count = Math.Min(count, _dataLeft);
         _dataLeft -= count;
-        DeliverData(bytes, count, _isLastData && _dataLeft == 0);
+        DeliverData(bytes[..count], _isLastData && _dataLeft == 0);
         return count;
     }
 
-    private void DeliverData(byte* bytes, int count, bool isEnd)
+    private void DeliverData(ReadOnlyMemory<byte> bytes, bool isEnd)
     {
         if (_stream is not { } stream)
             return;
-        var error = stream.ReceiveData(bytes, count, isEnd);
+        var error = stream.ReceiveData(bytes, isEnd);
         if (error != Http2Error.None)
             connection.FailStream(stream, error);
     }

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using System.Runtime.InteropServices;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
@@ -8,7 +8,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// Buffers a connection's outgoing frames, so that many streams share one system call and packet. A buffer is rented only while frames are
 /// pending. Used only on the loop's thread.
 /// </summary>
-internal sealed unsafe class FrameWriter(LoopMemory memory)
+internal sealed class FrameWriter(LoopMemory memory)
 {
     // Extra buffer space, so that a full-size frame fits together with a few small ones. Buffer space beyond this margin is reserved for
     // replies to the peer's frames (such as acknowledgements), because those replies are never delayed.
@@ -18,8 +18,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     // each.
     private const int MaxControlBytes = 1024;
 
-    private byte* _bytes;
-    private int _size;
+    private PooledBuffer _bytes;
     private int _start, _end;
 
     public bool IsEmpty => _start == _end;
@@ -32,28 +31,15 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
 
     private int Limit => memory.BufferSize + Margin;
 
-    // The size of a buffer from the loop's pool.
-    private int PooledSize => memory.BufferSize + LoopMemory.BufferMargin;
-
     /// <summary>Returns space for the next frames. Call <see cref="Advance(int)"/> with the number of bytes written.</summary>
     /// <param name="count">The minimum size.</param>
     public Span<byte> GetSpan(int count)
     {
-        if (_bytes == null)
-        {
+        if (!_bytes.IsRented)
             _bytes = memory.RentBuffer();
-            _size = PooledSize;
-        }
-
-        if (_size - _end < count)
-        {
-            Buffer.MemoryCopy(_bytes + _start, _bytes, _size, _end - _start);
-            (_start, _end) = (0, _end - _start);
-        }
-
-        if (_size - _end < count)
-            Grow(count);
-        return new Span<byte>(_bytes + _end, _size - _end);
+        if (_bytes.Span.Length - _end < count)
+            MakeRoom(count);
+        return _bytes.Span[_end..];
     }
 
     public void Advance(int count) => _end += count;
@@ -81,7 +67,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     public void AddHeaders(int stream, int length, bool isEnd)
     {
         const int Max = FrameHeader.DefaultMaxFrameSize;
-        var buffer = new Span<byte>(_bytes + _end, _size - _end);
+        var buffer = _bytes.Span[_end..];
         var last = Math.Max(length - 1, 0) / Max;
         // Work from the last fragment to the first, because each fragment is moved to make room for the frame headers before it.
         for (var i = last; i >= 0; i--)
@@ -103,7 +89,7 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     {
         while (!IsEmpty && socket.Writable)
         {
-            var sent = socket.Send(_bytes + _start, _end - _start, more: more);
+            var sent = socket.Send(_bytes.Span[_start.._end], more: more);
             if (sent < 0 && !Connection.WouldBlock())
                 return false;
             _start += Math.Max(sent, 0);
@@ -121,28 +107,17 @@ internal sealed unsafe class FrameWriter(LoopMemory memory)
     /// <summary>Discards all pending frames.</summary>
     public void Clear()
     {
-        Free();
-        _bytes = null;
+        _bytes.Return();
         _start = _end = 0;
     }
 
-    // Enlarges the buffer. This is needed because thousands of streams may end in one iteration, or while the peer is not reading, and each
-    // adds a small frame.
-    private void Grow(int count)
+    // The buffer may have to grow, because thousands of streams may end in one iteration, or while the peer is not reading, and each adds a
+    // small frame.
+    private void MakeRoom(int count)
     {
-        var size = Math.Max(2 * _size, _end + count);
-        var bytes = (byte*)NativeMemory.Alloc((nuint)size);
-        Buffer.MemoryCopy(_bytes, bytes, size, _end);
-        Free();
-        _bytes = bytes;
-        _size = size;
-    }
-
-    private void Free()
-    {
-        if (_bytes != null && _size == PooledSize)
-            memory.Return(_bytes);
-        else
-            NativeMemory.Free(_bytes);
+        _bytes.Span[_start.._end].CopyTo(_bytes.Span);
+        _end -= _start;
+        _start = 0;
+        memory.EnsureSize(ref _bytes, _end + count, keep: _end);
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.Translation;
 using HaActors.Net.Wire.Hpack;
 using HaActors.Net.Wire.Http2;
@@ -9,7 +10,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// An HTTP/2 connection (RFC 9113). It dispatches frames to streams and replies to connection-level frames. Subclasses interpret header
 /// blocks and handle the end of the connection. Reused for successive connections. Used only on the loop's thread.
 /// </summary>
-internal abstract unsafe class Http2Connection : Http2Sender
+internal abstract class Http2Connection : Http2Sender
 {
     private const int TableSize = 4096;     // the default of SETTINGS_HEADER_TABLE_SIZE
 
@@ -197,12 +198,13 @@ internal abstract unsafe class Http2Connection : Http2Sender
     }
 
     /// <summary>Processes a complete frame other than DATA.</summary>
-    public void ProcessFrame(in FrameHeader header, ReadOnlySpan<byte> payload)
+    public void ProcessFrame(in FrameHeader header, ReadOnlyMemory<byte> content)
     {
+        var payload = content.Span;
         switch (header.Type)
         {
             case FrameType.Headers or FrameType.Continuation:
-                if (_block.Add(header, payload) is { } violation)
+                if (_block.Add(header, content) is { } violation)
                     Fail(violation);
                 else if (header.Has(FrameFlags.EndHeaders))
                     OnHeaderBlock(header.Stream, _block.IsEnd);
@@ -312,7 +314,7 @@ internal abstract unsafe class Http2Connection : Http2Sender
         var isValid = isEnd && !trailers.IsMalformed && !trailers.IsTooLong;
         var error = stream.HasEnded
             ? Http2Error.StreamClosed
-            : isValid ? stream.ReceiveTrailers(Loop.Streams.Memory.Text, trailers.Length) : Http2Error.Protocol;
+            : isValid ? stream.ReceiveTrailers(Loop.Streams.Memory.Text.AsSpan(0, trailers.Length)) : Http2Error.Protocol;
         if (error != Http2Error.None)
             FailStream(stream, error);
     }
@@ -356,7 +358,8 @@ internal abstract unsafe class Http2Connection : Http2Sender
     {
         // Window updates are never withheld from a server. Its connection carries the responses of many clients, and clients that have
         // stopped reading must not stall the others.
-        if (!HasFailed && Window.TakeWindowIncrement(limitsUnread: IsPeerClient && Loop.Streams.Memory.IsOverBudget) is > 0 and var credit)
+        var limitsUnread = IsPeerClient && Loop.Memory.Budget.Pressure != MemoryPressure.None;
+        if (!HasFailed && Window.TakeWindowIncrement(limitsUnread) is > 0 and var credit)
             WriteFrame(FrameType.WindowUpdate, 0, (uint)credit);
     }
 

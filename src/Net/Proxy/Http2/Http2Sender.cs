@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Http2.Translation;
 using HaActors.Net.Wire.Http2;
@@ -10,7 +11,7 @@ namespace HaActors.Net.Proxy.Http2;
 /// The sending side of an HTTP/2 connection. It shares buffer space and the send window among the streams in turn, and sends their frames
 /// in batches. Used only on the loop's thread.
 /// </summary>
-internal abstract class Http2Sender(EventLoop loop)
+internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
 {
     // Limits the round-trip estimate, in case a peer delays its SETTINGS acknowledgement. Even a geostationary satellite link takes only
     // about 600 ms.
@@ -108,6 +109,8 @@ internal abstract class Http2Sender(EventLoop loop)
     /// <summary>Notifies the owner that frames can be read again or that the connection has failed.</summary>
     protected abstract void WakeOwner();
 
+    public void OnFault() => Socket.Handler.OnFault();
+
     /// <summary>Writes the initial SETTINGS and WINDOW_UPDATE frames.</summary>
     protected void WriteSettings(int window, params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
     {
@@ -171,7 +174,7 @@ internal abstract class Http2Sender(EventLoop loop)
         if (_isFlushScheduled)
             return;
         _isFlushScheduled = true;
-        loop.Streams.ScheduleFlush(this);
+        loop.ScheduleFlush(this);
     }
 
     /// <summary>Sends the pending frames.</summary>

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Native;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Http2.Translation;
 using HaActors.Net.Wire.Http2;
@@ -17,7 +18,7 @@ internal interface IStreamOwner
 /// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and the stream's owner reads and writes HTTP/1
 /// text, which is converted from and to frames. Reused for successive streams. Used only on the loop's thread.
 /// </summary>
-internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner)
+internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : IStreamChannel
 {
     private StreamInput _input = new(memory);
     private StreamOutput _output;
@@ -111,7 +112,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
         if (!_input.HasRoomForHead(head.Length))
             return Http2Error.EnhanceYourCalm;
         (HasHead, _remainingBody) = (!isInterim, isEnd ? -1 : head.ContentLength);
-        _input.AddHead(memory.Text, head.Length, head.IsChunked, isEnd);
+        _input.AddHead(memory.Text.AsMemory(0, head.Length), head.IsChunked, isEnd);
         Notify(EpollEvents.In);
         return Http2Error.None;
     }
@@ -120,8 +121,9 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     /// <param name="bytes">Valid only during the call.</param>
     /// <param name="isEnd">True if the data ends the stream.</param>
     /// <returns>The stream error, if any.</returns>
-    public Http2Error ReceiveData(byte* bytes, int count, bool isEnd)
+    public Http2Error ReceiveData(ReadOnlyMemory<byte> bytes, bool isEnd)
     {
+        var count = bytes.Length;
         if (_input.IsEnded)
             return Http2Error.StreamClosed;
         // RFC 9113 section 8.1: DATA follows the final head.
@@ -129,7 +131,7 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
             return Http2Error.Protocol;
         if (_remainingBody >= 0 && ((_remainingBody -= count) < 0 || (isEnd && _remainingBody > 0)))
             return Http2Error.Protocol;
-        _input.AddData(bytes, count, isEnd);
+        _input.AddData(bytes, isEnd);
         Parent.CountUnread(count);
         if (count > 0 || isEnd)
             Notify(EpollEvents.In);
@@ -137,13 +139,13 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     }
 
     /// <summary>Delivers the trailers to the owner, which ends the message.</summary>
-    public Http2Error ReceiveTrailers(byte* text, int count)
+    public Http2Error ReceiveTrailers(ReadOnlySpan<byte> text)
     {
         if (_input.IsEnded)
             return Http2Error.StreamClosed;
         if (_remainingBody > 0)
             return Http2Error.Protocol;
-        _input.AddTrailers(text, count);
+        _input.AddTrailers(text);
         Notify(EpollEvents.In);
         return Http2Error.None;
     }
@@ -235,11 +237,11 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     public void Wake() => Notify(EpollEvents.Out);
 
     /// <summary>See <see cref="Connection.Receive"/>.</summary>
-    public int Receive(byte* buffer, int size)
+    public int Receive(Span<byte> buffer)
     {
         if ((_isReset || IsWebSocketDenied) && !_input.IsEnded)
             return FailWithErrno(Errno.ConnectionReset);
-        var received = _input.Read(buffer, size, out var consumed);
+        var received = _input.Read(buffer, out var consumed);
         if (consumed > 0 && !_isDetached)
         {
             ReleaseWindow(consumed);
@@ -250,9 +252,9 @@ internal sealed unsafe class Http2Stream(StreamMemory memory, IStreamOwner owner
     }
 
     /// <summary>See <see cref="Connection.Send"/>.</summary>
-    public int Send(byte* bytes, int count, bool isLast)
+    public int Send(ReadOnlySpan<byte> bytes, bool isLast)
     {
-        var taken = _isReset ? 0 : _output.Write(this, new ReadOnlySpan<byte>(bytes, count), isLast);
+        var taken = _isReset ? 0 : _output.Write(this, bytes, isLast);
         if (taken > 0)
             Parent.ScheduleFlush();
         return _isReset || _output.IsBroken ? FailWithErrno(Errno.ConnectionReset) : taken > 0 ? taken : FailWithErrno(Errno.Again);

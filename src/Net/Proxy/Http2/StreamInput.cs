@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Wire.Http1;
 
@@ -9,16 +10,15 @@ namespace HaActors.Net.Proxy.Http2;
 /// Presents the data received on a stream as HTTP/1: the head as text, the body plain or chunked, then the trailers. Bytes are read
 /// directly from the receive buffer and are queued only if not read immediately. Used only on the loop's thread.
 /// </summary>
-internal unsafe struct StreamInput(StreamMemory memory)
+internal struct StreamInput(StreamMemory memory)
 {
     // Four size digits and CRLF before a chunk, and CRLF after it.
     private const int ChunkOverhead = 4 + 2 + 2;
 
-    private SegmentQueue _queue = new(memory);
-    private byte* _borrowed;    // uncopied bytes that follow the queued ones; valid only during the current event
-    private int _borrowedCount;
+    private SegmentQueue _queue = new(memory.Buffers);
+    private ReadOnlyMemory<byte> _borrowed;    // uncopied bytes that follow the queued ones; valid only during the current event
     private int _headBytes;          // unread bytes that belong to heads
-    private byte* _trailers;    // a rented block
+    private PooledBuffer _trailers;
     private int _trailersLength;
     private bool _isChunked;
     private bool _isEnded;
@@ -34,9 +34,9 @@ internal unsafe struct StreamInput(StreamMemory memory)
     public readonly bool IsEnded => _isEnded;
 
     /// <summary>The field lines of the trailers, without an empty line. Valid until <see cref="Clear"/>.</summary>
-    public readonly ReadOnlySpan<byte> Trailers => new(_trailers, _trailersLength);
+    public readonly ReadOnlySpan<byte> Trailers => _trailers.Span[.._trailersLength];
 
-    private readonly int Unread => _queue.Count + _borrowedCount;
+    private readonly int Unread => _queue.Count + _borrowed.Length;
 
     /// <summary>
     /// True if another head can be queued. The check is needed because flow control does not limit how many interim responses a server
@@ -45,37 +45,41 @@ internal unsafe struct StreamInput(StreamMemory memory)
     public readonly bool HasRoomForHead(int count) => _headBytes + count <= StreamMemory.BlockSize;
 
     /// <summary>Begins a message.</summary>
-    public void Begin() =>
-        (_borrowedCount, _headBytes, _trailersLength, _isChunked, _isEnded, _isEndDelivered) = (0, 0, 0, false, false, false);
+    public void Begin()
+    {
+        _borrowed = default;
+        _headBytes = _trailersLength = 0;
+        _isChunked = _isEnded = _isEndDelivered = false;
+    }
 
     /// <summary>Adds a head.</summary>
     /// <param name="isChunked">True if the head declares a chunked body.</param>
     /// <param name="isEnd">True if there is no body.</param>
-    public void AddHead(byte* bytes, int count, bool isChunked, bool isEnd)
+    public void AddHead(ReadOnlyMemory<byte> bytes, bool isChunked, bool isEnd)
     {
-        Add(bytes, count);
-        _headBytes += count;
+        Add(bytes);
+        _headBytes += bytes.Length;
         _isChunked = isChunked;
         // A message without a body is complete with its head, so no separate end of stream is delivered.
         _isEnded = _isEndDelivered = isEnd;
     }
 
     /// <summary>Adds body data.</summary>
-    public void AddData(byte* bytes, int count, bool isEnd)
+    public void AddData(ReadOnlyMemory<byte> bytes, bool isEnd)
     {
-        if (count > 0)
-            Add(bytes, count);
+        if (!bytes.IsEmpty)
+            Add(bytes);
         EndIfLast(isEnd);
     }
 
     /// <summary>Adds the trailers, which end the body.</summary>
-    public void AddTrailers(byte* bytes, int count)
+    public void AddTrailers(ReadOnlySpan<byte> bytes)
     {
-        if (count > 0)
+        if (!bytes.IsEmpty)
         {
-            _trailers = memory.Rent();
-            _trailersLength = count;
-            Buffer.MemoryCopy(bytes, _trailers, StreamMemory.BlockSize, count);
+            _trailers = memory.Buffers.Rent(bytes.Length);
+            _trailersLength = bytes.Length;
+            bytes.CopyTo(_trailers.Span);
         }
 
         EndIfLast(isEnd: true);
@@ -84,8 +88,10 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// <summary>Queues the unread bytes at the end of the event that delivered them.</summary>
     public void QueueUnreadBytes()
     {
-        _queue.Enqueue(_borrowed, _borrowedCount);
-        _borrowedCount = 0;
+        if (_borrowed.IsEmpty)
+            return;
+        _queue.Enqueue(_borrowed.Span);
+        _borrowed = default;
     }
 
     /// <summary>Reads HTTP/1 text.</summary>
@@ -93,13 +99,14 @@ internal unsafe struct StreamInput(StreamMemory memory)
     /// Receives the number of body bytes among those read. The sender's window is replenished by this amount.
     /// </param>
     /// <returns>The bytes read. 0 means the end or no data yet; see <see cref="IsEnded"/>.</returns>
-    public int Read(byte* buffer, int size, out int consumed)
+    public int Read(Span<byte> buffer, out int consumed)
     {
+        var size = buffer.Length;
         consumed = 0;
         if (_headBytes > 0)
         {
             var part = Math.Min(_headBytes, size);
-            Dequeue(buffer, part);
+            Dequeue(buffer[..part]);
             _headBytes -= part;
             return part;
         }
@@ -107,7 +114,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
         if (!_isChunked)
         {
             consumed = Math.Min(Unread, size);
-            Dequeue(buffer, consumed);
+            Dequeue(buffer[..consumed]);
             // Treat the end of the stream as delivered only after a read has returned 0. A reader that forwards until close needs that
             // empty read.
             _isEndDelivered = _isEnded && consumed == 0;
@@ -118,11 +125,11 @@ internal unsafe struct StreamInput(StreamMemory memory)
         if (UnreadBody > 0 && size > ChunkOverhead)
         {
             consumed = Math.Min(Math.Min(UnreadBody, size - ChunkOverhead), 0xFFFF);
-            Utf8Formatter.TryFormat(consumed, new Span<byte>(buffer, size), out count, new StandardFormat('x'));
-            "\r\n"u8.CopyTo(new Span<byte>(buffer + count, 2));
-            Dequeue(buffer + count + 2, consumed);
+            Utf8Formatter.TryFormat(consumed, buffer, out count, new StandardFormat('x'));
+            "\r\n"u8.CopyTo(buffer[count..]);
+            Dequeue(buffer.Slice(count + 2, consumed));
             count += 2 + consumed;
-            "\r\n"u8.CopyTo(new Span<byte>(buffer + count, 2));
+            "\r\n"u8.CopyTo(buffer[count..]);
             count += 2;
         }
 
@@ -131,10 +138,10 @@ internal unsafe struct StreamInput(StreamMemory memory)
         var trailers = _trailersLength + 2 <= ChunkFilter.MaxTrailerBytes ? Trailers : default;
         if (_isEnded && !_isEndDelivered && UnreadBody == 0 && size - count >= 5 + trailers.Length)
         {
-            "0\r\n"u8.CopyTo(new Span<byte>(buffer + count, 3));
-            trailers.CopyTo(new Span<byte>(buffer + count + 3, trailers.Length));
+            "0\r\n"u8.CopyTo(buffer[count..]);
+            trailers.CopyTo(buffer[(count + 3)..]);
             count += 3 + trailers.Length;
-            "\r\n"u8.CopyTo(new Span<byte>(buffer + count, 2));
+            "\r\n"u8.CopyTo(buffer[count..]);
             count += 2;
             _isEndDelivered = true;
         }
@@ -146,9 +153,7 @@ internal unsafe struct StreamInput(StreamMemory memory)
     public void Clear()
     {
         _queue.Clear();
-        if (_trailers != null)
-            memory.Return(_trailers);
-        _trailers = null;
+        _trailers.Return();
         Begin();
         _isEnded = _isEndDelivered = true;
     }
@@ -161,20 +166,18 @@ internal unsafe struct StreamInput(StreamMemory memory)
         _isEndDelivered = false;
     }
 
-    private void Add(byte* bytes, int count)
+    private void Add(ReadOnlyMemory<byte> bytes)
     {
         QueueUnreadBytes();
         _borrowed = bytes;
-        _borrowedCount = count;
     }
 
-    private void Dequeue(byte* to, int count)
+    private void Dequeue(Span<byte> target)
     {
-        var queued = Math.Min(count, _queue.Count);
-        _queue.Dequeue(to, queued);
-        count -= queued;
-        Buffer.MemoryCopy(_borrowed, to + queued, count, count);
-        _borrowed += count;
-        _borrowedCount -= count;
+        var queued = Math.Min(target.Length, _queue.Count);
+        _queue.Dequeue(target[..queued]);
+        var rest = target[queued..];
+        _borrowed.Span[..rest.Length].CopyTo(rest);
+        _borrowed = _borrowed[rest.Length..];
     }
 }

@@ -1,6 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Preface;
 
@@ -25,12 +25,12 @@ internal struct ClientEndpoints
 
     /// <summary>Consumes the PROXY header from the socket once it is complete.</summary>
     /// <param name="buffer">The buffer with the bytes peeked so far.</param>
-    public unsafe PrefaceState ReadProxyHeader(int client, byte* buffer, int count)
+    public PrefaceState ReadProxyHeader(int client, Span<byte> buffer)
     {
-        var state = ProxyProtocol.Read(new ReadOnlySpan<byte>(buffer, count), out var length, out var source, out var destination);
+        var state = ProxyProtocol.Read(buffer, out var length, out var source, out var destination);
         if (state != PrefaceState.Complete)
             return state;
-        _ = Sockets.Receive(client, buffer, length);
+        _ = Sockets.Receive(client, buffer[..length]);
         IsResolved = true;
         if (source.Family != 0)
             Set(source, destination);
@@ -49,7 +49,7 @@ internal struct ClientEndpoints
     public readonly SocketName GetDestination(int client) => _hasDestination ? _destination![0] : Sockets.GetLocalName(client);
 
     /// <summary>Sends a PROXY header on a new server connection, if the server requires one. Returns false if the send fails.</summary>
-    public readonly bool TrySendProxyHeader(LoopServer server, int connection, Connection client) =>
-        server.Settings!.SendProxy == ProxyHeader.None
-        || ProxyProtocol.TrySend(connection, server.Settings!.SendProxy, Source, GetDestination(client.Fd), client);
+    public readonly bool TrySendProxyHeader(ProxyHeader version, int connection, Connection client) =>
+        version == ProxyHeader.None
+        || ProxyProtocol.TrySend(connection, version, Source, GetDestination(client.Fd), client);
 }

@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Preface;
 
@@ -52,7 +53,7 @@ internal static class ProxyProtocol
         Span<byte> header = stackalloc byte[MaxWrittenLength + ProxyProtocolTls.MaxLength];
         var length = version == ProxyHeader.Version1 ? WriteV1(header, source, destination) : WriteV2(header, source, destination);
         if (version is ProxyHeader.Version2Tls or ProxyHeader.Version2TlsName)
-            length = client.AppendTlsInfo(header, length, withName: version == ProxyHeader.Version2TlsName);
+            length = ProxyProtocolTls.Append(header, length, client.Tls, withName: version == ProxyHeader.Version2TlsName);
         return Sockets.Send(fd, header[..length]) == length;
     }
 

@@ -4,6 +4,9 @@ using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Preface;
@@ -26,9 +29,9 @@ internal abstract class CompiledCondition
         HttpCondition.HeaderCount count => new HeaderCountCondition(count),
         HttpCondition.Percent percent => new PercentCondition(percent, loop.Messages.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source.Networks),
-        HttpCondition.ServersBelow below => new ServerCountCondition(loop.GetBackend(below.Backend), below.Count),
-        HttpCondition.Rate rate => new RateCondition(loop.Rates.GetRates(rate.Table, rate.Period), rate.Above),
-        HttpCondition.Connections open => new ConnectionCountCondition(loop.Rates.GetConnectionCounts(open.Table), open.Above),
+        HttpCondition.ServersBelow below => new ServerCountCondition(loop.Backends.Get(below.Backend), below.Count),
+        HttpCondition.Rate rate => new RateCondition(loop.Frontends.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.Connections open => new ConnectionCountCondition(loop.Frontends.Rates.GetConnectionCounts(open.Table), open.Above),
         HttpCondition.Stopping => new NodeStoppingCondition(loop),
         HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
         HttpCondition.Payload payload => new PayloadCondition(payload),
@@ -175,7 +178,7 @@ internal abstract class CompiledCondition
 
     private sealed class NodeStoppingCondition(EventLoop loop) : CompiledCondition
     {
-        public override bool Evaluate(in MessageView message) => loop.IsNodeStopping;
+        public override bool Evaluate(in MessageView message) => loop.Frontends.IsNodeStopping;
     }
 
     private sealed class SourceAddressCondition(ImmutableArray<IPNetwork> networks) : CompiledCondition

@@ -1,6 +1,8 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Rules.Auth;
@@ -31,16 +33,16 @@ internal sealed class CompiledRule
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
         Field = FieldNames.Identify(Name);
         Text = TextFormat.Parse(text, hasGroups: rule.Action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
-        Backend = rule.Action is HttpAction.UseBackend use ? loop.GetBackend(use.Backend) : null;
+        Backend = rule.Action is HttpAction.UseBackend use ? loop.Backends.Get(use.Backend) : null;
         Pattern = rule.Action switch
         {
             HttpAction.ReplacePath path => new CapturePattern(path.Regex),
             HttpAction.ReplaceHeader header => new CapturePattern(header.Regex),
             _ => null,
         };
-        Rates = rule.Action is HttpAction.Track track ? loop.Rates.GetRates(track.Table, track.Period) : null;
-        ConnectionCounts = rule.Action is HttpAction.Track connections ? loop.Rates.GetConnectionCounts(connections.Table) : null;
-        Login = rule.Action is HttpAction.ForwardAuth login ? new ForwardAuthService(login, loop.GetBackend(login.Backend)) : null;
+        Rates = rule.Action is HttpAction.Track track ? loop.Frontends.Rates.GetRates(track.Table, track.Period) : null;
+        ConnectionCounts = rule.Action is HttpAction.Track connections ? loop.Frontends.Rates.GetConnectionCounts(connections.Table) : null;
+        Login = rule.Action is HttpAction.ForwardAuth login ? new ForwardAuthService(login, loop.Backends.Get(login.Backend)) : null;
         Response = LocalResponses.Serialize(rule.Action);
     }
 

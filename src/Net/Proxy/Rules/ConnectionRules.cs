@@ -1,5 +1,8 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 

@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Wire.Http1;
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 

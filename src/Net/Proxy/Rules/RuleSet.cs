@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Rules;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Native.Tls;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Tls;
 
@@ -7,7 +8,7 @@ namespace HaActors.Net.Proxy.Tls;
 /// A loop's TLS client state for one server. It caches the last resumable session, which saves the server a signature per connection (RFC
 /// 8446 section 2.2). Used by one thread.
 /// </summary>
-internal sealed class TlsClientState
+internal sealed class TlsClientState : ITlsContext
 {
     private readonly TlsConnector _connector;
     private readonly string? _serverName;
@@ -31,13 +32,12 @@ internal sealed class TlsClientState
 
     public TlsConnector Connector => _connector;
 
-    /// <summary>
-    /// Starts TLS on a connected socket. Returns 0 if out of memory. The caller must keep this object alive until it frees the result.
-    /// </summary>
-    public nint Connect(int fd) => OpenSsl.Connect(_connector.Context, fd, _serverName, _verifiedName, _session);
+    public bool IsServer => false;
+
+    public nint Start(int fd) => OpenSsl.Connect(_connector.Context, fd, _serverName, _verifiedName, _session);
 
     /// <summary>Remembers the session of a connection that is about to be freed, if it can be resumed.</summary>
-    public void SaveSession(nint connection)
+    public void OnClosing(nint connection)
     {
         // After a failed handshake, discard the cached session, which may have caused the failure.
         var session = OpenSsl.IsHandshakeComplete(connection) ? OpenSsl.TakeSession(connection) : 0;

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Tls;

@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text;
 using HaActors.Net.Certificates;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Tls;
+using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Tls;
 
@@ -12,7 +14,7 @@ namespace HaActors.Net.Proxy.Tls;
 /// A frontend's certificates, ready for handshakes. Shared by all loops. It lives as long as a frontend or session references it, so
 /// certificates can be replaced while sessions are open.
 /// </summary>
-internal sealed unsafe class TlsTerminator
+internal sealed unsafe class TlsTerminator : ITlsContext
 {
     private const int Accepted = 0;         // SSL_TLSEXT_ERR_OK
     private const int NoAck = 3;      // SSL_TLSEXT_ERR_NOACK
@@ -88,10 +90,9 @@ internal sealed unsafe class TlsTerminator
     /// <summary>Whether client authentication depends on the server name.</summary>
     public bool AuthenticatesByName => _policies.Length > 1;
 
-    /// <summary>
-    /// Starts TLS on an accepted socket. Returns 0 if out of memory. The caller must keep this object alive until it frees the result.
-    /// </summary>
-    public nint Accept(int fd) => OpenSsl.Accept(_contexts[0], fd);
+    public bool IsServer => true;
+
+    public nint Start(int fd) => OpenSsl.Accept(_contexts[0], fd);
 
     /// <summary>Whether one of the certificates has been renewed since this object was created from the settings.</summary>
     public bool IsOutdated(TlsBindSettings settings) =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Rules;

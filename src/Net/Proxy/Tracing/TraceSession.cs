@@ -2,6 +2,8 @@ using System.Text;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Rules.Auth;
@@ -17,7 +19,7 @@ internal sealed class TraceSession : Session, IRequestState
     private RequestId _id;
 
     public TraceSession(EventLoop loop, string frontend, RouteQuery query)
-        : base(new Connection(loop, 0))
+        : base(loop)
     {
         _frontend = frontend;
         _serverName = Encoding.ASCII.GetBytes(query.ServerName);
@@ -46,7 +48,7 @@ internal sealed class TraceSession : Session, IRequestState
 
     RequestAuthentication IRequestState.BeginAuthentication() => throw new NotSupportedException();
 
-    public override void OnClientEvent(EpollEvents events) => throw new NotSupportedException();
+    public override void OnEvent(EpollEvents events) => throw new NotSupportedException();
 
     public override void Kill(SessionOutcome outcome) => throw new NotSupportedException();
 

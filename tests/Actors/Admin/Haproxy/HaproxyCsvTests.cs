@@ -4,6 +4,7 @@ using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Admin.Haproxy;

@@ -1,6 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Tests.Traffic.Stats;
 

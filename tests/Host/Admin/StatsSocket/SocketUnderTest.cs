@@ -11,6 +11,7 @@ using HaActors.Host.Admin.StatsSocket;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;

@@ -4,6 +4,7 @@ using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Features;

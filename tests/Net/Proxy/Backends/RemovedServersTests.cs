@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 

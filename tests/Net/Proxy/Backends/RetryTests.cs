@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 

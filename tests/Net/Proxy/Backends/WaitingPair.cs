@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using HaActors.Net.Proxy;
+using HaActors.Net.Model;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Backends;

@@ -142,15 +142,14 @@ public sealed class CompressionTests
         Assert.Equal(value is null ? [] : [$"{header}: {value}"], head.Where(line => line.StartsWith(header, StringComparison.Ordinal)));
     }
 
-    private static unsafe int Compress(
+    private static int Compress(
         SharedCompressors compressors, string coding, StringBuilder text, string part, byte[] into, bool isLast)
     {
         var (bytes, isFirst) = (Encoding.ASCII.GetBytes(part), text.Length == 0);
         text.Append(part);
         if (coding == "br")
             return compressors.CompressBrotli(bytes, into, isFirst, isLast);
-        fixed (byte* start = bytes)
-            return compressors.Deflate(text, start, bytes.Length, into, isFirst, isLast);
+        return compressors.Deflate(text, bytes, into, isFirst, isLast);
     }
 
     private static (Socket Client, Socket Server) SendRequest(HttpProxyFixture plane, string accepted)

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Http;
@@ -101,7 +100,7 @@ public sealed class PendingConnectionTests : IDisposable
         Session? first = null, candidate = null;
         plane.Plane.RunOnEveryLoop((loop, _) =>
         {
-            var sessions = Enumerable.Range(0, pending).Select(_ => loop.TcpSessions.Rent()).ToList();
+            var sessions = Enumerable.Range(0, pending).Select(_ => loop.Frontends.TcpSessions.Rent()).ToList();
             var line = new PendingConnections(new SessionLimit());
             sessions.ForEach(line.Add);
             (first, candidate) = (sessions[0], line.EvictionCandidate(Slots, sessions[0].Accepted + age));

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Backends;
 using static HaActors.Net.Tests.Proxy.Http.HttpProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
@@ -12,7 +13,7 @@ public sealed class IdleLinkTests
     {
         using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { IdleTimeout = 2 * ProxyFixture.TestTimeout });
         (_, var server) = plane.StartRequest();
-        plane.Plane.RunOnEveryLoop((loop, _) => loop.IdleConnections = int.MaxValue / 2);
+        plane.Plane.RunOnEveryLoop((loop, _) => loop.Backends.IdleConnections = int.MaxValue / 2);
 
         server.SendText(HttpProxyFixture.Ok);
 

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Http;
 using HaActors.Net.Wire.Http2;

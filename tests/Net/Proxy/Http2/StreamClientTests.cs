@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
 using HaActors.Net.Tests.Proxy.Tls;
 using HaActors.Tests.Shared;
 

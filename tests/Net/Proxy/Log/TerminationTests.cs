@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Backends;
 using HaActors.Net.Tests.Proxy.Tls;

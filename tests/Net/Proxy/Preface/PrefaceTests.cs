@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Proxy.Stats;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;

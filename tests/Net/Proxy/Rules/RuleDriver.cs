@@ -4,9 +4,11 @@ using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Rules;
+using HaActors.Net.Proxy.Tcp;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Tests.Proxy.Rules;
@@ -17,13 +19,13 @@ public sealed class RuleDriver : IDisposable
     private const int BufferSize = 16 * 1024;
 
     private readonly EventLoop _loop =
-        new(0, null, new DescriptorBudget(1024, 1), BufferSize, new MemoryBudget(1 << 20, 1), new ViolationLog());
+        new LoopFactory(new ResourceBudget(1024, 1), new MemoryBudget(1 << 20, 1), BufferSize).Create(0);
 
     private readonly TcpSession _session;
 
     public RuleDriver()
     {
-        _session = new TcpSession(_loop, 0);
+        _session = new TcpSession(_loop);
         _session.Endpoints.Set(new SocketName(IPEndPoint.Parse("192.0.2.1:5000")), new SocketName(IPEndPoint.Parse("192.0.2.2:80")));
         _loop.Start();
     }

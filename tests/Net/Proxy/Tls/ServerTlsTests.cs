@@ -4,7 +4,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;

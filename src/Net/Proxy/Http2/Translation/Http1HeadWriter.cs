@@ -12,7 +12,7 @@ namespace HaActors.Net.Proxy.Http2.Translation;
 /// <param name="maxLength">
 /// The maximum length in bytes. Longer output is truncated there, so that the HTTP/1 parser rejects the head as too long.
 /// </param>
-internal abstract unsafe class Http1HeadWriter(StreamMemory memory, int maxLength) : IFieldSink
+internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IFieldSink
 {
     // The characters allowed in a field name: those of HTTP/1, except upper-case letters (RFC 9113 section 8.2.1).
     private static readonly SearchValues<byte> NameCharacters =
@@ -36,7 +36,7 @@ internal abstract unsafe class Http1HeadWriter(StreamMemory memory, int maxLengt
     /// <summary>True if the output did not fit.</summary>
     public bool IsTooLong { get; private set; }
 
-    protected Span<byte> Output => new(memory.Text, StreamMemory.TextSize);
+    protected Span<byte> Output => memory.Text;
 
     public bool TryAddField(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {

@@ -1,6 +1,8 @@
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules.Auth;
@@ -11,12 +13,12 @@ namespace HaActors.Net.Proxy.Rules.Auth;
 /// stopped, because all sessions of the loop share one parsed head and one set of rule changes, which other requests overwrite in the
 /// meantime. Created for the first request that reaches such a rule, and reused. Used only on the loop's thread.
 /// </summary>
-internal sealed unsafe class RequestAuthentication(Session session)
+internal sealed class RequestAuthentication(Session session)
 {
     private const long CheckTimeoutMilliseconds = 30_000;
 
     private readonly List<AuthResult> _verdicts = [];
-    private byte* _lines;       // the header lines of login services; rented while there are any
+    private PooledBuffer _lines;       // the header lines of login services; rented while there are any
     private int _linesLength;
     private PasswordCheck? _check;
 
@@ -44,7 +46,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
 
     private EventLoop Loop => session.Client.Loop;
 
-    private Span<byte> Lines => new(_lines, _lines == null ? 0 : Loop.Memory.BufferSize);
+    private Span<byte> Lines => _lines.IsRented ? _lines.Span[..Loop.Memory.BufferSize] : default;
 
     /// <summary>Applies an authentication rule. Returns false if the rule rejects the request or its result is not known yet.</summary>
     public bool TryAuthenticate(CompiledRule rule, scoped in MessageView request, MessageChanges changes)
@@ -76,7 +78,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
     /// <summary>Stores the 2xx response of the forward-auth service. Returns false if its headers do not fit.</summary>
     public bool TryStoreAuthResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        if (_lines == null)
+        if (!_lines.IsRented)
             _lines = Loop.Memory.RentBuffer();
         var (rule, start) = (AwaitedLogin!, _linesLength);
         var writer = new HeadWriter(Lines[start..]);
@@ -107,9 +109,7 @@ internal sealed unsafe class RequestAuthentication(Session session)
     {
         _check?.Cancel();
         _verdicts.Clear();
-        if (_lines != null)
-            Loop.Memory.Return(_lines);
-        _lines = null;
+        _lines.Return();
         (_check, _linesLength, AwaitedLogin, CanResume, CountedTracks) = (null, 0, null, false, 0);
     }
 

@@ -3,6 +3,7 @@ using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Net.Health;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands.Metrics;

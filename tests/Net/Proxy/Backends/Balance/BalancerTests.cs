@@ -1,7 +1,6 @@
 using System.Net;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Backends.Balance;
 using HaActors.Net.Proxy.Stats;

@@ -1,4 +1,6 @@
-namespace HaActors.Net.Proxy.Http;
+using HaActors.Net.Proxy.Core;
+
+namespace HaActors.Net.Proxy.Relay;
 
 /// <summary>The result of trying to receive more of a message head.</summary>
 internal enum ReceiveResult
@@ -19,9 +21,9 @@ internal enum ReceiveResult
 /// Received bytes that cannot be used yet: an incomplete head, or the data after a head. A buffer is rented only while there are any. The
 /// bytes are copied from the loop's input buffer and copied back for parsing. Used only on the loop's thread.
 /// </summary>
-internal unsafe struct PendingInput(EventLoop loop)
+internal struct PendingInput(EventLoop loop)
 {
-    private byte* _bytes;
+    private PooledBuffer _bytes;
     private bool _isUnread;
 
     public int Count { get; private set; }
@@ -32,7 +34,7 @@ internal unsafe struct PendingInput(EventLoop loop)
     {
         available = Count;
         if (Count > 0)
-            Buffer.MemoryCopy(_bytes, loop.Memory.Input, Count, Count);
+            _bytes.Span[..Count].CopyTo(loop.Memory.Input);
         // These bytes have not been parsed yet, so they may already contain a complete head.
         if (_isUnread)
         {
@@ -42,7 +44,7 @@ internal unsafe struct PendingInput(EventLoop loop)
 
         if (!connection.Readable)
             return ReceiveResult.Nothing;
-        var received = connection.Receive(loop.Memory.Input + available, loop.Memory.BufferSize - available);
+        var received = connection.Receive(loop.Memory.Input[available..]);
         available += received;
         return received > 0
             ? ReceiveResult.Bytes
@@ -59,9 +61,8 @@ internal unsafe struct PendingInput(EventLoop loop)
             return;
         }
 
-        if (_bytes == null)
-            _bytes = loop.Memory.RentBuffer();
-        Buffer.MemoryCopy(loop.Memory.Input + at, _bytes, count, count);
+        loop.Memory.EnsureSize(ref _bytes, count);
+        loop.Memory.Input.Slice(at, count).CopyTo(_bytes.Span);
         (Count, _isUnread) = (count, isUnread);
     }
 
@@ -69,15 +70,13 @@ internal unsafe struct PendingInput(EventLoop loop)
     public void MoveTo(Pump pump)
     {
         if (Count > 0)
-            pump.Deliver(_bytes, Count);
+            pump.Deliver(_bytes.Span[..Count]);
         Clear();
     }
 
     public void Clear()
     {
-        if (_bytes != null)
-            loop.Memory.Return(_bytes);
-        _bytes = null;
+        _bytes.Return();
         (Count, _isUnread) = (0, false);
     }
 }

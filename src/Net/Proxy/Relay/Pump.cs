@@ -1,17 +1,18 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy.Compressors;
-using HaActors.Net.Proxy.Http;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Wire.Http1;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Relay;
 
 /// <summary>
 /// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
 /// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
 /// no parsing are spliced through a pipe, or read into a large buffer if the sink uses TLS.
 /// </summary>
-internal sealed unsafe class Pump
+internal sealed class Pump
 {
     // The consecutive reads before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
@@ -31,9 +32,8 @@ internal sealed unsafe class Pump
     private BodyKind _kind;
     private long _remaining;
     private ChunkedBody? _chunked;      // created for the first chunked body
-    private byte* _buffer;              // rented while it holds bytes, which lie between _start and _end
+    private PooledBuffer _buffer;              // rented while it holds bytes, which lie between _start and _end
     private int _start, _end;
-    private bool _isBulkBuffer;
     private Pipe? _pipe;
     private int _fullReads;
     private int _moved;
@@ -147,10 +147,10 @@ internal sealed unsafe class Pump
     /// <summary>Sends bytes, or buffers them until the sink is writable.</summary>
     /// <param name="isEnd">True if these are the last bytes, although end of stream has not been read yet.</param>
     /// <param name="more">See <see cref="Connection.Send"/>.</param>
-    public void Deliver(byte* bytes, int count, bool isEnd = false, bool more = false)
+    public void Deliver(ReadOnlySpan<byte> bytes, bool isEnd = false, bool more = false)
     {
-        Encoder?.Encode(ref bytes, ref count, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
-        var sent = _sink!.Writable ? _sink.Send(bytes, count, IsLast && (isEnd || _allRead), more) : 0;
+        Encoder?.Encode(ref bytes, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
+        var sent = _sink!.Writable ? _sink.Send(bytes, IsLast && (isEnd || _allRead), more) : 0;
         if (sent < 0)
         {
             if (!Connection.WouldBlock())
@@ -162,12 +162,13 @@ internal sealed unsafe class Pump
             sent = 0;
         }
 
-        if (sent == count)
+        if (sent == bytes.Length)
             return;
-        _buffer = Memory.RentBuffer();
-        _start = sent;
-        _end = count;
-        Buffer.MemoryCopy(bytes + sent, _buffer + sent, count - sent, count - sent);
+        if (_buffer.IsRented)
+            throw new InvalidOperationException("The pump still holds earlier bytes.");
+        _buffer = Memory.Rent(bytes.Length - sent);
+        _end = bytes.Length - sent;
+        bytes[sent..].CopyTo(_buffer.Span);
         if (_sink.Writable)
             _sink.WaitForWritable();
     }
@@ -240,11 +241,10 @@ internal sealed unsafe class Pump
 
     private void Copy()
     {
-        var input = Memory.Input;
         // Request one byte more than the body has. A short read then proves that nothing follows, which saves a system call before the next
         // message.
         var max = _kind == BodyKind.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
-        var received = _source.Receive(input, max);
+        var received = _source.Receive(Memory.Input[..max]);
         if (received <= 0)
         {
             OnEmptyRead(received);
@@ -256,21 +256,20 @@ internal sealed unsafe class Pump
         // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
         var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && received < max && _source.IsPlain;
         if (length > 0)
-            Replay?.Record(input - LoopMemory.BufferMargin + start, length);
+            Replay?.Record(Memory.InputWithMargin.Slice(start, length));
         if ((length == 0 && !(_allRead && Encoder is not null)) || IsDone)
             return;
         // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
         // kB instead of 16 kB.
         _promisedMore = _fullReads > 0 && !_allRead && Encoder is null;
-        Deliver(input - LoopMemory.BufferMargin + start, length, isEnd, _promisedMore);
+        Deliver(Memory.InputWithMargin.Slice(start, length), isEnd, _promisedMore);
     }
 
     // Each read may send a window update to the source, so large reads save packets as well as system calls.
     private void ReadIntoBulkBuffer()
     {
         _buffer = Memory.RentBulkBuffer();
-        _isBulkBuffer = true;
-        _end = _source.Receive(_buffer, (int)Math.Min(SpliceableBytes, LoopMemory.BulkBufferSize));
+        _end = _source.Receive(_buffer.Span[..(int)Math.Min(SpliceableBytes, LoopMemory.BulkBufferSize)]);
         OnBulkRead(_end);
         if (_end > 0)
             _promisedMore = !_allRead;
@@ -323,7 +322,7 @@ internal sealed unsafe class Pump
         if (!_sink!.Writable)
             return false;
         var left = _pipe is { Length: > 0 } ? _pipe.Length : _end - _start;
-        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer + _start, left, more: _promisedMore);
+        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer.Span[_start.._end], more: _promisedMore);
         if (sent < 0)
         {
             if (Connection.WouldBlock())
@@ -334,7 +333,7 @@ internal sealed unsafe class Pump
         }
 
         _sink.LastActive = _source.Loop.Now;
-        if (_buffer != null && (_start += sent) == _end)
+        if (_buffer.IsRented && (_start += sent) == _end)
             ReleaseBuffer();
 
         // The proxy did not read from the source while the sink was full, so restart the source's timeout now.
@@ -350,12 +349,8 @@ internal sealed unsafe class Pump
 
     private void ReleaseBuffer()
     {
-        if (_isBulkBuffer)
-            Memory.ReturnBulkBuffer(_buffer);
-        else if (_buffer != null)
-            Memory.Return(_buffer);
-        _buffer = null;
-        (_start, _end, _isBulkBuffer) = (0, 0, false);
+        _buffer.Return();
+        _start = _end = 0;
     }
 
     private void ReleasePipe()

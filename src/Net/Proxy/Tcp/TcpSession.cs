@@ -4,13 +4,15 @@ using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Preface;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Tls;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Tcp;
 
 /// <summary>
 /// A session in mode tcp. It inspects the client's first bytes if necessary, acquires a server, and forwards data through a
@@ -59,12 +61,11 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private ClientAuthPolicy? _routedPolicy;
     private long _deadline;     // the deadline of every phase except Relaying
 
-    /// <param name="index">The index in <see cref="EventLoop.TcpSessions"/>.</param>
-    public TcpSession(EventLoop loop, int index)
-        : base(new Connection(loop, EventLoop.CreateToken(TokenKind.TcpClient, index)))
+    public TcpSession(EventLoop loop)
+        : base(loop)
     {
         _exchange = new Exchange(this, this, reuse: null);
-        _tunnel = new Tunnel(_exchange, _upstream, new Pump());
+        _tunnel = new Tunnel(this, _exchange, _upstream, new Pump());
     }
 
     public override Exchange Exchange => _exchange;
@@ -77,8 +78,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _ => _tunnel.Phase,
     };
 
-    /// <summary>Takes over an accepted socket.</summary>
-    public void Start(LoopFrontend frontend, int client, in SocketName source)
+    public override void Start(LoopFrontend frontend, int client, in SocketName source)
     {
         Begin(frontend, client, source);
         _phase = Phase.Inspecting;
@@ -103,7 +103,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             End(outcome);
     }
 
-    public override void OnClientEvent(EpollEvents events)
+    public override void OnEvent(EpollEvents events)
     {
         if (_phase == Phase.Free)
             return;
@@ -169,7 +169,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
 
     /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>
     /// <param name="isLate">True if the inspect timeout has expired.</param>
-    private unsafe void InspectFirstBytes(bool isLate = false)
+    private void InspectFirstBytes(bool isLate = false)
     {
         if (!Endpoints.IsResolved && ReadProxyHeader(out var fault) is var state and not PrefaceState.Complete)
         {
@@ -184,7 +184,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, Loop.Memory.BufferSize);
+        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input);
         if (received < 0)
         {
             if (!Connection.WouldBlock())
@@ -194,7 +194,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        var content = new Span<byte>(Loop.Memory.Input, received);
+        var content = Loop.Memory.Input[..received];
         var hello = ClientHello.Read(content, out var name, out var protocols);
         FirstBytes = (received > 0, hello == PrefaceState.Complete);
         var needsMore = hello == PrefaceState.Incomplete
@@ -273,9 +273,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
     }
 
     /// <summary>Rejects a client that sends during the greeting delay. Spam bots do not wait for the server's greeting.</summary>
-    private unsafe void RejectEarlyData()
+    private void RejectEarlyData()
     {
-        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input, 1);
+        var received = Sockets.Peek(Client.Fd, Loop.Memory.Input[..1]);
         if (received < 0 && Connection.WouldBlock())
             return;
         if (received > 0)
@@ -309,7 +309,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Frontend.Pending.Add(this);
         SetTimer(Frontend.ClientTimeout);
         var isWatched = Client.IsRegistered;
-        if (!Client.AcceptTls(terminator) || !(isWatched || Client.TryRegister()))
+        if (!Client.TryStartTls(terminator) || !(isWatched || Client.TryRegister()))
             End(SessionOutcome.NoResources);
         else if (isWatched)
             Handshake();
@@ -355,7 +355,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
         _tunnel.Begin();
-        _readAhead.MoveTo(_upstream, Loop.Memory);
+        _readAhead.MoveTo(_upstream);
         // The client's first data has usually arrived by now. Reading it before the socket is registered with epoll saves one event per
         // session.
         Process();
@@ -383,7 +383,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Client.Close(abort);
         _exchange.Disconnect(abort);
         _tunnel.Release();
-        _readAhead.Release(Loop.Memory);
+        _readAhead.Release();
         _deferredRules = null;
         Loop.Wheel.Cancel(this);
         if (_phase == Phase.Relaying)
@@ -396,9 +396,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         _phase = Phase.Free;
-        Frontend.Log(_exchange, outcome, phase);
+        Frontend.Log(this, outcome, phase);
         _exchange.Release();
         LeaveFrontend(outcome);
-        Loop.TcpSessions.Return(this);
+        Loop.Frontends.TcpSessions.Return(this);
     }
 }

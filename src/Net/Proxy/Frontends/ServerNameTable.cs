@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Preface;
 
-namespace HaActors.Net.Proxy.Preface;
+namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>Maps TLS server names to backends: an exact name first, then the longest <c>*.domain</c>. Lookups allocate nothing.</summary>
 internal sealed class ServerNameTable

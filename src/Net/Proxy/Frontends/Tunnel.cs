@@ -1,15 +1,17 @@
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>
 /// Forwards raw bytes in both directions between a client and its server, until both have closed or one fails. Used in mode tcp, and in
 /// mode http after status 101, on the loop's thread.
 /// </summary>
 /// <param name="up">The pump from the client to the server.</param>
-internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
+internal sealed class Tunnel(Session session, Exchange exchange, Pump up, Pump down)
 {
     // After a server failure, how often to check whether the client has received all data, so that its connection can be reset.
     private const long DrainPollMilliseconds = 100;
@@ -25,19 +27,17 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
 
     public SessionPhase Phase => _firstClosed == SessionOutcome.ServerClosed ? SessionPhase.Last : SessionPhase.Data;
 
-    private Session Session => exchange.Session;
-
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline =>
         _serverFailure is not null ? _nextPoll
         : _serverShutdownAt > 0 ? _serverShutdownAt
         : exchange.TunnelTimeout() == 0 ? Math.Min(ClientDeadline, ServerDeadline)
-        : Math.Max(Session.Client.LastActive, exchange.Connection!.LastActive) + exchange.TunnelTimeout();
+        : Math.Max(session.Client.LastActive, exchange.Connection!.LastActive) + exchange.TunnelTimeout();
 
     // The client's timeout runs while data is waiting to be sent to the client, or while the client could send and the proxy is not waiting
     // for the server to accept earlier data. The server's timeout works the same way.
     private long ClientDeadline =>
-        down.IsBlocked || (!up.IsDone && !up.IsBlocked) ? Session.Client.LastActive + Session.Frontend.ClientTimeout : long.MaxValue;
+        down.IsBlocked || (!up.IsDone && !up.IsBlocked) ? session.Client.LastActive + session.Frontend.ClientTimeout : long.MaxValue;
 
     private long ServerDeadline =>
         up.IsBlocked || (!down.IsDone && !down.IsBlocked) ? exchange.Connection!.LastActive + exchange.ServerTimeout() : long.MaxValue;
@@ -47,9 +47,9 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
     public void Begin(bool hasPendingResponse = false)
     {
         (_firstClosed, _serverFailure, _serverShutdownAt) = (null, null, 0);
-        up.Begin(BodyKind.UntilClose, 0, Session.Client, exchange.Connection);
+        up.Begin(BodyKind.UntilClose, 0, session.Client, exchange.Connection);
         if (!hasPendingResponse)
-            down.Begin(BodyKind.UntilClose, 0, exchange.Connection!, Session.Client);
+            down.Begin(BodyKind.UntilClose, 0, exchange.Connection!, session.Client);
         up.IsLast = down.IsLast = true;
     }
 
@@ -57,7 +57,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
     /// <returns>The outcome if the tunnel has ended, otherwise null.</returns>
     public SessionOutcome? Process()
     {
-        var client = Session.Client;
+        var client = session.Client;
         if (_serverFailure is not null)
             return client.IsBroken ? _serverFailure : null;
         var server = exchange.Connection!;
@@ -87,7 +87,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         if (downward == PumpState.Finished)
             PropagateClose(SessionOutcome.ServerClosed, client);
         if (upward == PumpState.Yielded || downward == PumpState.Yielded)
-            Session.ScheduleResume();
+            session.ScheduleResume();
         return null;
     }
 
@@ -95,14 +95,14 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
     /// <returns>See <see cref="Process"/>.</returns>
     public SessionOutcome? OnTimeout()
     {
-        var client = Session.Client;
+        var client = session.Client;
         var now = client.Loop.Now;
         if (_serverFailure is not null)
         {
             if (client.PollSendProgress())
                 client.LastActive = now;
             _nextPoll = now + DrainPollMilliseconds;
-            return client.Undelivered > 0 && now < client.LastActive + Session.Frontend.ClientTimeout ? null : _serverFailure;
+            return client.Undelivered > 0 && now < client.LastActive + session.Frontend.ClientTimeout ? null : _serverFailure;
         }
 
         if (_serverShutdownAt > 0)
@@ -143,8 +143,8 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         _firstClosed = first;
         // A browser ends its HTTP/2 stream together with its WebSocket Close frame, to which the HTTP/1 server must reply. Many servers
         // treat a FIN as a disconnect and send nothing more, so delay the FIN.
-        if (first == SessionOutcome.ClientClosed && Session.Client.IsStream && !sink.IsStream)
-            _serverShutdownAt = Session.Client.Loop.Now + CloseDelayMilliseconds;
+        if (first == SessionOutcome.ClientClosed && session.Client.IsStream && !sink.IsStream)
+            _serverShutdownAt = session.Client.Loop.Now + CloseDelayMilliseconds;
         else
             sink.ShutdownSend();
     }
@@ -155,7 +155,7 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
     /// </summary>
     private SessionOutcome? OnServerFailed(SessionOutcome outcome)
     {
-        var client = Session.Client;
+        var client = session.Client;
         _ = client.PollSendProgress();
         if (client.Undelivered == 0)
             return outcome;
@@ -163,15 +163,15 @@ internal sealed class Tunnel(Exchange exchange, Pump up, Pump down)
         _serverFailure = outcome;
         client.LastActive = client.Loop.Now;
         _nextPoll = client.LastActive + DrainPollMilliseconds;
-        client.Loop.Wheel.Set(Session, _nextPoll);
+        client.Loop.Wheel.Set(session, _nextPoll);
         return null;
     }
 
     private void CountBytes()
     {
-        var hasResponded = Session.BytesOut > 0;
+        var hasResponded = session.BytesOut > 0;
         exchange.CountBytes(up.TakeByteCount(), down.TakeByteCount());
-        if (!hasResponded && Session.BytesOut > 0)
+        if (!hasResponded && session.BytesOut > 0)
             exchange.Server!.RecordSuccess();
     }
 }

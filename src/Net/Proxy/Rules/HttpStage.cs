@@ -1,9 +1,9 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Compressors;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Rules.Auth;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
 /// The HTTP processing that frontends and backends have in common, on one loop. A request passes the frontend's rules and then the

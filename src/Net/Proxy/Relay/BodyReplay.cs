@@ -1,14 +1,15 @@
 using System.Runtime.InteropServices;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 
-namespace HaActors.Net.Proxy.Http;
+namespace HaActors.Net.Proxy.Relay;
 
 /// <summary>
 /// A copy of the request body that has been sent to an HTTP/2 server. If the server refuses the request without processing it, as it does
 /// with an orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). The copy keeps the boundaries of the original writes, because the
 /// HTTP/2 converter cannot parse a chunk-size line that is split across writes. Used by the loop's thread.
 /// </summary>
-internal sealed unsafe class BodyReplay(MemoryBudget budget)
+internal sealed class BodyReplay(StreamMemory memory)
 {
     // The bytes that can be copied without a reservation in the memory budget: a stream's default window plus one blocked write.
     private const int FreeBytes = 96 * 1024;
@@ -17,9 +18,8 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
     // window is at most 1 MB.
     private const int MaxBytes = 2 * 1024 * 1024;
 
-    private Chunk* _first;
-    private Chunk* _last;
-    private Chunk* _next;       // the next chunk to replay
+    private PooledBuffer _writes;   // each write is stored as its length and its bytes
+    private int _unsent;            // the bytes at the end that still have to be replayed
     private int _size;
     private int _reserved;
 
@@ -29,11 +29,12 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
     public void Begin() => IsComplete = true;
 
     /// <summary>Copies the next part of the body, or gives up the copy if it gets too large.</summary>
-    public void Record(byte* bytes, int count)
+    public void Record(ReadOnlySpan<byte> bytes)
     {
         if (!IsComplete)
             return;
-        var size = _size + sizeof(Chunk) + count;
+        var budget = memory.Budget;
+        var size = _size + sizeof(int) + bytes.Length;
         var needed = Math.Max(size - FreeBytes, 0) - _reserved;
         if (needed > 0 && (size > MaxBytes || _reserved + needed > budget.FairShare(_reserved) || !budget.TryReserve(needed)))
         {
@@ -41,29 +42,26 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
             return;
         }
 
-        (_size, _reserved) = (size, _reserved + needed);
-        var chunk = (Chunk*)NativeMemory.Alloc((nuint)(sizeof(Chunk) + count));
-        *chunk = new Chunk { Length = count };
-        Buffer.MemoryCopy(bytes, chunk + 1, count, count);
-        if (_last == null)
-            _first = chunk;
-        else
-            _last->Next = chunk;
-        _last = chunk;
+        _reserved += needed;
+        memory.Buffers.EnsureSize(ref _writes, size, keep: _size);
+        MemoryMarshal.Write(_writes.Span[_size..], bytes.Length);
+        bytes.CopyTo(_writes.Span[(_size + sizeof(int))..]);
+        _size = size;
     }
 
     /// <summary>Makes <see cref="TryReplay"/> start with the first part.</summary>
-    public void Rewind() => _next = _first;
+    public void Rewind() => _unsent = _size;
 
     /// <summary>Delivers the next part that has to be sent again.</summary>
     /// <returns>False if there is none.</returns>
     public bool TryReplay(Pump pump)
     {
-        var chunk = _next;
-        if (chunk == null)
+        if (_unsent == 0)
             return false;
-        _next = chunk->Next;
-        pump.Deliver((byte*)(chunk + 1), chunk->Length);
+        var rest = _writes.Span[(_size - _unsent).._size];
+        var length = MemoryMarshal.Read<int>(rest);
+        _unsent -= sizeof(int) + length;
+        pump.Deliver(rest.Slice(sizeof(int), length));
         if (!IsComplete)
             StopRecording();
         return true;
@@ -73,28 +71,15 @@ internal sealed unsafe class BodyReplay(MemoryBudget budget)
     public void StopRecording()
     {
         IsComplete = false;
-        if (_next == null)
+        if (_unsent == 0)
             Clear();
     }
 
     public void Clear()
     {
-        while (_first != null)
-        {
-            var next = _first->Next;
-            NativeMemory.Free(_first);
-            _first = next;
-        }
-
-        _last = _next = null;
-        budget.Release(_reserved);
-        (_size, _reserved, IsComplete) = (0, 0, false);
-    }
-
-    /// <summary>The header of one recorded write. The data follows it in memory.</summary>
-    private struct Chunk
-    {
-        public Chunk* Next;
-        public int Length;
+        _writes.Return();
+        memory.Budget.Release(_reserved);
+        _size = _unsent = _reserved = 0;
+        IsComplete = false;
     }
 }

@@ -1,4 +1,4 @@
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Relay;
 
 /// <summary>The state of a <see cref="Pump"/>.</summary>
 internal enum PumpState : byte

@@ -1,18 +1,18 @@
-using System.Net;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Backends;
-using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>A client connection in either mode. Times are loop time in milliseconds. Reused for successive clients.</summary>
-internal abstract class Session : WheelTimer, IResumable
+internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchangeClient
 {
     /// <summary>The client's addresses, which are also reported to servers.</summary>
     public ClientEndpoints Endpoints;
@@ -23,7 +23,11 @@ internal abstract class Session : WheelTimer, IResumable
     private uint _entered;
     private bool _yielded;
 
-    protected Session(Connection client) => Client = client;
+    protected Session(EventLoop loop) => Client = new Connection(loop) { Handler = this };
+
+    ref ClientEndpoints IExchangeClient.Endpoints => ref Endpoints;
+
+    TrafficTimeouts IExchangeClient.Timeouts => Frontend.Settings.Timeouts;
 
     /// <summary>The node for the frontend's <see cref="PendingConnections"/>.</summary>
     internal LinkedListNode<Session> PendingNode => field ??= new LinkedListNode<Session>(this);
@@ -64,8 +68,18 @@ internal abstract class Session : WheelTimer, IResumable
 
     public long BytesOut { get; private set; }
 
+    /// <summary>Takes over an accepted socket.</summary>
+    public virtual void Start(LoopFrontend frontend, int client, in SocketName source) => Begin(frontend, client, source);
+
+    /// <summary>Ends the session at the next opportunity if it belongs to the frontend, which has closed.</summary>
+    public virtual void CloseWhenIdle(LoopFrontend frontend)
+    {
+    }
+
+    public void OnFault() => Kill(SessionOutcome.NoResources);
+
     /// <summary>Handles an event on the client connection.</summary>
-    public abstract void OnClientEvent(EpollEvents events);
+    public abstract void OnEvent(EpollEvents events);
 
     /// <summary>Schedules the session to continue after the others have had their turn.</summary>
     public void ScheduleResume()
@@ -178,7 +192,7 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>Takes over an accepted socket.</summary>
     protected void Begin(LoopFrontend frontend, int client, in SocketName source)
     {
-        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSessionId(), frontend, Loop.Now, 0, 0);
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), frontend, Loop.Now, 0, 0);
         Endpoints.Begin(source, frontend.Settings.AcceptProxy);
         Client.Attach(client, connected: true);
         Exchange.Reset();
@@ -187,7 +201,7 @@ internal abstract class Session : WheelTimer, IResumable
     /// <summary>Starts a session for one request on a connection that another session owns.</summary>
     protected void Begin(Session parent)
     {
-        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
         (Endpoints, LimitDecision) = (parent.Endpoints, parent.LimitDecision);
         Frontend.Pending.Remove(parent);
         Exchange.Reset();
@@ -195,14 +209,14 @@ internal abstract class Session : WheelTimer, IResumable
 
     /// <summary>Reads the PROXY header, which precedes all other data, including TLS.</summary>
     /// <param name="fault">The session's outcome if the result is <see cref="PrefaceState.Invalid"/>.</param>
-    protected unsafe PrefaceState ReadProxyHeader(out SessionOutcome fault)
+    protected PrefaceState ReadProxyHeader(out SessionOutcome fault)
     {
         var memory = Loop.Memory;
-        var received = Sockets.Peek(Client.Fd, memory.Input, memory.BufferSize);
+        var received = Sockets.Peek(Client.Fd, memory.Input);
         fault = received > 0 ? SessionOutcome.BadHeader : SessionOutcome.ClientReset;
         if (received <= 0)
             return received < 0 && Connection.WouldBlock() ? PrefaceState.Incomplete : PrefaceState.Invalid;
-        var state = Endpoints.ReadProxyHeader(Client.Fd, memory.Input, received);
+        var state = Endpoints.ReadProxyHeader(Client.Fd, memory.Input[..received]);
         // An incomplete header is invalid once the client has closed.
         return state == PrefaceState.Incomplete && Client.HungUp ? PrefaceState.Invalid : state;
     }
@@ -217,22 +231,3 @@ internal abstract class Session : WheelTimer, IResumable
             : server is null && (Exchange.State == ExchangeState.Queued ? Exchange.Backend! : Frontend.Backend).Name == backend;
 }
 
-/// <summary>Selects sessions. A null field matches any value.</summary>
-/// <param name="Id">See <see cref="SessionInfo.Id"/>.</param>
-/// <param name="Server">A server of <paramref name="Backend"/>, or of any backend if that is null.</param>
-public sealed record SessionFilter(long? Id = null, string? Frontend = null, string? Backend = null, string? Server = null);
-
-/// <summary>One open session.</summary>
-/// <param name="Id">Unique in the process.</param>
-/// <param name="Server">Empty if the session has no server yet.</param>
-/// <param name="BytesIn">From the client.</param>
-public sealed record SessionInfo(
-    long Id,
-    IPEndPoint Client,
-    string Frontend,
-    string Backend,
-    string Server,
-    SessionPhase Phase,
-    TimeSpan Age,
-    long BytesIn,
-    long BytesOut);

@@ -1,4 +1,4 @@
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Core;
 
 /// <summary>
 /// Decides whether a loop waits briefly to collect more events, like interrupt moderation in a NIC. A wake-up costs as much as processing a

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using HaActors.Net.Model;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Model;
 
 /// <summary>A backend's settings and its currently usable servers. Immutable; the loops swap the reference.</summary>
 public sealed record ServerPool : BackendPolicy

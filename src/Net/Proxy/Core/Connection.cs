@@ -3,17 +3,14 @@ using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
-using HaActors.Net.Proxy.Http2;
-using HaActors.Net.Proxy.Preface;
-using HaActors.Net.Proxy.Tls;
 
-namespace HaActors.Net.Proxy;
+namespace HaActors.Net.Proxy.Core;
 
 /// <summary>
-/// One socket of a session, to the client or to a server, or an HTTP/2 stream in place of a socket. The socket is registered
+/// One socket of a session, to the client or to a server, or a stream in place of a socket. The socket is registered
 /// edge-triggered. The flags cache the latest events and call results, so a system call is made only when it can succeed.
 /// </summary>
-internal unsafe class Connection(EventLoop loop, uint token)
+internal class Connection(EventLoop loop)
 {
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
@@ -25,15 +22,19 @@ internal unsafe class Connection(EventLoop loop, uint token)
     private bool _awaitsFirstTlsData;   // set for a TLS client until its first data, whose read also completes the handshake
     private bool _hasSentCloseNotify;
     private nint _tls;          // 0 without TLS
-    private TlsSocket* _tlsSocket;      // valid while _tls is not 0
-    private object? _tlsContext;   // must outlive the TLS session; a TlsClientState if this side is the TLS client
-    private Http2Stream? _stream;
+    private TlsSocketHandle _tlsSocket;      // valid while _tls is not 0
+    private ITlsContext? _tlsContext;
+    private ulong _token;       // valid while the socket is registered
+    private IStreamChannel? _stream;
     private Connection? _transport;   // the connection that carries the stream
 
     public EventLoop Loop => loop;
 
+    /// <summary>Receives the events of the socket. Set once, by the object that owns the connection.</summary>
+    public IEventHandler Handler { get; set; } = null!;
+
     /// <summary>
-    /// The socket descriptor, or -1. For an HTTP/2 stream, it is the socket of the underlying connection and is used for address lookups.
+    /// The socket descriptor, or -1. For a stream, it is the socket of the underlying connection and is used for address lookups.
     /// </summary>
     public int Fd { get; private set; } = -1;
 
@@ -72,23 +73,26 @@ internal unsafe class Connection(EventLoop loop, uint token)
         Undelivered = 0;
     }
 
-    /// <summary>Attaches an HTTP/2 stream in place of a socket.</summary>
+    /// <summary>Attaches a stream in place of a socket.</summary>
     /// <param name="transport">The connection that owns the socket.</param>
-    public void Attach(Http2Stream stream, Connection transport)
+    public void Attach(IStreamChannel stream, Connection transport)
     {
         Attach(transport.Fd, connected: true);
         (_stream, _transport, IsRegistered) = (stream, transport, true);
     }
 
-    /// <summary>Starts TLS as the server. Returns false if out of memory.</summary>
-    public bool AcceptTls(TlsTerminator terminator) => TryStartTls(terminator.Accept(Fd), terminator);
-
-    /// <summary>Starts TLS as the client. Returns false if out of memory.</summary>
-    public bool ConnectTls(TlsClientState peer) => TryStartTls(peer.Connect(Fd), peer);
-
-    /// <summary>Appends this connection's TLS details to a PROXY protocol v2 header.</summary>
-    /// <returns>The header's new length.</returns>
-    public int AppendTlsInfo(Span<byte> header, int length, bool withName) => ProxyProtocolTls.Append(header, length, Tls, withName);
+    /// <summary>Starts TLS. Returns false if out of memory.</summary>
+    public bool TryStartTls(ITlsContext context)
+    {
+        _tls = context.Start(Fd);
+        if (_tls == 0)
+            return false;
+        _tlsContext = context;
+        _tlsSocket = OpenSsl.SocketOf(_tls);
+        _awaitsFirstTlsData = context.IsServer;
+        _hasSentCloseNotify = false;
+        return true;
+    }
 
     /// <summary>The reason for the handshake failure that has just occurred.</summary>
     public string HandshakeError => OpenSsl.DescribeHandshakeError(_tls);
@@ -116,7 +120,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
     {
         IsRegistered = true;
         _watchesWritable = !Writable;
-        return loop.Epoll.TryAdd(Fd, _watchesWritable ? ReadEvents | EpollEvents.Out : ReadEvents, token);
+        _token = loop.Handlers.Add(Handler);
+        return loop.Epoll.TryAdd(Fd, _watchesWritable ? ReadEvents | EpollEvents.Out : ReadEvents, _token);
     }
 
     /// <summary>Updates the flags from an epoll event.</summary>
@@ -133,7 +138,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
             IsBroken = true;
         // With TLS, a read may be waiting for writability and a write for readability.
         if (_tls != 0)
-            (Readable, Writable, _tlsSocket->IsDrained) = (true, true, false);
+            (Readable, Writable, _tlsSocket.State.IsDrained) = (true, true, false);
     }
 
     /// <summary>True if the payload is sent unchanged, so splice can move it.</summary>
@@ -151,32 +156,30 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// <summary>The name of the negotiated TLS cipher, or empty.</summary>
     public ReadOnlySpan<byte> TlsCipher => IsSecure ? PeerCertificate.GetCipherName(Tls) : default;
 
-    /// <summary>The TLS handshake has selected HTTP/2 by ALPN.</summary>
-    public bool HasNegotiatedHttp2 => NegotiatedProtocol.SequenceEqual("h2"u8);
-
     /// <summary>The protocol that the TLS handshake has selected by ALPN, or empty.</summary>
     public ReadOnlySpan<byte> NegotiatedProtocol => _tls != 0 ? OpenSsl.SelectedProtocol(_tls) : default;
 
-    /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
-    public ClientAuthPolicy? ClientAuth => ((_transport ?? this)._tlsContext as TlsTerminator)?.PolicyOf(Tls);
+    /// <summary>The TLS configuration of the connection, or of the transport of a stream; null without TLS.</summary>
+    public ITlsContext? TlsContext => (_transport ?? this)._tlsContext;
 
-    /// <summary>True for an HTTP/2 stream, which carries a single request.</summary>
+    /// <summary>True for a stream, which carries a single request.</summary>
     public bool IsStream => _stream is not null;
 
-    /// <summary>The HTTP/2 stream that this connection represents; null if the connection has its own socket.</summary>
-    public Http2Stream? Stream => _stream;
+    /// <summary>The stream that this connection represents; null if the connection has its own socket.</summary>
+    public IStreamChannel? Channel => _stream;
 
-    private nint Tls => _transport is null ? _tls : _transport._tls;
+    /// <summary>OpenSSL's connection, which for a stream is that of the transport; 0 without TLS.</summary>
+    public nint Tls => _transport is null ? _tls : _transport._tls;
 
     /// <summary>Reads payload. All payload that is not spliced passes through here.</summary>
     /// <returns>The bytes received, 0 at end of stream, or a negative value with errno set.</returns>
-    public int Receive(byte* buffer, int size)
+    public int Receive(Span<byte> buffer)
     {
         if (!IsPlain)
-            return _stream is null ? ReceiveTls(buffer, size) : ReceiveStream(_stream, buffer, size);
-        var received = Sockets.Receive(Fd, buffer, size);
+            return _stream is null ? ReceiveTls(buffer) : ReceiveStream(_stream, buffer);
+        var received = Sockets.Receive(Fd, buffer);
         // A short read means that a stream socket is drained (epoll(7), Q9), unless end of stream follows the data.
-        if (received < size && !(received > 0 && HungUp))
+        if (received < buffer.Length && !(received > 0 && HungUp))
             Readable = false;
         if (received > 0)
             LastActive = loop.Now;
@@ -192,12 +195,12 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// True if more data follows at once and may share a packet. If no data follows after all, the caller must call <see cref="Uncork"/>.
     /// </param>
     /// <returns>The bytes accepted, or a negative value with errno set.</returns>
-    public int Send(byte* buffer, int size, bool last = false, bool more = false)
+    public int Send(ReadOnlySpan<byte> buffer, bool last = false, bool more = false)
     {
         if (!IsPlain)
-            return _stream is null ? SendTls(buffer, size, last || more) : SendStream(_stream, buffer, size, last);
+            return _stream is null ? SendTls(buffer, last || more) : SendStream(_stream, buffer, last);
         _isCorked = last || more;
-        var sent = Sockets.Send(Fd, buffer, size, _isCorked);
+        var sent = Sockets.Send(Fd, buffer, _isCorked);
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
@@ -221,7 +224,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     {
         for (var turn = 0; Readable && turn < MaxDiscardReads; turn++)
         {
-            var received = Receive(loop.Memory.Input, loop.Memory.BufferSize);
+            var received = Receive(loop.Memory.Input);
             if (received == 0 || (received < 0 && !WouldBlock()))
                 return true;
         }
@@ -237,8 +240,8 @@ internal unsafe class Connection(EventLoop loop, uint token)
     {
         if (_stream is not null)
             return !_stream.IsReadable;
-        byte next;
-        return Receive(&next, 1) < 0 && WouldBlock();
+        byte next = 0;
+        return Receive(new Span<byte>(ref next)) < 0 && WouldBlock();
     }
 
     /// <summary>Shuts down the sending direction. Data that was already sent is still delivered.</summary>
@@ -253,9 +256,9 @@ internal unsafe class Connection(EventLoop loop, uint token)
         if (_tls != 0)
         {
             // Send the close_notify alert in the same packet as the FIN.
-            _tlsSocket->HoldsBack = _hasSentCloseNotify = true;
+            _tlsSocket.State.HoldsBack = _hasSentCloseNotify = true;
             OpenSsl.SendCloseNotify(_tls);
-            _tlsSocket->HoldsBack = false;
+            _tlsSocket.State.HoldsBack = false;
         }
 
         Sockets.ShutdownSend(Fd);
@@ -271,7 +274,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
     /// </summary>
     public bool PollSendProgress()
     {
-        // An HTTP/2 stream shares the socket's send queue with other streams, so the queue length does not show the progress of this
+        // A stream shares the socket's send queue with other streams, so the queue length does not show the progress of this
         // stream.
         if (_stream is not null)
             return false;
@@ -288,7 +291,7 @@ internal unsafe class Connection(EventLoop loop, uint token)
         if (!IsRegistered || _watchesWritable || _stream is not null)
             return;
         _watchesWritable = true;
-        loop.Epoll.Modify(Fd, ReadEvents | EpollEvents.Out, token);
+        loop.Epoll.Modify(Fd, ReadEvents | EpollEvents.Out, _token);
     }
 
     public void Close(bool abort)
@@ -307,10 +310,13 @@ internal unsafe class Connection(EventLoop loop, uint token)
             // Omitting close_notify signals truncation to the peer.
             if (!abort && !_hasSentCloseNotify)
                 ShutdownSend();
-            (_tlsContext as TlsClientState)?.SaveSession(_tls);
+            _tlsContext!.OnClosing(_tls);
             OpenSsl.Free(_tls);
             (_tls, _tlsContext) = (0, null);
         }
+
+        if (IsRegistered)
+            loop.Handlers.Remove(_token);
 
         // A reset would drop the corked data.
         if (abort)
@@ -331,40 +337,32 @@ internal unsafe class Connection(EventLoop loop, uint token)
             Sockets.SetQuickAck(Fd);
     }
 
-    private int ReceiveStream(Http2Stream stream, byte* buffer, int size)
+    private int ReceiveStream(IStreamChannel stream, Span<byte> buffer)
     {
-        var received = stream.Receive(buffer, size);
+        var received = stream.Receive(buffer);
         Readable = stream.IsReadable;
         if (received > 0)
             LastActive = loop.Now;
         return received;
     }
 
-    private int SendStream(Http2Stream stream, byte* buffer, int size, bool last)
+    private int SendStream(IStreamChannel stream, ReadOnlySpan<byte> buffer, bool last)
     {
-        var sent = stream.Send(buffer, size, last);
+        var sent = stream.Send(buffer, last);
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
-    }
-
-    private bool TryStartTls(nint tls, object context)
-    {
-        (_tls, _tlsContext, _awaitsFirstTlsData, _hasSentCloseNotify) = (tls, context, context is TlsTerminator, false);
-        if (tls != 0)
-            _tlsSocket = OpenSsl.SocketOf(tls);
-        return tls != 0;
     }
 
     /// <summary>
     /// Reads the first application data from a TLS client. If the request has already arrived, the TLS 1.3 session tickets are held back,
     /// so that they share a packet with the response.
     /// </summary>
-    private TlsResult ReadFirstTlsData(byte* buffer, int size, out int received)
+    private TlsResult ReadFirstTlsData(Span<byte> buffer, out int received)
     {
-        (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (true, _isCorked);
-        var result = OpenSsl.Read(_tls, buffer, size, out received);
-        (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
+        (_tlsSocket.State.HoldsBack, _tlsSocket.State.IsCorked) = (true, _isCorked);
+        var result = OpenSsl.Read(_tls, buffer, out received);
+        (_tlsSocket.State.HoldsBack, _isCorked) = (false, _tlsSocket.State.IsCorked);
         _awaitsFirstTlsData = result != TlsResult.Done;
         // Only TLS 1.3 session tickets may be held back. Any other handshake message must be sent now, because the client is waiting for
         // it.
@@ -373,15 +371,15 @@ internal unsafe class Connection(EventLoop loop, uint token)
         return result;
     }
 
-    private int ReceiveTls(byte* buffer, int size)
+    private int ReceiveTls(Span<byte> buffer)
     {
         var result = _awaitsFirstTlsData
-            ? ReadFirstTlsData(buffer, size, out var received)
-            : OpenSsl.Read(_tls, buffer, size, out received);
+            ? ReadFirstTlsData(buffer, out var received)
+            : OpenSsl.Read(_tls, buffer, out received);
         if (result == TlsResult.Done)
         {
             // As without TLS, a short read has drained the socket. But OpenSSL may have buffered more data, which epoll cannot see.
-            if (_tlsSocket->IsDrained && !HungUp && !OpenSsl.HasBufferedInput(_tls))
+            if (_tlsSocket.State.IsDrained && !HungUp && !OpenSsl.HasBufferedInput(_tls))
                 Readable = false;
             LastActive = loop.Now;
             return received;
@@ -395,14 +393,14 @@ internal unsafe class Connection(EventLoop loop, uint token)
 
     // Sends records until the data is sent or the socket is full. OpenSSL writes only one record per call, and callers would mistake such a
     // short send for a full socket.
-    private int SendTls(byte* buffer, int size, bool holdsBack)
+    private int SendTls(ReadOnlySpan<byte> buffer, bool holdsBack)
     {
         var all = 0;
-        while (all < size)
+        while (all < buffer.Length)
         {
-            (_tlsSocket->HoldsBack, _tlsSocket->IsCorked) = (holdsBack || size - all > MaxTlsRecord, _isCorked);
-            var result = OpenSsl.Write(_tls, buffer + all, size - all, out var sent);
-            (_tlsSocket->HoldsBack, _isCorked) = (false, _tlsSocket->IsCorked);
+            (_tlsSocket.State.HoldsBack, _tlsSocket.State.IsCorked) = (holdsBack || buffer.Length - all > MaxTlsRecord, _isCorked);
+            var result = OpenSsl.Write(_tls, buffer[all..], out var sent);
+            (_tlsSocket.State.HoldsBack, _isCorked) = (false, _tlsSocket.State.IsCorked);
             // The write may have produced handshake messages. They must not be held back, because the peer is waiting for them.
             if (result != TlsResult.Done)
                 Uncork();

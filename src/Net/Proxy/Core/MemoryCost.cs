@@ -1,0 +1,13 @@
+namespace HaActors.Net.Proxy.Core;
+
+/// <summary>The bytes that are charged for objects whose size the proxy cannot measure while it runs.</summary>
+internal static class MemoryCost
+{
+    /// <summary>A session's objects, with the kernel's structures for its socket or with the state of its stream.</summary>
+    public const int Session = 5 * 1024;
+
+    public const int ServerConnection = 4 * 1024;
+
+    /// <summary>The stream table and the header compression table of a multiplexed connection.</summary>
+    public const int Multiplexer = 12 * 1024;
+}

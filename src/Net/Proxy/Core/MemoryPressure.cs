@@ -1,0 +1,20 @@
+namespace HaActors.Net.Proxy.Core;
+
+/// <summary>How much of the memory budget is in use. Each level adds to the measures of the levels before it.</summary>
+public enum MemoryPressure
+{
+    /// <summary>Less than half.</summary>
+    None,
+
+    /// <summary>Half or more. Windows shrink, and transfers get no pipes or large buffers.</summary>
+    Saving,
+
+    /// <summary>Three quarters or more. Stalled clients are evicted, and the busiest frontend refuses concurrent HTTP/2 streams.</summary>
+    Evicting,
+
+    /// <summary>Seven eighths or more. The busiest frontend accepts no clients. The rest of the budget is for the other frontends.</summary>
+    Queueing,
+
+    /// <summary>All of it. No frontend accepts clients, and stalled clients are evicted without a grace period.</summary>
+    Exhausted,
+}

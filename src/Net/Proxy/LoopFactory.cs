@@ -1,0 +1,42 @@
+using HaActors.Net.Certificates;
+using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http;
+using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Proxy.Http2.FlowControl;
+using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Tcp;
+
+namespace HaActors.Net.Proxy;
+
+/// <summary>Creates the event loops of a data plane, each with the state of every layer. Holds the objects that the loops share.</summary>
+/// <param name="bufferSize">See <see cref="LoopMemory.BufferSize"/>.</param>
+/// <param name="log">Null if ended sessions are not logged.</param>
+internal sealed class LoopFactory(ResourceBudget budget, MemoryBudget windows, int bufferSize, SessionLog? log = null)
+{
+    private readonly RateTableRegistry _rates = new();
+
+    public ViolationLog Violations { get; init; } = new();
+
+    public LiveCertificates Certificates { get; init; } = new();
+
+    public EventLoop Create(int index)
+    {
+        var loop = new EventLoop(index, budget, bufferSize);
+        loop.Layers.Add(new Http2LoopState(loop, windows, Violations));
+        loop.Layers.Add(new HttpWorkspace(bufferSize));
+        loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
+        loop.Layers.Add(new BackendLoopState(loop));
+        loop.Layers.Add(new FrontendLoopState(loop, log)
+        {
+            TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
+            HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
+            StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
+            Rates = _rates,
+            Certificates = Certificates,
+        });
+        return loop;
+    }
+}
