@@ -35,7 +35,7 @@ need_debian "the tests in namespaces and against real services" ip=iproute2 '/us
     nginx=nginx-light haproxy=haproxy wrk=wrk h2load=nghttp2-client nghttpd=nghttp2-server curl=curl openssl=openssl redis-server=redis-server postfix=postfix '/usr/lib/dovecot/imap=dovecot-imapd' '/usr/lib/dovecot/pop3=dovecot-pop3d' \
     '/usr/lib/dovecot/lmtp=dovecot-lmtpd' slapd=slapd unbound=unbound dnsmasq=dnsmasq-base mariadbd=mariadb-server-core '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' \
     '/usr/lib/postgresql/*/bin/postgres=postgresql' /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio \
-    pebble=pebble hatop=hatop prometheus=prometheus prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd wget=wget \
+    conntrack=conntrack pebble=pebble hatop=hatop prometheus=prometheus prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd wget=wget \
     chromium=chromium debootstrap=debootstrap /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
 }
 need_sdk

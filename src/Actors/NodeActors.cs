@@ -3,6 +3,7 @@ using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
 using HaActors.Actors.Common;
+using HaActors.Actors.Connections;
 using HaActors.Actors.Discovery;
 using HaActors.Actors.Events;
 using HaActors.Actors.Gossip;
@@ -196,6 +197,13 @@ internal static class NodeActors
                 Lifetime.Node,
                 settings => AcmeActor.Props(Replication(settings), services.Acme, settings.Seeds, services.IsClusterAuthenticated))
             .Receives<ClusterSnapshot>();
+
+        if (services.Connections is { } connections)
+        {
+            yield return new ChildSpec(
+                    "connections", Lifetime.Node, settings => ConnectionTableActor.Props(Replication(settings), connections))
+                .Receives<ClusterSnapshot>();
+        }
 
         yield return new ChildSpec("templates", Lifetime.Node, settings => TemplateActor.Props(Replication(settings), services.Templates))
             .Receives<ClusterSnapshot>();

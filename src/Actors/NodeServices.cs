@@ -13,6 +13,7 @@ using HaActors.Actors.Vip;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Actors.Vip.Spread;
 using HaActors.Net.Certificates;
+using HaActors.Net.Connections;
 using HaActors.Net.Discovery;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Programs;
@@ -103,6 +104,9 @@ public sealed record NodeServices(
 
     /// <summary>Persists bans for the next start. Null if they are not persisted.</summary>
     public IBanStore? BanStore { get; init; }
+
+    /// <summary>The open connections of all nodes. Null if the node runs without a real kernel.</summary>
+    public ConnectionReplication? Connections { get; init; }
 
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();

@@ -120,6 +120,7 @@ public sealed class CommandLineTests : CommandTest
     {
         Assert.Equal(ExitStatus.Success, HostCommands.Run([word], Output, Errors));
         Assert.Matches(@"(?m)^engine: Akka\.NET \d+\.\d+\.\d+$", Output.ToString());
+        Assert.Matches("(?m)^commit: ([0-9a-f]{12}|unknown)$", Output.ToString());
         Assert.Matches(@"(?m)^capture: SharpPcap \d+\.\d+\.\d+$", Output.ToString());
         Assert.Matches(@"(?m)^haactors \d+\.\d+\.\d+", Output.ToString());
     }

@@ -30,6 +30,8 @@ public static class LabFixture
         Skip.IfNot(Environment.UserName == "root", "needs root: makes network namespaces");
         Skip.IfNot(
             File.Exists("/usr/sbin/ip") || File.Exists("/sbin/ip") || File.Exists("/usr/bin/ip"), "needs ip: Debian package iproute2");
+        Programs.Find("haactors");
+        Programs.Find("lab");
     }
 
     /// <summary>Gives the calling test its own lab. The lab is removed when the result is disposed or the process exits.</summary>

@@ -17,7 +17,7 @@ internal sealed class LongConnection
         Socket? socket = null;
         NamespaceThread.Start(host, () =>
         {
-            socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+            socket = new Socket(IPAddress.Parse(address).AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             {
                 ReceiveTimeout = (int)ReceiveTimeout.TotalMilliseconds,
             };

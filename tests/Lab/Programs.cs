@@ -8,11 +8,12 @@ internal static class Programs
     /// <summary>artifacts/bin of this checkout.</summary>
     public static string Folder { get; } = Path.Combine(Root(AppContext.BaseDirectory), "artifacts", "bin");
 
-    /// <summary>Full path of a program.</summary>
+    /// <summary>Returns the full path of a program, or skips the calling test if it is missing.</summary>
     public static string Find(string name)
     {
         var path = Path.Combine(Folder, name);
-        return File.Exists(path) ? path : throw new InvalidOperationException($"{path} is missing: ./ha test builds it");
+        Skip.IfNot(File.Exists(path), $"needs {path}: ./ha test Lab builds it");
+        return path;
     }
 
     /// <summary>Runs a program on a lab host and waits for it to exit.</summary>

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Connections;
 using HaActors.Net.Discovery;
 using HaActors.Net.Names;
 using HaActors.Net.Proxy.Limits;
@@ -51,6 +52,7 @@ internal static class EntryCodec<TEntry>
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     MaxDepth = 8)]
 [JsonSerializable(typeof(Ban))]
+[JsonSerializable(typeof(ConnectionBucket))]
 [JsonSerializable(typeof(FailureGroup))]
 [JsonSerializable(typeof(DiscoveredList))]
 [JsonSerializable(typeof(StickEntry))]

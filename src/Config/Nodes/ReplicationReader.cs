@@ -10,6 +10,7 @@ internal static class ReplicationReader
         var settings = new ReplicationSettings
         {
             MaxBans = section.GetInt("max-bans", 1, 10_000_000),
+            MaxConnections = section.GetInt("max-connections", 0, 1_000_000),
             MaxEvents = section.GetInt("max-events", 100, 1_000_000),
             MaxBacklogBytes = section.GetInt("max-backlog-mb", 1, 1024) << 20,
         };

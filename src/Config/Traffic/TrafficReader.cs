@@ -126,9 +126,10 @@ internal static class TrafficReader
         var http = HttpReader.ReadFrontend(section, acls, section.GetChoice("mode", Modes) == FrontendMode.Http);
         var tls = BindTlsReader.Read(section.GetSection("tls"), http is not null);
         var isDirect = section.GetBool("direct-routing");
+        var replicates = section.GetBool("replicate-connections");
         return frontend with
         {
-            Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect } : null,
+            Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect, ReplicatesConnections = replicates } : null,
             Http = http,
             Tls = tls,
             AcceptProxy = section.GetBool("accept-proxy"),

@@ -43,6 +43,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
         }
 
         new DirectRoutingValidator(context).Validate();
+        new ReplicatedConnectionsValidator(context).Validate();
     }
 
     private void ValidateFrontend(FrontendSettings frontend, string path)

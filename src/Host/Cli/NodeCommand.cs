@@ -11,6 +11,7 @@ using HaActors.Host.Logging;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
 using HaActors.Host.State;
+using HaActors.Net.Connections;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Programs;
@@ -86,6 +87,7 @@ internal static partial class NodeCommand
     private static int RunNode(Reloader reloader, ProcessLog logs, TextWriter errors)
     {
         var logger = logs.CreateLogger("host");
+        LogStarting(logger, VersionInfo.Product, VersionInfo.Commit);
         CrashReport.Install(logger, errors);
         using var signals = new StopSignals(logger);
         using var trim = new Timer(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
@@ -122,6 +124,8 @@ internal static partial class NodeCommand
                 reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, logs.CreateLogger("redundancy"));
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
+            using var connections = new ConnectionReplication(reloader.Current.Services, problems, TimeProvider.System);
+            reloader.Reloaded += next => connections.Configure(next.Services);
             using var routes = new ProviderRoutes(engine, wire, TimeProvider.System);
             checks = new CheckScheduler();
             TemplateFile.Attach(names.Templates, logs.CreateLogger("templates"));
@@ -132,6 +136,7 @@ internal static partial class NodeCommand
                 Templates = names.Templates,
                 Discovered = DiscoveryFile.Open(problems),
                 Tracks = tracks,
+                Connections = connections,
                 Certificates = proxy.Certificates,
                 Notify = notify,
                 DriftEvents = driftEvents,
@@ -215,6 +220,9 @@ internal static partial class NodeCommand
                 Logger = logger,
             });
     }
+
+    [LoggerMessage(LogLevel.Information, "HaActors {Version}, commit {Commit}")]
+    private static partial void LogStarting(ILogger logger, string version, string commit);
 
     [LoggerMessage(LogLevel.Warning, "{Warning}")]
     private static partial void LogConfigWarning(ILogger logger, string warning);

@@ -57,7 +57,7 @@ internal sealed class ForwardScript
     public IReadOnlyList<(string Backend, string Server)> Servers => _servers;
 
     /// <summary>True if connections that began on another node can continue on this one.</summary>
-    public bool CanTakeOverFlows => _pools.Any(IsStateless);
+    public bool CanTakeOverFlows => _pools.Any(IsStateless) || _matches.Any(pair => IsReplicated(pair.Frontend, pair.Match));
 
     public override string ToString() => _text.ToString();
 
@@ -145,7 +145,10 @@ internal sealed class ForwardScript
             // The port alone would also match connections that other programs translate, such as those to a Kubernetes service.
             var servers = ReachableServers(pool).Where(server => IsV4(server.Endpoint) == match.IsV4)
                 .Select(server => server.Endpoint.Address);
-            if (match.Address is not null)
+            // Random ports avoid those of connections that the previous owner had not replicated yet.
+            if (IsReplicated(frontend, match))
+                AddRule("out", $"ct status dnat {match.AfterNat} snat {match.Ip} to {match.Address} fully-random");
+            else if (match.Address is not null)
                 AddRule("out", $"ct status dnat {match.AfterNat} masquerade");
             else if (string.Join(", ", servers.Distinct()) is { Length: > 0 } addresses)
                 AddRule("out", $"ct status dnat {match.AfterNat} {match.Ip} daddr {{ {addresses} }} masquerade");
@@ -217,6 +220,9 @@ internal sealed class ForwardScript
     /// </summary>
     private static IEnumerable<PoolServer> ReachableServers(ServerPool pool) =>
         pool.Servers.Concat(pool.BoundOnly.Where(server => StickySet.Of(pool, server) is not null));
+
+    private static bool IsReplicated(FrontendSettings frontend, ForwardMatch match) =>
+        frontend.Kernel is { ReplicatesConnections: true } && match.Protocol == "tcp";
 
     private static bool IsV4(IPEndPoint endpoint) => endpoint.AddressFamily == AddressFamily.InterNetwork;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Link;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
 
@@ -25,13 +26,17 @@ internal sealed record ForwardingSnapshot(
     {
         var (frontends, servers, sum) = (new Dictionary<string, long>(), new Dictionary<(string, string), long>(), 0L);
         var here = state.LocalAddresses;
+        var owned = LocalAddresses.ReadAll(includeLoopback: false);
         TrackedConnections.Visit((in TrackedConnection connection) =>
         {
             if (state.BypassesNat(connection))
                 bypassing.Add((connection.Family, connection.Id));
             if (!connection.IsOpen || !here.Contains(connection.Destination) || state.Find(connection) is not ({ } frontend, var server))
                 return;
-            Add(frontend.Name, frontend.Backend, server, 1);
+            var isReplica = frontend.Kernel is { ReplicatesConnections: true }
+                && connection.FollowsDestination && !owned.Contains(connection.Destination);
+            if (!isReplica)
+                Add(frontend.Name, frontend.Backend, server, 1);
         });
         foreach (var (target, sessions) in direct.Poll(here))
             Add(target.Frontend, target.Backend, target.Server, sessions);

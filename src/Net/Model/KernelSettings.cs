@@ -12,4 +12,7 @@ public sealed record KernelSettings(ImmutableArray<IPEndPoint> UdpBinds)
     /// <c>lb_kind DR</c>). False for NAT.
     /// </summary>
     public bool IsDirect { get; init; }
+
+    /// <summary>TCP connections have the VIP as their source and a conntrack entry on every node, so they survive a failover.</summary>
+    public bool ReplicatesConnections { get; init; }
 }

@@ -34,7 +34,8 @@ internal static class ForwardedFlows
         });
     }
 
-    private static void Visit(TrackedConnections.Visitor visitor)
+    /// <summary>Visits the open forwarded connections, including replicated ones.</summary>
+    public static void VisitAll(TrackedConnections.Visitor visitor)
     {
         // Skip the query if no connections are tracked, because it would load the conntrack modules on a machine that does not use them.
         if (!SystemSettings.Exists(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
@@ -54,4 +55,11 @@ internal static class ForwardedFlows
             // The kernel lacks nf_conntrack_netlink. A planned move still preserves the connections that have a local socket.
         }
     }
+
+    /// <summary>A replicated connection moves with its VIP, so the previous owner neither waits for it nor aborts it.</summary>
+    private static void Visit(TrackedConnections.Visitor visitor) => VisitAll((in TrackedConnection connection) =>
+    {
+        if (!connection.FollowsDestination)
+            visitor(connection);
+    });
 }

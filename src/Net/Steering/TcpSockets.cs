@@ -24,6 +24,8 @@ internal static class TcpSockets
     private const int IdSize = 48;              // struct inet_diag_sockid
     private const byte Tcp = 6;
     private const byte FinWait2 = 5;            // TCP_FIN_WAIT2, linux/tcp_states.h
+    private const byte Established = 1;
+    private const byte CloseWait = 8;
 
     // The TCP states in which data may still be in transit: ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK, CLOSING,
     // NEW_SYN_RECV.
@@ -65,6 +67,27 @@ internal static class TcpSockets
         {
             var local = WireAddress.Read(body.Slice(8, size));
             counts[local] = counts.GetValueOrDefault(local) + 1;
+        }
+    }
+
+    /// <summary>Passes the remote and the local address and port of each established socket to the visitor.</summary>
+    /// <exception cref="LinuxException">The kernel does not support the query.</exception>
+    public static void VisitEstablished(Action<WireAddress, int, WireAddress, int> visitor)
+    {
+        using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
+        DumpSockets(socket, NetlinkMessage.Inet, null, body => Visit(body, WireAddress.V4Size));
+        DumpSockets(socket, NetlinkMessage.Inet6, null, body => Visit(body, WireAddress.V6Size));
+
+        void Visit(ReadOnlySpan<byte> body, int size)
+        {
+            // A client that has closed its side may still wait for the response.
+            if (body[1] is not (Established or CloseWait))
+                return;
+            visitor(
+                WireAddress.Read(body.Slice(24, size)),
+                BinaryPrimitives.ReadUInt16BigEndian(body[6..]),
+                WireAddress.Read(body.Slice(8, size)),
+                BinaryPrimitives.ReadUInt16BigEndian(body[4..]));
         }
     }
 

@@ -41,6 +41,8 @@ internal readonly ref struct TrackedConnection
         (ClientPort, DestinationPort) = (ReadPort(ports, 2), ReadPort(ports, 3));
         Server = ReadAddress(reply, 1);
         ServerPort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 2);
+        FollowsDestination = ReadAddress(reply, 2) == Destination && Client != Destination;
+        SourcePort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 3);
         _state = NetlinkMessage.FindAttribute(
             NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(_attributes, ProtocolState), TcpState), 1) is [var state, ..]
             ? state
@@ -65,6 +67,12 @@ internal readonly ref struct TrackedConnection
     public WireAddress Server { get; }
 
     public int ServerPort { get; }
+
+    /// <summary>The source port that the server sees.</summary>
+    public int SourcePort { get; }
+
+    /// <summary>True if the server replies to <see cref="Destination"/>, so that both directions reach that address's owner.</summary>
+    public bool FollowsDestination { get; }
 
     /// <summary>True for an established TCP connection that has not closed.</summary>
     public bool IsOpen => Protocol == Tcp && _state is > SynSent and < TimeWait;

@@ -60,13 +60,33 @@ internal static class TrackedConnections
     {
         using var socket = new NetlinkSocket(protocol: NetlinkSocket.Netfilter);
         foreach (var (family, id) in connections)
+            _ = socket.Send(BuildRequest(DeleteMessage, 0, family, id));
+    }
+
+    /// <summary>Creates entries. One whose tuples are in use is skipped.</summary>
+    /// <exception cref="LinuxException">The kernel rejected an entry, for example because its table is full.</exception>
+    public static void CreateEntries(IEnumerable<(byte Family, byte[] Attributes)> entries)
+    {
+        using var socket = new NetlinkSocket(protocol: NetlinkSocket.Netfilter);
+        var buffer = new byte[4096];
+        foreach (var (family, attributes) in entries)
         {
-            var message = new byte[NetlinkMessage.HeaderSize + HeaderSize + id.Length];
-            var end = NetlinkMessage.Begin(message, DeleteMessage, NetlinkMessage.Request, HeaderSize);
-            message[NetlinkMessage.HeaderSize] = family;
-            id.CopyTo(message, end);
-            NetlinkMessage.End(message, message.Length);
-            _ = socket.Send(message);
+            var errno = socket.Send(BuildRequest(New, NetlinkMessage.Create | NetlinkMessage.Exclusive, family, attributes));
+            // The kernel replies only to a failed request, and does so before Send returns.
+            if (errno == 0 && socket.Receive(buffer) > NetlinkMessage.HeaderSize)
+                errno = NetlinkMessage.ReadErrno(buffer.AsSpan(NetlinkMessage.HeaderSize));
+            if (errno is not (0 or Errno.Exists))
+                throw new LinuxException("IPCTNL_MSG_CT_NEW", errno);
         }
+    }
+
+    private static byte[] BuildRequest(ushort type, ushort flags, byte family, byte[] attributes)
+    {
+        var message = new byte[NetlinkMessage.HeaderSize + HeaderSize + attributes.Length];
+        var end = NetlinkMessage.Begin(message, type, (ushort)(NetlinkMessage.Request | flags), HeaderSize);
+        message[NetlinkMessage.HeaderSize] = family;
+        attributes.CopyTo(message, end);
+        NetlinkMessage.End(message, message.Length);
+        return message;
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Host.Common;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;
@@ -21,6 +22,10 @@ internal static class NodeMetrics
         var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows;
         var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
         StatusMetrics.AddMetrics(text, StatusSummary.CollectFindings(vips.Rows, nodes, servers, traffic, problems), problems);
+        text.AddGauge(
+            "haactors_build_info",
+            "Always 1. The labels identify the running program.",
+            [new Sample(1, ("version", VersionInfo.Product), ("commit", VersionInfo.Commit))]);
         AddVipMetrics(text, vips);
         AddNodeMetrics(text, nodes);
         AddServerMetrics(text, servers);
