@@ -4,6 +4,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Gossip;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
@@ -103,7 +104,7 @@ public sealed record NodeServices(
     public OverrideHolder Overrides => Intent.Overrides;
 
     /// <summary>Persists bans for the next start. Null if they are not persisted.</summary>
-    public IBanStore? BanStore { get; init; }
+    public IStateStore<IReadOnlyCollection<Ban>>? BanStore { get; init; }
 
     /// <summary>The open connections of all nodes. Null if the node runs without a real kernel.</summary>
     public ConnectionReplication? Connections { get; init; }

@@ -49,8 +49,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         Receive<UpdateSuccess>(success => _writes.OnShardConfirmed(success.Request as long?));
         Receive<IUpdateResponse>(_ => { }); // On failure the write times out, and gossip delivers the shard later.
         Receive<ReplicationTimedOut>(timeout => _writes.OnReplicationTimedOut(timeout.Id));
-        Receive<Saved>(OnSaved);
-        Receive<RetrySave>(_ => Save(null));
+        Receive<Saved>(saved => _writes.OnSaved(saved.Id, saved.Failure));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -201,13 +200,6 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             _writes.OnSaved(id, null);
     }
 
-    private void OnSaved(Saved saved)
-    {
-        _writes.OnSaved(saved.Id, saved.Failure);
-        if (saved.Failure is not null)
-            Timers.StartSingleTimer(nameof(RetrySave), RetrySave.Instance, _timings.IntentWriteTimeout);
-    }
-
     private sealed record Saved(long? Id, string? Failure) : INodeMessage;
 
     private sealed record ReplicationTimedOut(long Id) : INodeMessage;
@@ -215,10 +207,5 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private sealed class ApplyReceived : INodeMessage
     {
         public static readonly ApplyReceived Instance = new();
-    }
-
-    private sealed class RetrySave : INodeMessage
-    {
-        public static readonly RetrySave Instance = new();
     }
 }

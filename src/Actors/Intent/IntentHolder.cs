@@ -1,3 +1,5 @@
+using HaActors.Actors.Model;
+
 namespace HaActors.Actors.Intent;
 
 /// <summary>
@@ -18,13 +20,5 @@ public sealed class IntentHolder
     public OverrideHolder Overrides { get; } = new();
 
     /// <summary>Null if the node has no state folder.</summary>
-    public IIntentStore? Store { get; init; }
-}
-
-/// <summary>Keeps the operator intent across restarts of the process.</summary>
-public interface IIntentStore
-{
-    /// <summary>Replaces the stored intent. Calls take effect in order.</summary>
-    /// <returns>Null once the intent is durable; otherwise the reason for the failure.</returns>
-    Task<string?> SaveAsync(OperatorIntent intent);
+    public IStateStore<OperatorIntent>? Store { get; init; }
 }

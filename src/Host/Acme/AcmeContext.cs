@@ -13,7 +13,8 @@ namespace HaActors.Host.Acme;
 /// interrupted by either.
 /// </summary>
 /// <param name="Node">This node's name.</param>
-internal sealed record AcmeContext(string Node, AcmeTable Table, AcmeFile File, NodeProblems Problems, TimeProvider Time, ILogger Logger)
+internal sealed record AcmeContext(
+    string Node, AcmeTable Table, AcmeStore File, NodeProblems Problems, TimeProvider Time, ILogger Logger)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 

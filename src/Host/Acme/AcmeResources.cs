@@ -56,5 +56,5 @@ internal sealed class AcmeException(string message) : Exception(message)
 [JsonSerializable(typeof(AcmeResources.Order))]
 [JsonSerializable(typeof(AcmeResources.Authorization))]
 [JsonSerializable(typeof(AcmeResources.RenewalInfo))]
-[JsonSerializable(typeof(AcmeFile.Content))]
+[JsonSerializable(typeof(StoredAcme))]
 internal sealed partial class AcmeJson : JsonSerializerContext;

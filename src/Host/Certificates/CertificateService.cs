@@ -28,7 +28,7 @@ internal sealed class CertificateService : IDisposable
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
-        var file = new AcmeFile(AcmeFile.DefaultPath, services.Problems, logger);
+        var file = new AcmeStore(AcmeStore.DefaultPath, services.Problems, logger);
         _acme = new AcmeContext(settings().Node.Name, services.Acme, file, services.Problems, services.Time, logger);
         _installer = new AcmeInstaller(_acme, services.Certificates);
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Logs.CreateLogger("tls"));

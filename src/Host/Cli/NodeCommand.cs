@@ -98,6 +98,7 @@ internal static partial class NodeCommand
         IHandoverNetwork? handover = null;
         var arp = new ArpSettings();
         var problems = new NodeProblems(TimeProvider.System);
+        var state = new StoredState(StateFolder.PathOf(""), problems, logs.CreateLogger("state"));
         var wire = new SegmentMonitor(TimeProvider.System);
         var driftEvents = new KernelDriftEvents();
         driftEvents.Lost += loss => LogKernelDrift(
@@ -128,13 +129,13 @@ internal static partial class NodeCommand
             reloader.Reloaded += next => connections.Configure(next.Services);
             using var routes = new ProviderRoutes(engine, wire, TimeProvider.System);
             checks = new CheckScheduler();
-            TemplateFile.Attach(names.Templates, logs.CreateLogger("templates"));
-            var banFile = BanFile.OpenInStateFolder(problems, logs.CreateLogger("bans"));
+            state.Attach(names.Templates);
+            var banFile = state.OpenBans();
             var services = new NodeServices(
                 redundancy, dataPlane, handover, new ProbeFactory(names), checks, names, new RetainedClusterState(), TimeProvider.System)
             {
                 Templates = names.Templates,
-                Discovered = DiscoveryFile.Open(problems),
+                Discovered = state.OpenDiscoveredServers(),
                 Tracks = tracks,
                 Connections = connections,
                 Certificates = proxy.Certificates,
@@ -144,11 +145,11 @@ internal static partial class NodeCommand
                 Wire = wire,
                 Routes = routes,
                 BanStore = banFile,
-                Intent = IntentFile.Open(reloader.Current.Cluster.Name, problems, logs.CreateLogger("state")),
+                Intent = state.OpenIntent(reloader.Current.Cluster.Name),
                 Logs = logs,
             };
             using var certificates = new CertificateService(() => reloader.Current.Services, services);
-            foreach (var ban in banFile?.Read() ?? [])
+            foreach (var ban in banFile?.Load() ?? [])
                 services.Bans.TryMerge(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
@@ -176,7 +177,7 @@ internal static partial class NodeCommand
         }
         finally
         {
-            DisposeInOrder(logger, redundancy, handover, bans, dataPlane, tracks, checks, notify, log);
+            DisposeInOrder(logger, redundancy, handover, bans, dataPlane, tracks, checks, notify, state, log);
         }
     }
 

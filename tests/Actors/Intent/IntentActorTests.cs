@@ -1,23 +1,22 @@
 using HaActors.Actors.Commands;
 using HaActors.Actors.Intent;
+using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Tests.Intent;
 
 public sealed class IntentActorTests : ActorTest
 {
     [Fact]
-    public async Task Failed_store_write_at_startup_is_retried_automatically()
+    public async Task Store_is_tested_at_startup()
     {
         var store = new FailingStore();
-        var timings = Timings with { IntentWriteTimeout = TimeSpan.FromMilliseconds(10) };
 
-        Start(IntentActor.Props("h1", new IntentHolder { Store = store }, Services.Time, timings));
+        Start(IntentActor.Props("h1", new IntentHolder { Store = store }, Services.Time, Timings));
 
-        Assert.True(await store.Attempts.WaitAsync(TestTimeout));
         Assert.True(await store.Attempts.WaitAsync(TestTimeout));
     }
 
-    private sealed class FailingStore : IIntentStore
+    private sealed class FailingStore : IStateStore<OperatorIntent>
     {
         public SemaphoreSlim Attempts { get; } = new(0);
 

@@ -34,7 +34,7 @@ public sealed class BanActorTests : ActorTest
 
     private IActorRef StartActor() => Start(BanActor.Props(Replication, Services.Bans, DataPlane.Guard.Bans, _store));
 
-    private sealed class SlowStore : IBanStore
+    private sealed class SlowStore : IStateStore<IReadOnlyCollection<Ban>>
     {
         public TaskCompletionSource<string?> Saved { get; } = new();
 

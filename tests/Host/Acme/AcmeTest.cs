@@ -30,7 +30,7 @@ public abstract class AcmeTest : CommandTest
 
     protected AcmeCertificate? Issued => Node.Table.Find<AcmeCertificate>(Id);
 
-    protected string StateFile => Path.Combine(Files.Folder, AcmeFile.Name);
+    protected string StateFile => Path.Combine(Files.Folder, AcmeStore.Name);
 
     protected static ServiceSettings Configure(string keys, string names = FakeCa.Name) => TestConfig.ReadValid($$"""
         {{TestConfig.Node}}
@@ -44,7 +44,7 @@ public abstract class AcmeTest : CommandTest
     {
         var problems = new NodeProblems(Clock);
         var table = new AcmeTable(Clock) { Peers = new AcmePeers([], TimeSpan.Zero, 0) };
-        var file = new AcmeFile(StateFile, problems, NullLogger.Instance);
+        var file = new AcmeStore(StateFile, problems, NullLogger.Instance);
         file.Load(table);
         return new AcmeContext(name, table, file, problems, Clock, NullLogger.Instance) { CreateHandler = _ => Ca };
     }

@@ -19,11 +19,11 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
     private readonly TimeProvider _time;
     private readonly BanRegistry _registry;
     private readonly BanTable _table;
-    private readonly IBanStore? _store;
+    private readonly IStateStore<IReadOnlyCollection<Ban>>? _store;
     private bool _isUnsaved;
     private bool _hasDiscarded;
 
-    public BanActor(ReplicationContext context, BanRegistry registry, BanTable table, IBanStore? store)
+    public BanActor(ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store)
         : base("bans", context)
     {
         (_node, _time, _registry, _table, _store) = (context.Node, context.Time, registry, table, store);
@@ -47,7 +47,8 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
     /// <param name="registry">Outlives the actor.</param>
     /// <param name="store">Null if bans are not stored.</param>
-    public static Props Props(ReplicationContext context, BanRegistry registry, BanTable table, IBanStore? store) =>
+    public static Props Props(
+        ReplicationContext context, BanRegistry registry, BanTable table, IStateStore<IReadOnlyCollection<Ban>>? store) =>
         Akka.Actor.Props.Create(() => new BanActor(context, registry, table, store));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(ExpireBans), ExpireBans.Instance, ExpiryInterval);

@@ -3,10 +3,11 @@ using HaActors.Host.State;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.State;
 
-public sealed class IntentFileTests : IDisposable
+public sealed class IntentFormatTests : IDisposable
 {
     // As the first release with this file wrote it. Every later release has to read it.
     private const string Format1 = """
@@ -29,9 +30,9 @@ public sealed class IntentFileTests : IDisposable
     {
         var copy = FileAt(Path.Combine(_files.Folder, "copy"));
 
-        Assert.Null(await copy.SaveAsync(FileAt(_files.Write(IntentFile.Name, Format1)).Read()));
+        Assert.Null(await copy.SaveAsync(FileAt(_files.Write("intent.json", Format1)).Load()!));
 
-        var intent = copy.Read();
+        var intent = copy.Load()!;
         Assert.Equal(("h3", "h2", "h4"), (Assert.Single(intent.Drains), intent.Pins["web"], Assert.Single(intent.Forgotten).Node));
         Assert.Equal((AdminState.Maint, 7), (intent.Overrides.StateOf("app", "s1"), intent.Overrides.WeightOf("app", "s1", 100)));
         Assert.Equal(AdminState.Drain, intent.Overrides.StateOf("", "www"));
@@ -50,28 +51,21 @@ public sealed class IntentFileTests : IDisposable
         "entry 1 is invalid")]
     public void Invalid_file_is_reported_and_preserved_with_the_suffix_rejected(string content, string reason)
     {
-        var path = _files.Write(IntentFile.Name, content);
+        var path = _files.Write("intent.json", content);
 
-        Assert.Empty(FileAt(path).Read().Entries);
+        Assert.Null(FileAt(path).Load());
 
         Assert.Contains(reason, Assert.Single(_problems.Current).Text);
         Assert.Equal(content, File.ReadAllText($"{path}.rejected"));
     }
 
     [Fact]
-    public async Task Failed_save_is_reported_as_a_problem_until_a_later_save_succeeds()
+    public async Task Empty_intent_leaves_no_file()
     {
-        var folder = Path.Combine(_files.Folder, "missing");
-        var file = FileAt(Path.Combine(folder, IntentFile.Name));
+        Assert.Null(await FileAt(_files.Write("intent.json", Format1)).SaveAsync(OperatorIntent.Empty));
 
-        Assert.StartsWith("Cannot write", await file.SaveAsync(OperatorIntent.Empty));
-        Assert.Equal("disk", Assert.Single(_problems.Current).Kind);
-
-        Directory.CreateDirectory(folder);
-        Assert.Null(await file.SaveAsync(OperatorIntent.Empty));
-        Assert.Empty(_problems.Current);
-        Assert.Empty(Directory.GetFiles(folder));
+        Assert.Empty(Directory.GetFiles(_files.Folder));
     }
 
-    private IntentFile FileAt(string path) => new(path, "ha", _problems);
+    private StateFile<OperatorIntent> FileAt(string path) => new(path, new IntentFormat("ha"), _problems, NullLogger.Instance);
 }

@@ -1,11 +1,13 @@
 using System.Net;
 using HaActors.Host.State;
 using HaActors.Net.Names;
+using HaActors.Net.Status;
 using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.State;
 
-public sealed class TemplateFileTests
+public sealed class TemplateFormatTests
 {
     [Fact]
     public async Task Server_created_from_a_server_template_keeps_its_address_after_a_restart()
@@ -20,10 +22,9 @@ public sealed class TemplateFileTests
     private static async Task<string?> SecondServerAsync(string path, params string[] addresses)
     {
         var names = new HostNames(_ => [.. addresses.Select(IPAddress.Parse)]);
-        var file = new TemplateFile(path, names.Templates);
-        file.Load();
+        using var state = new StoredState(Path.GetDirectoryName(path), new NodeProblems(TimeProvider.System), NullLogger.Instance);
+        state.Attach(names.Templates);
         var found = await names.FindAsync("app/2/5");
-        file.Save();
         return found.Address?.ToString();
     }
 }

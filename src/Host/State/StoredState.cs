@@ -1,0 +1,90 @@
+using HaActors.Actors.Intent;
+using HaActors.Actors.Model;
+using HaActors.Net.Discovery;
+using HaActors.Net.Names;
+using HaActors.Net.Status;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.State;
+
+/// <summary>Connects the node's tables to their files in the state folder. Disposing of it completes the pending writes.</summary>
+/// <param name="folder">Null if the node has no state folder. Nothing is stored then.</param>
+internal sealed partial class StoredState(string? folder, NodeProblems problems, ILogger logger) : IDisposable
+{
+    // Combines the frequent changes of discovery and name resolution into one write.
+    private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
+
+    private readonly Stack<Action> _onDispose = [];
+
+    public IntentHolder OpenIntent(string cluster)
+    {
+        var file = Open("intent.json", new IntentFormat(cluster));
+        if (file is null)
+            LogNoStateFolder(logger, StateFolder.Variable);
+        return new IntentHolder { Store = file, Current = file?.Load() ?? OperatorIntent.Empty };
+    }
+
+    public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open("bans", new BanFormat());
+
+    public DiscoveredServers OpenDiscoveredServers()
+    {
+        var lists = new DiscoveredServers();
+        if (Open("discovery.json", new DiscoveryFormat()) is not { } file)
+            return lists;
+        foreach (var list in file.Load() ?? [])
+            lists.Set(list);
+        lists.Changed += CreateDelayedSave(file, () => [.. lists.All]);
+        return lists;
+    }
+
+    public void Attach(TemplateRegistry templates)
+    {
+        if (Open("templates", new TemplateFormat()) is not { } file)
+            return;
+        foreach (var assignment in file.Load() ?? [])
+            templates.Merge(assignment);
+        var save = CreateDelayedSave(file, () => [.. templates.GetUsedAssignments()]);
+        templates.Changed += _ => save();
+    }
+
+    public void Dispose()
+    {
+        while (_onDispose.TryPop(out var action))
+            action();
+    }
+
+    private StateFile<T>? Open<T>(string name, StateFormat<T> format)
+        where T : class
+    {
+        if (folder is null)
+            return null;
+        var file = new StateFile<T>(Path.Combine(folder, name), format, problems, logger);
+        _onDispose.Push(() => file.Flush());
+        return file;
+    }
+
+    private Action CreateDelayedSave<T>(StateFile<T> file, Func<T> read)
+        where T : class
+    {
+        var isDue = false;
+        var reading = new Lock();
+        _onDispose.Push(SaveIfDue);
+        return () =>
+        {
+            if (!Interlocked.Exchange(ref isDue, true))
+                _ = Task.Delay(SaveDelay).ContinueWith(_ => SaveIfDue(), TaskScheduler.Default);
+        };
+
+        void SaveIfDue()
+        {
+            lock (reading)
+            {
+                if (Interlocked.Exchange(ref isDue, false))
+                    _ = file.SaveAsync(read());
+            }
+        }
+    }
+
+    [LoggerMessage(LogLevel.Information, "{Variable} is not set: operator commands and bans are lost if all nodes stop")]
+    private static partial void LogNoStateFolder(ILogger logger, string variable);
+}

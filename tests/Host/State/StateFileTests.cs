@@ -1,0 +1,126 @@
+using HaActors.Actors.Model;
+using HaActors.Host.State;
+using HaActors.Net.Names;
+using HaActors.Net.Status;
+using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Host.Tests.State;
+
+public sealed class StateFileTests : IDisposable
+{
+    private static readonly Ban[] Bans =
+    [
+        new("192.0.2.1", 1000, 2000, false, "h1", "www: crowd, src conn-rate 1/1s"),
+        new("2001:db8::/64", 1000, 2000, true, "h2", "") { KeptUnixMs = 3000 },
+    ];
+
+    private readonly TempFiles _files = new();
+    private readonly NodeProblems _problems = new(TimeProvider.System);
+    private readonly ManualTimer _timer = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task Load_returns_the_last_saved_value()
+    {
+        var file = Open("bans");
+        Assert.Null(file.Load());
+
+        _ = file.SaveAsync([]);
+        Assert.Null(await file.SaveAsync(Bans));
+
+        Assert.Equal(Bans, file.Load());
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public async Task Failed_write_is_reported_until_a_retry_succeeds()
+    {
+        var obstacle = _files.Write("folder", "");
+        var file = Open("folder/bans");
+        Assert.Contains(obstacle, await file.SaveAsync(Bans));
+        _timer.Fire();
+        Assert.Equal("disk", Assert.Single(_problems.Current).Kind);
+
+        File.Delete(obstacle);
+        _timer.Fire();
+
+        Assert.Equal(Bans, file.Load());
+        Assert.Empty(_problems.Current);
+    }
+
+    [Theory]
+    [InlineData("bans")]
+    [InlineData("intent.json")]
+    [InlineData("discovery.json")]
+    [InlineData("templates")]
+    public void Unreadable_file_is_reported_and_kept_beside_an_earlier_one(string name)
+    {
+        _files.Write($"{name}.rejected", "first");
+        var path = _files.Write(name, "haactors-bans 2");
+
+        using var state = new StoredState(_files.Folder, _problems, NullLogger.Instance);
+        state.OpenBans()!.Load();
+        state.OpenIntent("ha");
+        state.OpenDiscoveredServers();
+        state.Attach(new TemplateRegistry(TimeProvider.System));
+
+        Assert.Contains(path, Assert.Single(_problems.Current).Text);
+        Assert.Equal(["first", "haactors-bans 2"], Directory.GetFiles(_files.Folder).Order().Select(File.ReadAllText));
+    }
+
+    [Fact]
+    public void File_set_aside_by_an_earlier_start_is_reported_until_it_is_removed()
+    {
+        var rejected = _files.Write("bans.rejected", "");
+        Open("bans").Load();
+        _timer.Fire();
+        Assert.Equal("state", Assert.Single(_problems.Current).Kind);
+
+        File.Delete(rejected);
+        _timer.Fire();
+
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public async Task Unreadable_file_that_cannot_be_renamed_is_not_overwritten()
+    {
+        // The name has room for the suffix of a temporary file, but not for ".rejected".
+        var path = _files.Write(new string('b', 250), "damaged");
+        var file = Open(path);
+
+        Assert.Null(file.Load());
+        Assert.NotNull(await file.SaveAsync(Bans));
+
+        Assert.Equal("damaged", File.ReadAllText(path));
+    }
+
+    [Fact]
+    public void Valid_lines_of_a_damaged_file_stay_in_use()
+    {
+        const string content = "haactors-bans 1\n192.0.2.1\t1\n192.0.2.1/24\t1\t2\tbanned\th1\t\n192.0.2.9\t1\t2\tbanned\th1\t\n";
+        var path = _files.Write("bans", content);
+
+        Assert.Equal("192.0.2.9", Assert.Single(Open("bans").Load()!).Network);
+        Assert.Single(Open("bans").Load()!);
+        Assert.Equal(content, File.ReadAllText($"{path}.rejected"));
+    }
+
+    private StateFile<IReadOnlyCollection<Ban>> Open(string name) =>
+        new(Path.Combine(_files.Folder, name), new BanFormat(), _problems, NullLogger.Instance) { Time = _timer };
+
+    private sealed class ManualTimer : TimeProvider
+    {
+        private TimerCallback? _due;
+
+        public void Fire() => Interlocked.Exchange(ref _due, null)!(null);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _due = callback;
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
+    }
+}
