@@ -19,8 +19,13 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
     private readonly ReloadCoordinator _reload;
 
     public NodeGuardian(ActiveSettings settings, NodeServices services, NodeTimings timings)
+        : this(settings, services, NodeActors.CreateChildSpecs(settings, services, timings))
     {
-        _children = new ChildRouter(Context, NodeActors.CreateChildSpecs(settings, services, timings), settings);
+    }
+
+    internal NodeGuardian(ActiveSettings settings, NodeServices services, IEnumerable<ChildSpec> children)
+    {
+        _children = new ChildRouter(Context, children, settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
         _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings, Context.GetLogger()));
         _reload.Start();

@@ -20,7 +20,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     private readonly ActiveSettings _settings;
     private readonly IntentHolder _intent;
     private readonly NodeTimings _timings;
-    private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Akka.Cluster.Cluster.Get(Context.System).SelfAddress);
+    private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Context.GetSelfMember().Address);
     private long _lastId;
 
     public CommandActor(ActiveSettings settings, IntentHolder intent, NodeTimings timings)

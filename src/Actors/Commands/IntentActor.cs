@@ -34,7 +34,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private readonly IntentHolder _memory;
     private readonly TimeProvider _time;
     private readonly NodeTimings _timings;
-    private readonly IActorRef _replicator = DistributedData.Get(Context.System).Replicator;
+    private readonly IActorRef _replicator = Context.GetReplicator();
     private Membership? _view;
 
     public IntentActor(string node, IntentHolder memory, TimeProvider time, NodeTimings timings)

@@ -40,7 +40,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         // The sequence number starts from the process clock, so that this actor does not reuse numbers if it restarts within the same actor
         // system.
         (_node, _time, _sequence) = (context.Node, context.Time, context.Time.GetTimestamp());
-        _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
+        _incarnation = Context.GetSelfMember().Uid;
 
         Receive<VipMessages.VipStateChanged>(OnVipChanged);
         Receive<VipMessages.VipWarning>(warning => Record([new ChangeEvents.Change("vip", warning.Vip, warning.Text)]));

@@ -40,7 +40,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     public GossipActor(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings)
     {
         (_services, _timings, _facts) = (services, timings, LocalNodeState.Initial(settings));
-        var self = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress;
+        var self = Context.GetSelfMember();
         _incarnation = self.Uid;
         _snapshot = ClusterSnapshot.Empty(self.Address) with
         {

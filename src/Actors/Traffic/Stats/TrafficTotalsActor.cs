@@ -17,7 +17,7 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
     private readonly ClusterTrafficTotals _totals;
     private readonly long _startedAtUnixMs;
     private readonly TimeSpan _interval;
-    private readonly long _incarnation = Akka.Cluster.Cluster.Get(Context.System).SelfUniqueAddress.Uid;
+    private readonly long _incarnation = Context.GetSelfMember().Uid;
     private readonly Dictionary<string, TrafficMessages.BackendTraffic> _backends = [];
     private readonly Dictionary<string, IReadOnlyCollection<ClusterMessages.ServerSessions>> _published = [];
     private readonly TrafficEntries _entries = new();

@@ -35,8 +35,9 @@ internal sealed class EngineLink
     private bool _isCapturePrioritySet;
 
     /// <param name="source">The node's own IPv4 address; default if it has none on this interface yet.</param>
-    public EngineLink(InterfaceInfo info, WireAddress source, ILinkPort port)
+    public EngineLink(InterfaceInfo info, WireAddress source, ILinkPort port, int queueLength = MaxQueuedFrames)
     {
+        Frames = new FrameRing(queueLength, PcapLinkPort.MaxFrameLength);
         Name = info.Name;
         _missingInterfaceMessage = $"there is no interface {Name} on this machine";
         MissingV4Message = $"{Name} has no IPv4 address to send adverts from";
@@ -51,7 +52,13 @@ internal sealed class EngineLink
     /// <summary>SCHED_FIFO priority of the capture thread; 0 for normal scheduling.</summary>
     public int CapturePriority { get; init; }
 
-    public FrameRing Frames { get; } = new(MaxQueuedFrames, PcapLinkPort.MaxFrameLength);
+    public FrameRing Frames { get; }
+
+    /// <summary>Must be the clock of the loop that the link is added to.</summary>
+    public TimeProvider Time { private get; init; } = TimeProvider.System;
+
+    /// <summary>The current time, in <see cref="Ticks"/>. Thread-safe.</summary>
+    public long Now => Time.GetTimestamp();
 
     /// <summary>The state machines by ID, IPv4 first and then IPv6. Both families may use the same ID (RFC 9568 section 5.2.3).</summary>
     public VipMachine?[] ByVrid { get; } = new VipMachine?[2 * Ids];
@@ -213,7 +220,7 @@ internal sealed class EngineLink
         _isCapturePrioritySet = true;
         if (IsUnrelatedClaim(frame) || IsReflected(frame) || IsIgnoredVirtualMacFrame(frame))
             return;
-        if (!Frames.TryWrite(frame))
+        if (!Frames.TryWrite(frame, Now))
             Drop(DropReason.QueueFull);
         _wake();
     }
@@ -223,7 +230,7 @@ internal sealed class EngineLink
     public void Drop(DropReason reason)
     {
         // An unknown VRID is counted but not logged. A VIP that is not open here, or belongs to other routers, is not a fault.
-        if (reason != DropReason.None && _drops?.RecordDrop(reason, Ticks.Now) == true && reason != DropReason.UnknownVrid)
+        if (reason != DropReason.None && _drops?.RecordDrop(reason, Now) == true && reason != DropReason.UnknownVrid)
             _notifier!.Log(RedundancyLog.AdvertDropped, Name, reason);
     }
 

@@ -1,88 +1,57 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
-using HaActors.Net.Native;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
-/// <summary>A thread that notifies subscribers and runs blocking work, in order, so that the redundancy thread never waits.</summary>
-internal sealed class Notifier : IDisposable
+/// <summary>Queues notifications and blocking work, in order, so that the redundancy thread never waits.</summary>
+/// <param name="wake">Requests a call of <see cref="RunDue"/>. Called on any thread; must not block.</param>
+internal sealed class Notifier(ILogger logger, TimeProvider time, Action wake)
 {
     private readonly ConcurrentQueue<Notification> _queue = new();
     private readonly List<Subscription> _subscriptions = [];
     private readonly PriorityQueue<Action, long> _delayed = new();
-    private readonly EventFd _wake = new();
-    private readonly ILogger _logger;
-    private readonly Thread _thread;
-    private volatile bool _stopping;
 
-    public Notifier(ILogger logger)
-    {
-        _logger = logger;
-        _thread = new Thread(Run) { Name = "vip-notifier", IsBackground = true };
-        _thread.Start();
-    }
-
-    public bool IsTracing => _logger.IsEnabled(LogLevel.Debug);
+    public bool IsTracing => logger.IsEnabled(LogLevel.Debug);
 
     /// <summary>Thread-safe and non-blocking.</summary>
     public void Post(in Notification notification)
     {
         _queue.Enqueue(notification);
-        _wake.Signal();
+        wake();
     }
 
     /// <summary>Runs a job on the notifier thread. Thread-safe and non-blocking.</summary>
     public void Post(Action job) => Post(new Notification { Job = job });
 
     /// <summary>Logs a <see cref="RedundancyLog"/> message on the notifier thread. Thread-safe and non-blocking.</summary>
-    public void Log(Action<ILogger> message) => Post(() => message(_logger));
+    public void Log(Action<ILogger> message) => Post(() => message(logger));
 
-    public void Log<T>(Action<ILogger, T> message, T value) => Post(() => message(_logger, value));
+    public void Log<T>(Action<ILogger, T> message, T value) => Post(() => message(logger, value));
 
-    public void Log<T1, T2>(Action<ILogger, T1, T2> message, T1 first, T2 second) => Post(() => message(_logger, first, second));
+    public void Log<T1, T2>(Action<ILogger, T1, T2> message, T1 first, T2 second) => Post(() => message(logger, first, second));
 
     public void Log<T1, T2, T3>(Action<ILogger, T1, T2, T3> message, T1 first, T2 second, T3 third) =>
-        Post(() => message(_logger, first, second, third));
+        Post(() => message(logger, first, second, third));
 
     /// <summary>Runs a job after a delay, unless the thread ends first. Call only from a job.</summary>
     public void Delay(TimeSpan delay, Action job) =>
-        _delayed.Enqueue(job, Stopwatch.GetTimestamp() + (long)(delay.TotalSeconds * Stopwatch.Frequency));
+        _delayed.Enqueue(job, time.GetTimestamp() + (long)(delay.TotalSeconds * time.TimestampFrequency));
 
     /// <summary>Adds a subscriber; call it from a job.</summary>
     public void Add(Subscription subscription) => _subscriptions.Add(subscription);
 
-    /// <summary>Delivers what is queued, then ends the thread.</summary>
-    public void Dispose()
+    /// <summary>Runs the delayed jobs that are due, then everything that is queued.</summary>
+    /// <returns>The time until the next delayed job; null if there is none.</returns>
+    public TimeSpan? RunDue()
     {
-        _stopping = true;
-        _wake.Signal();
-        if (Thread.CurrentThread != _thread)
-            _thread.Join();
-        _wake.Dispose();
+        while (_delayed.TryPeek(out _, out var due) && due <= time.GetTimestamp())
+            RunGuarded(_delayed.Dequeue());
+        while (_queue.TryDequeue(out var notification))
+            Deliver(notification);
+
+        var now = time.GetTimestamp();
+        return _delayed.TryPeek(out _, out var next) ? time.GetElapsedTime(now, Math.Max(now, next)) : null;
     }
-
-    private void Run()
-    {
-        var poll = new PollSet(_wake.Fd);
-        while (!_stopping || !_queue.IsEmpty)
-        {
-            poll.Wait(_queue.IsEmpty ? NanosecondsToWait() : 0);
-            _wake.Drain();
-            while (_delayed.TryPeek(out var job, out var due) && due <= Stopwatch.GetTimestamp())
-            {
-                _delayed.Dequeue();
-                RunGuarded(job);
-            }
-
-            while (_queue.TryDequeue(out var notification))
-                Deliver(notification);
-        }
-    }
-
-    private long NanosecondsToWait() => _stopping ? 0
-        : _delayed.TryPeek(out _, out var due) ? Math.Max(0, (long)Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), due).TotalNanoseconds)
-        : -1;
 
     private void Deliver(in Notification notification)
     {
@@ -94,7 +63,7 @@ internal sealed class Notifier : IDisposable
 
         if (notification.Event is { } cause)
         {
-            RedundancyLog.Decision(_logger, DecisionText.Format(notification, cause));
+            RedundancyLog.Decision(logger, DecisionText.Format(notification, cause));
             return;
         }
 
@@ -125,7 +94,7 @@ internal sealed class Notifier : IDisposable
         }
         catch (Exception e)
         {
-            RedundancyLog.ObserverFailed(_logger, e.Message);
+            RedundancyLog.ObserverFailed(logger, e.Message);
         }
     }
 }

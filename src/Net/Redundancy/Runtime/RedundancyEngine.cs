@@ -26,6 +26,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     private readonly RedundancyOptions _options;
     private readonly NetlinkAddressTable _table = new();
     private readonly DropLog _drops = new(Stopwatch.Frequency * (long)DropReportInterval.TotalSeconds);
+    private readonly LoopRunner _runner = new();
+    private readonly NotifierThread _notifierThread;
     private readonly Notifier _notifier;
     private readonly RedundancyLoop _loop;
     private readonly CrashCleanupList _cleanup;
@@ -41,8 +43,15 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     private RedundancyEngine(RedundancyOptions options)
     {
         _options = options;
-        _notifier = new Notifier(options.Logger);
-        _loop = new RedundancyLoop(_table, _notifier, _drops, this, options.Cluster, nodeEnded: options.NodeEnded, wire: options.Wire);
+        _notifierThread = new NotifierThread(options.Logger);
+        _notifier = _notifierThread.Notifier;
+        _loop = new RedundancyLoop(_table, _notifier, _drops, this, new LoopEnvironment
+        {
+            Cluster = options.Cluster,
+            Wake = _runner.Wake,
+            NodeEnded = options.NodeEnded,
+            Wire = options.Wire,
+        });
         _cleanup = new CrashCleanupList(_notifier, _nft);
         _links = new LinkManager(_loop, options, _cleanup, _notifier);
         _states = new KernelStateMonitor(options.DriftEvents);
@@ -166,10 +175,10 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _notifier.Post(_acceptFilter.Clear);
         _notifier.Post(_arpFilter.Dispose);
         _notifier.Post(_nft.Dispose);
-        _notifier.Dispose();
+        _notifierThread.Dispose();
         _cleanup.StopGuard();
         _links.ClosePorts();
-        _loop.Dispose();
+        _runner.Dispose();
         _table.Dispose();
     }
 
@@ -216,6 +225,6 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         {
             _notifier.Log(RedundancyLog.MemoryNotLocked, new LinuxException("mlock2", errno).Message);
         }
-        _loop.Run();
+        _runner.Run(_loop);
     }
 }

@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using System.Net;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Netlink;
-using HaActors.Net.Native;
 using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Adverts;
 using HaActors.Net.Redundancy.Runtime.Heartbeats;
@@ -15,22 +12,14 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// The event loop of the redundancy thread. Waits for a command, frame, link change or timer, and dispatches it. It takes no locks, does no
-/// blocking work, and does not allocate per frame, advert or timer.
+/// Dispatches the commands, frames, link changes and timers of the redundancy thread. It never waits: <see cref="LoopRunner"/> or the
+/// simulator calls it. It takes no locks, and does not allocate per frame, advert or timer.
 /// </summary>
-internal sealed class RedundancyLoop : IDisposable
+internal sealed class RedundancyLoop
 {
-    // Bit flags for the wake-up reasons other than a timeout.
-    private const ulong Signal = 1;
-    private const ulong Notice = 2;
-
-    private static readonly long NanosecondsPerTick = 1_000_000_000 / Ticks.PerSecond;
-
     private readonly ConcurrentQueue<Action> _commands = new();
-    private readonly EventFd _wake = new();
-    private readonly LinkWatcher _watcher = new();
-    private readonly Epoll _epoll = new(2);
-    private readonly VipTable _vips = new();
+    private readonly Action _wake;
+    private readonly VipTable _vips;
     private readonly VipStepper _stepper;
     private readonly AddressConflictDetector _conflicts;
     private readonly AddressRenewal _renewal;
@@ -43,26 +32,15 @@ internal sealed class RedundancyLoop : IDisposable
     private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
-    private ulong _ready;
     private bool _isStopping;
 
-    /// <param name="cluster">The cluster name.</param>
-    /// <param name="findInterface">Queries the current state of an interface.</param>
-    /// <param name="nodeEnded">See <see cref="RedundancyOptions.NodeEnded"/>.</param>
-    /// <param name="wire">Receives what the loop observes.</param>
-    public RedundancyLoop(
-        IAddressTable table,
-        Notifier notifier,
-        DropLog drops,
-        IBackgroundWork background,
-        string cluster = "",
-        Func<string, InterfaceInfo?>? findInterface = null,
-        Action<ImmutableArray<IPAddress>>? nodeEnded = null, SegmentMonitor? wire = null)
+    public RedundancyLoop(IAddressTable table, Notifier notifier, DropLog drops, IBackgroundWork background, LoopEnvironment environment)
     {
-        (_notifier, _drops) = (notifier, drops);
-        _epoll.Add(_wake.Fd, EpollEvents.In, Signal);
-        _epoll.Add(_watcher.Fd, EpollEvents.In, Notice);
-        var find = findInterface ?? InterfaceInfo.Find;
+        _notifier = notifier;
+        _drops = drops;
+        _wake = environment.Wake;
+        _vips = new VipTable(environment.Time);
+        var find = environment.FindInterface;
         var addresses = new VipAddressManager(table, _vips, background, notifier);
         Stalls = new StallMeter(_vips, notifier);
         Sender = new AdvertSender(notifier);
@@ -73,9 +51,9 @@ internal sealed class RedundancyLoop : IDisposable
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
         _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
         _demotion = new StallDemotion(_vips, _stepper);
-        _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, cluster, nodeEnded ?? (_ => { }));
+        _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, environment);
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
-        _observer = new SegmentObserver(_vips, notifier, wire ?? new SegmentMonitor(TimeProvider.System));
+        _observer = new SegmentObserver(_vips, notifier, environment.Wire ?? new SegmentMonitor(environment.Time));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
@@ -106,11 +84,19 @@ internal sealed class RedundancyLoop : IDisposable
 
     public StallMeter Stalls { get; }
 
+    /// <summary>When <see cref="OnTimeout"/> is due, in ticks; <see cref="TimerTable.Never"/> if no timer is running.</summary>
+    public long NextTimeout => Math.Min(NextVipTimer, _peers.Next);
+
+    /// <summary>True once every VIP is closed after <see cref="Stop"/>.</summary>
+    public bool HasStopped => _isStopping && _vips.Count == 0;
+
+    private long NextVipTimer => Math.Min(_vips.Timers.Next, Vips.Delays.Next);
+
     /// <summary>Queues a command for the redundancy thread. Thread-safe and non-blocking.</summary>
     public void Post(Action command)
     {
         _commands.Enqueue(command);
-        _wake.Signal();
+        _wake();
     }
 
     /// <summary>Subscribes an observer to peer liveness changes.</summary>
@@ -123,17 +109,8 @@ internal sealed class RedundancyLoop : IDisposable
     /// <summary>Starts processing the frames of an interface.</summary>
     public void AddLink(EngineLink link)
     {
-        link.Attach(_wake.Signal, _drops, _notifier);
+        link.Attach(_wake, _drops, _notifier);
         _vips.Links.Add(link);
-    }
-
-    /// <summary>The body of the thread; returns when everything is closed after <see cref="Stop"/>.</summary>
-    public void Run()
-    {
-        // The loop body is a separate method, because the JIT compiler never recompiles a method with optimizations if that method never
-        // returns.
-        while (!_isStopping || _vips.Count > 0)
-            RunOnce();
     }
 
     /// <summary>Hands over or releases all VIPs, and then ends the thread.</summary>
@@ -147,23 +124,22 @@ internal sealed class RedundancyLoop : IDisposable
     /// Processes everything that is due. Frames come first, so an advert that was queued during a stall is handled before the timer that it
     /// would have restarted, and before the renewal of an address that another node has taken over.
     /// </summary>
-    public void ProcessPending()
+    /// <param name="notices">Null if no interface change is waiting.</param>
+    public void ProcessPending(LinkWatcher? notices = null)
     {
-        if ((_ready & Signal) != 0)
-            _wake.Drain();
         Stalls.BeginPass();
         if (_renewal.Next != TimerTable.Never && !_renewal.IsWithinLifetime)
-            _demotion.Demote(Ticks.Now);
+            _demotion.Demote(_vips.Now);
         while (_commands.TryDequeue(out var command))
         {
-            _stepper.CausedAt = Ticks.Now;
+            _stepper.CausedAt = _vips.Now;
             command();
         }
 
-        while ((_ready & Notice) != 0 && _watcher.TryReadNext(out var notice))
+        while (notices is not null && notices.TryReadNext(out var notice))
             Links.OnLinkNotice(notice);
         Vips.Delays.Poll();
-        var now = Ticks.Now;
+        var now = _vips.Now;
         _renewal.DeferAfterStall(now, now - Math.Min(_vips.Timers.Next, _peers.Next));
         foreach (var link in _vips.Links)
             ProcessFrames(link);
@@ -180,22 +156,12 @@ internal sealed class RedundancyLoop : IDisposable
         _observer.Poll(now);
     }
 
-    public void Dispose()
+    /// <summary>Handles a wake-up without a command, frame or interface change.</summary>
+    public void OnTimeout()
     {
-        _wake.Dispose();
-        _watcher.Dispose();
-        _epoll.Dispose();
-    }
-
-    private void RunOnce()
-    {
-        var timers = Math.Min(_vips.Timers.Next, Vips.Delays.Next);
-        var next = Math.Min(timers, _peers.Next);
-        Wait(next == TimerTable.Never ? -1 : Math.Max(0, next - Ticks.Now) * NanosecondsPerTick);
-
         // Most wake-ups of an idle node are only for a heartbeat. They skip the full pass, because the cost of a wake-up depends on how
         // much code it touches. Address renewal has no timer of its own and runs during one of these wake-ups.
-        if (_ready != 0 || Math.Min(timers, _renewal.Next) <= Ticks.Now)
+        if (Math.Min(NextVipTimer, _renewal.Next) <= _vips.Now)
         {
             ProcessPending();
             return;
@@ -203,13 +169,6 @@ internal sealed class RedundancyLoop : IDisposable
 
         Stalls.BeginPass();
         _peers.Poll();
-    }
-
-    private void Wait(long nanoseconds)
-    {
-        _ready = 0;
-        for (var i = _epoll.WaitNanoseconds(nanoseconds) - 1; i >= 0; i--)
-            _ready |= _epoll.TokenAt(i);
     }
 
     /// <summary>Starts the periodic work that runs while any VIP is open.</summary>
@@ -242,10 +201,10 @@ internal sealed class RedundancyLoop : IDisposable
 
     private void FireTimers()
     {
-        while (_vips.Timers.TryDequeueDue(Ticks.Now, out var slot, out var timer, out var due))
+        while (_vips.Timers.TryDequeueDue(_vips.Now, out var slot, out var timer, out var due))
         {
             var machine = _vips.BySlot[slot]!;
-            var now = Ticks.Now;
+            var now = _vips.Now;
             Stalls.RecordLateness(now - due, now);
             if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
                 continue;

@@ -5,7 +5,7 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// <summary>Delays VIPs after process start (keepalived's vrrp_startup_delay). Redundancy thread only.</summary>
 internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier notifier)
 {
-    private readonly long _started = Ticks.Now;
+    private readonly long _started = vips.Now;
 
     /// <summary>When the next VIP may join the election; <see cref="TimerTable.Never"/> if none is waiting.</summary>
     public long Next { get; private set; } = TimerTable.Never;
@@ -14,7 +14,7 @@ internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier not
     public void Begin(VipMachine machine)
     {
         var until = _started + (long)(machine.Vip.StartupDelay.TotalSeconds * Ticks.PerSecond);
-        if (until <= Ticks.Now)
+        if (until <= vips.Now)
             return;
         machine.DelayedUntil = until;
         Next = Math.Min(Next, until);
@@ -24,7 +24,7 @@ internal sealed class StartDelay(VipTable vips, VipStepper stepper, Notifier not
     /// <summary>Starts the VIPs whose delay has elapsed.</summary>
     public void Poll()
     {
-        var now = Ticks.Now;
+        var now = vips.Now;
         if (now < Next)
             return;
         Next = TimerTable.Never;

@@ -66,16 +66,16 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
     /// A planned promotion usually skips the preempt delay, because the actors have already waited for it. They do not wait after the
     /// recovery of weighted tracks. After a return, the priority that they use while waiting outranks routers outside the cluster.
     /// </summary>
-    private static bool MustKeepPreemptDelay(VipMachine machine)
+    private bool MustKeepPreemptDelay(VipMachine machine)
     {
         var mayBeExternal = machine.IsSoleNode || machine.ExternalMaster != default;
         var since = Math.Max(machine.RecoveredAt, mayBeExternal ? machine.JoinedAt : 0);
-        return since != 0 && Ticks.Now - since < machine.Parameters.PreemptDelay * Ticks.PerMicrosecond;
+        return since != 0 && vips.Now - since < machine.Parameters.PreemptDelay * Ticks.PerMicrosecond;
     }
 
-    private static void StartRecoveryDelay(VipMachine machine)
+    private void StartRecoveryDelay(VipMachine machine)
     {
-        machine.RecoveredAt = Ticks.Now;
+        machine.RecoveredAt = vips.Now;
         machine.State = machine.State with { IsPreemptDelayOver = false };
     }
 }

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy.Runtime.Addresses;
-using HaActors.Net.Redundancy.Runtime.Timing;
 
 namespace HaActors.Net.Redundancy.Runtime;
 
@@ -97,7 +96,7 @@ internal sealed class VipControl(
         if (immediately && machine.State.State != VipState.Initialize)
             stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Shutdown));
         if (before == VipState.Initialize)
-            notifier.Post(Notification.ForTransition(machine, VipState.Initialize, Ticks.Now));
+            notifier.Post(Notification.ForTransition(machine, VipState.Initialize, vips.Now));
     }
 
     private void Start(VipSettings vip, byte priority, EngineLink link)
@@ -119,7 +118,7 @@ internal sealed class VipControl(
         // The VIP stays in Initialize, but notify the subscribers anyway. Without a notification they would assume that this node can hold
         // the VIP.
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
-        notifier.Post(Notification.ForTransition(machine, VipState.Initialize, Ticks.Now));
+        notifier.Post(Notification.ForTransition(machine, VipState.Initialize, vips.Now));
     }
 
     /// <summary>Applies new settings to a running state machine. Adds and removes addresses without a state change.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using HaActors.Net.Link;
 using HaActors.Net.Model.Vips;
@@ -24,6 +23,7 @@ internal sealed class VipMachine
         Vip = vip;
         Link = link;
         Slot = slot;
+        Since = link.Now;
         PlannedPriority = priority;
         ApplySettings(vip);
         State = RedundancyState.Initial(EffectivePriority, Parameters.Interval);
@@ -78,8 +78,8 @@ internal sealed class VipMachine
 
     public RedundancyState State { get; set; }
 
-    /// <summary><see cref="Stopwatch.GetTimestamp"/> of the last change of state.</summary>
-    public long Since { get; set; } = Stopwatch.GetTimestamp();
+    /// <summary>Stopwatch time of the last change of state.</summary>
+    public long Since { get; set; }
 
     public InterfaceAddress[] Addresses { get; private set; } = [];
 

@@ -35,7 +35,7 @@ internal sealed class VipStepper(
     {
         EffectList effects = default;
         var before = machine.State;
-        _stepStartedAt = Ticks.Now;
+        _stepStartedAt = vips.Now;
         machine.State = RedundancyMachine.Step(machine.Parameters, machine.State, e, ref effects);
         if (notifier.IsTracing && machine.State.DiffersIgnoringCounters(before))
             notifier.Post(Notification.ForDecision(machine, before, e));
@@ -65,7 +65,7 @@ internal sealed class VipStepper(
 
     private void PublishTransition(VipMachine machine, VipState before)
     {
-        machine.Since = Ticks.Now;
+        machine.Since = vips.Now;
         if (before == VipState.Initialize)
         {
             machine.JoinedAt = machine.Since;
@@ -119,7 +119,7 @@ internal sealed class VipStepper(
                     announcer.ReportSilentGateways(machine);
                     break;
                 case RedundancyEffectKind.StartTimer:
-                    vips.Timers.Start(machine.Slot, effect.Timer, ComputeDueTime(effect, Ticks.Now));
+                    vips.Timers.Start(machine.Slot, effect.Timer, ComputeDueTime(effect, vips.Now));
                     break;
                 case RedundancyEffectKind.StopTimer:
                     vips.Timers.Stop(machine.Slot, effect.Timer);

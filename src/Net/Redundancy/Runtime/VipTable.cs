@@ -6,11 +6,14 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>The state machines of the open VIPs, and the data that the links need about them. Redundancy thread only.</summary>
-internal sealed class VipTable
+internal sealed class VipTable(TimeProvider time)
 {
     private readonly Dictionary<string, VipMachine> _byName = [];
     private readonly List<VipMachine?> _bySlot = [];
     private int _addressCount;     // across all VIPs
+
+    /// <summary>The current time, in <see cref="Ticks"/>.</summary>
+    public long Now => time.GetTimestamp();
 
     public TimerTable Timers { get; } = new();
 

@@ -21,25 +21,23 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 {
     public const uint Peer = 0x0a4d000c;
 
-    private readonly Notifier _notifier;
+    private readonly NotifierThread _notifier;
     private readonly byte[] _advert = new byte[PcapLinkPort.MaxFrameLength];
     private readonly byte[] _announcement = new byte[NeighbourAdvert.FrameSize];
     private int _advertLength;
 
     public LoopUnderTest()
     {
-        _notifier = new Notifier(new TestLogger(
+        _notifier = new NotifierThread(new TestLogger(
             text => (text.StartsWith("The redundancy thread woke ", StringComparison.Ordinal) ? Stalls : Notices).Enqueue(text),
             Decisions.Enqueue));
-        Loop = new RedundancyLoop(
-            this,
-            _notifier,
-            Drops,
-            this,
-            "test",
-            _ => InterfaceLookupFailures-- > 0 ? throw new LinuxException("socket", 24) : Interface,
-            node => Ended.Add(node[0]),
-            Wire);
+        Loop = new RedundancyLoop(this, _notifier.Notifier, Drops, this, new LoopEnvironment
+        {
+            Cluster = "test",
+            FindInterface = _ => InterfaceLookupFailures-- > 0 ? throw new LinuxException("socket", 24) : Interface,
+            NodeEnded = node => Ended.Add(node[0]),
+            Wire = Wire,
+        });
         Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this };
         Loop.AddLink(Link);
         Vips.Subscribe(new Subscription(Transitions.Enqueue));
@@ -184,11 +182,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
         return [.. Transitions.Select(t => $"{t.Vip} {t.From}-{t.To} {t.Cause}")];
     }
 
-    public void Dispose()
-    {
-        _notifier.Dispose();
-        Loop.Dispose();
-    }
+    public void Dispose() => _notifier.Dispose();
 
     private readonly Queue<byte[]> _probeReplies = new();
 

@@ -11,7 +11,7 @@ public sealed class VipTableTests : IDisposable
     private const int Many = 250;
 
     private readonly LoopUnderTest _test = new();
-    private readonly VipTable _table = new();
+    private readonly VipTable _table = new(TimeProvider.System);
 
     public VipTableTests() => _table.Links.Add(_test.Link);
 

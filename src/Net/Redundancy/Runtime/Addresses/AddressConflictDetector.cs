@@ -57,7 +57,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// </summary>
     public void OnClaim(EngineLink link, in AddressClaim claim)
     {
-        var now = Ticks.Now;
+        var now = vips.Now;
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State: { State: VipState.Backup, Master.IsNone: true } } listener
@@ -93,7 +93,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     {
         if (machine.State.State != VipState.Master || IsTransientConflict(machine))
             return;
-        machine.ClaimedAt = Ticks.Now;
+        machine.ClaimedAt = vips.Now;
         notifier.Post(Notification.ForConflict(machine, machine.ClaimedAt));
     }
 
@@ -101,8 +101,8 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// True if adverts show that another node took the address briefly, for example while this owner was stalled. One of the two nodes then
     /// yields within an interval. If the adverts continue, the other node does not receive ours, and the conflict must be reported.
     /// </summary>
-    private static bool IsTransientConflict(VipMachine machine) =>
+    private bool IsTransientConflict(VipMachine machine) =>
         machine.LastAdvertAt > machine.Since
-        && Ticks.Now - machine.LastAdvertAt < DefendInterval
-        && Ticks.Now - machine.ContestedSince < DefendInterval;
+        && vips.Now - machine.LastAdvertAt < DefendInterval
+        && vips.Now - machine.ContestedSince < DefendInterval;
 }

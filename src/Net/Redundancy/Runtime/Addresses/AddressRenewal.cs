@@ -26,14 +26,14 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
     public long Next { get; private set; } = TimerTable.Never;
 
     /// <summary>True if the last renewal was so recent that no address can have expired.</summary>
-    public bool IsWithinLifetime => Ticks.Now - _renewedAt < NetlinkAddressTable.LifetimeSeconds * Ticks.PerSecond;
+    public bool IsWithinLifetime => vips.Now - _renewedAt < NetlinkAddressTable.LifetimeSeconds * Ticks.PerSecond;
 
     /// <summary>Starts renewals when a VIP is opened.</summary>
     public void Begin()
     {
         if (Next != TimerTable.Never)
             return;
-        _renewedAt = Ticks.Now;
+        _renewedAt = vips.Now;
         Next = _renewedAt + Interval;
     }
 
@@ -50,7 +50,7 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
     /// <summary>Renews all addresses. If the batch fails, retries each VIP separately to find the failing one.</summary>
     public void Renew()
     {
-        var now = Ticks.Now;
+        var now = vips.Now;
         Next = vips.Count == 0 ? TimerTable.Never : now + Interval;
         _deferrals = 0;
         _renewedAt = now;

@@ -1,6 +1,5 @@
 using System.Numerics;
 using HaActors.Net.Link;
-using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime.Addresses;
@@ -98,7 +97,7 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         {
             var probe = machine.Probes[BitOperations.TrailingZeroCount(left)];
             if (probe.Neighbour.IsGateway)
-                notifier.Post(Notification.ForSilentGateway(machine, probe, Ticks.Now));
+                notifier.Post(Notification.ForSilentGateway(machine, probe, vips.Now));
         }
 
         machine.Unanswered = 0;

@@ -112,7 +112,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
     // hold the same addresses.
     private static DropReason RecordMismatch(VipMachine machine, DropReason reason)
     {
-        machine.MismatchAt = Ticks.Now;
+        machine.MismatchAt = machine.Link.Now;
         return reason;
     }
 
@@ -148,7 +148,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
     private DropReason Deliver(VipMachine machine, in RedundancyEvent advert)
     {
         Volatile.Write(ref _received, _received + 1);
-        var now = Ticks.Now;
+        var now = machine.Link.Now;
         if (machine.LastAdvertAt < machine.Since || now - machine.LastAdvertAt > Ticks.PerSecond)
             machine.ContestedSince = now;
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);

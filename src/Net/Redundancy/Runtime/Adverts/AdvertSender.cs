@@ -76,7 +76,7 @@ internal sealed class AdvertSender(Notifier notifier)
         }
 
         Volatile.Write(ref _unsent, _unsent + 1);
-        var now = Ticks.Now;
+        var now = machine.Link.Now;
         if (machine.State.State != VipState.Master || now < _nextUnsentNotice)
             return;     // a release may fail on an interface that is going down before its link notification is read
         _nextUnsentNotice = now + UnsentNoticeInterval;

@@ -21,7 +21,7 @@ internal sealed class ProtocolMismatchGuard(VipStepper stepper, Notifier notifie
     /// <summary>Passes the advert to the state machine as if it outranked this node, and warns the operator.</summary>
     public void OnAdvert(VipMachine machine, in ForeignAdvert advert)
     {
-        var now = Ticks.Now;
+        var now = machine.Link.Now;
         machine.MismatchedAdvert = advert;
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);
         if (now >= machine.NextMismatchWarningAt)

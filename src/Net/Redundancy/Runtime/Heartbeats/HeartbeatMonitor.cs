@@ -1,9 +1,6 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using HaActors.Net.Redundancy.Runtime.Adverts;
 using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
@@ -13,10 +10,7 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// Sends and receives heartbeats on each interface, and passes the results of <see cref="PeerFailureDetector"/> to the state machines of
 /// the VIPs that each peer owns. Redundancy thread only.
 /// </summary>
-/// <param name="cluster">The cluster name. Heartbeats of other clusters are ignored.</param>
-/// <param name="ended">See <see cref="RedundancyOptions.NodeEnded"/>.</param>
-internal sealed class HeartbeatMonitor(
-    VipTable vips, VipStepper stepper, StallMeter stalls, Notifier notifier, string cluster, Action<ImmutableArray<IPAddress>> ended)
+internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallMeter stalls, Notifier notifier, LoopEnvironment environment)
 {
     // The maximum number of peers. A higher number could only result from forged heartbeats.
     private const int MaxPeers = 128;
@@ -40,15 +34,15 @@ internal sealed class HeartbeatMonitor(
 
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
 
-    private readonly ulong _cluster = HashClusterName(cluster);
-    private readonly ulong _incarnation = BinaryPrimitives.ReadUInt64BigEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+    private readonly ulong _cluster = HashClusterName(environment.Cluster);
+    private readonly ulong _incarnation = environment.Incarnation;
     private readonly byte[] _received = new byte[Heartbeat.MaxFrameLength];
     private readonly ExternalMasterMonitor _externalMasters = new(vips, notifier);
     private uint _sequence;
     private long _nextHeartbeat = TimerTable.Never;
 
     /// <summary>Publishes peer liveness changes.</summary>
-    public PeerEvents Events { get; } = new(notifier, ended);
+    public PeerEvents Events { get; } = new(notifier, environment.NodeEnded);
 
     public HostProber Prober { get; } = new();
 
@@ -66,13 +60,13 @@ internal sealed class HeartbeatMonitor(
     public void StartHeartbeats()
     {
         if (_nextHeartbeat == TimerTable.Never)
-            Next = _nextHeartbeat = Ticks.Now;
+            Next = _nextHeartbeat = vips.Now;
     }
 
     /// <summary>Sends and reads heartbeats and checks for missing peers, if due.</summary>
     public void Poll()
     {
-        var now = Ticks.Now;
+        var now = vips.Now;
         if (now < Next)
             return;
         if (vips.Count == 0)
@@ -132,7 +126,7 @@ internal sealed class HeartbeatMonitor(
     /// <param name="address">One of that node's own addresses.</param>
     public void OnConnectionsClosed(WireAddress address)
     {
-        var now = Ticks.Now / Ticks.PerMicrosecond;
+        var now = vips.Now / Ticks.PerMicrosecond;
         var node = FindPeerIncarnation(address);
         foreach (var link in vips.Links)
         {
@@ -192,7 +186,7 @@ internal sealed class HeartbeatMonitor(
     private void ReceiveFrames(EngineLink link, long now)
     {
         // Every queued frame arrived after the last read. That bounds its age even if its wall-clock timestamp is wrong.
-        var start = Ticks.Now / Ticks.PerMicrosecond;
+        var start = vips.Now / Ticks.PerMicrosecond;
         var oldest = start - link.ReadAt;
         link.ReadAt = start;
         for (var length = link.Heartbeats!.ReceiveHeartbeat(_received, out var age);
@@ -318,7 +312,7 @@ internal sealed class HeartbeatMonitor(
     /// <summary>Sends an event to the state machines of the VIPs that the peer owns.</summary>
     private void NotifyBackups(EngineLink link, Peer peer, in RedundancyEvent e)
     {
-        stepper.CausedAt = Ticks.Now;
+        stepper.CausedAt = vips.Now;
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is not { State.State: VipState.Backup } machine

@@ -20,7 +20,7 @@ internal sealed class HostProber
     public bool TrySend(EngineLink link, MacAddress mac, WireAddress target)
     {
         // Discard queued replies to the kernel's own ARP requests. An old reply must not make a dead host look alive.
-        var now = Ticks.Now;
+        var now = link.Now;
         while (now - link.LastProbeAt > ReplyWindow && link.Heartbeats!.ReceiveProbeReply(_received, out _) > 0)
         {
         }

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace HaActors.Net.Redundancy.Runtime.Links;
 
 /// <summary>A fixed-size, lock-free queue of frames from one capture thread to the redundancy thread. Drops new frames when full.</summary>
@@ -18,7 +16,7 @@ internal sealed class FrameRing(int slots, int slotSize)
 
     /// <summary>Enqueues a copy of the frame, truncated to the slot size. Producer only.</summary>
     /// <returns>False if the queue is full.</returns>
-    public bool TryWrite(ReadOnlySpan<byte> frame)
+    public bool TryWrite(ReadOnlySpan<byte> frame, long arrivedAt = 0)
     {
         var written = _written;
         if (written - Volatile.Read(ref _read) == slots)
@@ -27,7 +25,7 @@ internal sealed class FrameRing(int slots, int slotSize)
         var length = Math.Min(frame.Length, slotSize);
         frame[..length].CopyTo(_bytes.AsSpan(slot * slotSize));
         _lengths[slot] = length;
-        _times[slot] = Stopwatch.GetTimestamp();
+        _times[slot] = arrivedAt;
         Volatile.Write(ref _written, written + 1);
         return true;
     }

@@ -196,8 +196,8 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     {
         try
         {
-            if (link.NeighboursAt == 0 || Ticks.Now - link.NeighboursAt > NeighbourCacheLifetime.TotalSeconds * Ticks.PerSecond)
-                (link.Neighbours, link.NeighboursAt) = (NeighbourTable.Read(link.Index), Ticks.Now);
+            if (link.NeighboursAt == 0 || link.Now - link.NeighboursAt > NeighbourCacheLifetime.TotalSeconds * Ticks.PerSecond)
+                (link.Neighbours, link.NeighboursAt) = (NeighbourTable.Read(link.Index), link.Now);
             return link.Neighbours;
         }
         catch (LinuxException)

@@ -77,7 +77,7 @@ internal sealed class VirtualMacManager(
             if (machine.WantsLink || machine.IsRemoved)
                 continue;
             _links.SetDown(machine.Vip.VirtualMac!.Link);
-            _loweredAt = Stopwatch.GetTimestamp();
+            _loweredAt = machine.Link.Now;
             if (machine.WantsLink)
                 loop.Post(() => loop.VipLinks.RestoreLink(machine));
         }

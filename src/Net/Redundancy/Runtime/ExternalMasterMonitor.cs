@@ -1,4 +1,6 @@
-namespace HaActors.Net.Redundancy.Runtime.Adverts;
+using HaActors.Net.Redundancy.Runtime.Adverts;
+
+namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>Reports Masters outside the cluster, which send adverts but no heartbeats. Redundancy thread only.</summary>
 internal sealed class ExternalMasterMonitor(VipTable vips, Notifier notifier)
