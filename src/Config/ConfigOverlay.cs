@@ -6,6 +6,9 @@ namespace HaActors.Config;
 /// <param name="Folder">The folder of the file. Empty if the text is not from a file.</param>
 internal sealed record ConfigDocument(ConfigObject Root, string Folder);
 
+/// <summary>Returns the overlay that a node of the cluster has to run, or null if there is none or it cannot be loaded.</summary>
+internal delegate ConfigOverlay? FindOverlay(string cluster, out string? error);
+
 /// <summary>
 /// The settings distributed by <c>config apply</c>. They replace everything in a node's own file except its local keys, which are the keys
 /// that may differ between nodes.
@@ -23,20 +26,6 @@ internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObje
     /// <summary>Takes the local keys from <paramref name="own"/> and all others from <paramref name="shared"/>.</summary>
     public static ConfigObject Merge(ConfigObject shared, ConfigObject own) =>
         (ConfigObject)Merge(shared, own, SharedConfig.LocalKeysOf(own), depth: 0)!;
-
-    /// <summary>The keys that were edited in a node's own file between two reads, but have no effect because of the overlay.</summary>
-    public static IReadOnlyList<string> FindIgnoredEdits(ConfigResult before, ConfigResult after)
-    {
-        if (after.Overlay is null || ReferenceEquals(before.Own, after.Own))
-            return [];
-        var own = WrittenValue.FromTree(after.Own!.Root);
-        var edited = ConfigChanges.Between(WrittenValue.FromTree(before.Own!.Root), own).Paths;
-        var overridden = own.ExceptBy(after.Written.Select(value => (value.Path, value.Value)), value => (value.Path, value.Value));
-        var removed = after.Written.Select(KeyOf).Except(own.Select(KeyOf));
-        return [.. edited.Intersect(overridden.Select(KeyOf).Concat(removed))];
-
-        static string KeyOf(WrittenValue value) => value.Path.Split('[')[0];
-    }
 
     private static ConfigValue? Merge(ConfigValue? shared, ConfigValue? own, Func<string, bool> isLocal, int depth)
     {

@@ -18,6 +18,9 @@ internal sealed class ConfigReadContext
     /// <summary>The folder of the node's configuration file. Empty if the text is not from a file.</summary>
     public string Folder { get; init; } = "";
 
+    /// <summary>The files of the revision, by the path of the copy. Null without a revision.</summary>
+    public ILookup<string, CopiedFile>? Copies { get; init; }
+
     /// <summary>The default user for programs whose block sets none (<c>ha.node.script-user</c>).</summary>
     public string ScriptUser { get; set; } = "";
 

@@ -30,16 +30,19 @@ public sealed record ConfigResult(
 
     /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>The result for a file that enables <c>config apply</c>, if the cluster's revision is unavailable.</summary>
+    internal static ConfigResult WithoutRevision(ConfigDocument own, string reason) =>
+        new(null, [ApplyReader.CreateError(own.Root, reason)], [], []) { Own = own };
 }
 
 /// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 {
-    /// <summary>
-    /// The configuration from <c>config apply</c>. It replaces the cluster-wide keys of the file being read, if that file enables
-    /// <c>ha.admin.apply</c>.
-    /// </summary>
-    internal ConfigOverlay? Overlay { get; init; }
+    private FindOverlay? _findOverlay;
+
+    /// <summary>Returns a reader that replaces the shared keys of a file that enables <c>ha.admin.apply</c>.</summary>
+    internal HaConfigReader WithOverlays(FindOverlay find) => new(interfaces, hostName) { _findOverlay = find };
 
     /// <summary>Reads a file with everything that it includes.</summary>
     /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
@@ -55,6 +58,22 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     /// <summary>Reads a file that was parsed earlier, with the given overlay.</summary>
     internal ConfigResult ReadDocument(ConfigDocument own, ConfigOverlay? overlay, int revision) => Read(own, overlay, [], revision);
 
+    /// <summary>Reads only the blocks that describe the machine, which suffice to fetch a revision. Null if they have errors.</summary>
+    internal HostSettings? ReadMachine(ConfigDocument? own)
+    {
+        return own is null ? null : ReadDocument(own with { Root = Filter(own.Root) }, overlay: null, revision: 1).Settings;
+
+        static ConfigObject Filter(ConfigObject block) => block with
+        {
+            Fields =
+            [
+                .. from field in block.Fields
+                   where field.Value.Path == "ha" || SharedConfig.MachineBlocks.Contains(field.Value.Path)
+                   select field.Value is ConfigObject { Path: "ha" } ha ? new(field.Key, Filter(ha)) : field,
+            ],
+        };
+    }
+
     private ConfigResult Read(ConfigText text, int revision, string file = "")
     {
         var errors = new List<ConfigError>(text.Errors);
@@ -62,7 +81,12 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             return new ConfigResult(null, [.. errors], [], []);
 
         var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
-        var result = Read(own, Overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
+        string? failure = null;
+        var overlay = ApplyReader.FindCluster(root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;
+        if (failure is not null)
+            return ConfigResult.WithoutRevision(own, failure);
+
+        var result = Read(own, overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
         // If a configuration from "config apply" is overlaid, the rules in this file are not in use, so no warnings are reported for them.
         return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
     }
@@ -73,7 +97,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var (root, asWritten) = overlay is null
             ? (own.Root, own.Root)
             : (ConfigOverlay.Merge(overlay.Effective, own.Root), ConfigOverlay.Merge(overlay.Written, own.Root));
-        var reading = new ConfigReadContext { Folder = own.Folder };
+        var reading = new ConfigReadContext { Folder = own.Folder, Copies = overlay?.Files.ToLookup(file => file.Copy) };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
         var top = new Section(reading, root, ReferenceConf.Tree);

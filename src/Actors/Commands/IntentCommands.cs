@@ -63,8 +63,12 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
     {
         if (snapshot.View.Nodes.ContainsKey(node))
             return IntentCommand.Refused($"{node} is a member of the cluster: stop it first");
-        if (AbsentNodes.Find(settings, snapshot).FirstOrDefault(lost => lost.Node == node) is not { } absence)
+        // A node that was stopped cleanly is not listed as down, but counts toward the majority of config apply.
+        if (AbsentNodes.Find(settings, snapshot).Concat(snapshot.Absent.Entries.Values).FirstOrDefault(each => each.Node == node)
+            is not { } absence)
+        {
             return IntentCommand.Refused($"there is no node {node} that is down");
+        }
 
         return EnforceEntryLimit(new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],

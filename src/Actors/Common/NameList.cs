@@ -1,7 +1,7 @@
 namespace HaActors.Actors.Common;
 
 /// <summary>Formats a list of names for a message of bounded length.</summary>
-internal static class NameList
+public static class NameList
 {
     /// <summary>For example "v1, v2, v3 and 40 more".</summary>
     public static string Format(IEnumerable<string> names, int max = 6)

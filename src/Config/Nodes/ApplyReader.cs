@@ -1,4 +1,5 @@
 using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 
 namespace HaActors.Config.Nodes;
 
@@ -20,9 +21,17 @@ internal static class ApplyReader
         return isEnabled ? settings : null;
     }
 
-    public static bool IsEnabledIn(ConfigObject root) =>
-        new Section(new ConfigReadContext(), root, ReferenceConf.Tree).GetSection("ha").GetSection("admin").GetSection("apply")
-            .GetBool("enabled");
+    public static bool IsEnabledIn(ConfigObject root) => BlockOf(root).GetBool("enabled");
+
+    /// <summary>The name of the cluster whose revisions the file follows. Null if <c>config apply</c> is off or the name is invalid.</summary>
+    public static string? FindCluster(ConfigObject root) =>
+        IsEnabledIn(root) && HaOf(root).GetSection("cluster").GetScalar("name") is { } name && Names.IsClusterName(name.Text)
+            ? name.Text
+            : null;
+
+    /// <summary>Creates an error at the key that turns <c>config apply</c> on.</summary>
+    public static ConfigError CreateError(ConfigObject root, string rule) =>
+        new("ha.admin.apply.enabled", null, rule, BlockOf(root).Find("enabled")!.Source);
 
     public static void Validate(HostSettings settings, ConfigReadContext reading)
     {
@@ -33,4 +42,8 @@ internal static class ApplyReader
                 "needs ha.cluster.key or ha.cluster.tls, because an applied configuration can run programs as root");
         }
     }
+
+    private static Section BlockOf(ConfigObject root) => HaOf(root).GetSection("admin").GetSection("apply");
+
+    private static Section HaOf(ConfigObject root) => new Section(new ConfigReadContext(), root, ReferenceConf.Tree).GetSection("ha");
 }

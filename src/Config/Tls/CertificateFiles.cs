@@ -59,6 +59,7 @@ internal static class CertificateFiles
         try
         {
             var certificate = CertificateFactory.Parse(new PemPair(text, keyText), file.Text, key.Text);
+            certificate = PreferRenewedOriginal(reading, certificate);
             if (isPartOfConfiguration)
                 reading.RecordFingerprint(file.Path, certificate.Fingerprint, file.Text, DistinctName(file.Text));
             return certificate;
@@ -107,6 +108,21 @@ internal static class CertificateFiles
         return certificate.Pem is { } pem && TextOf(certificate.ChainFile) == pem.Chain && TextOf(certificate.KeyFile) == pem.Key;
 
         static string? TextOf(string file) => PemFile.ReadText(new ConfigReadContext(), new ConfigScalar("", "", file));
+    }
+
+    /// <summary>Returns the certificate that is now in the files of <paramref name="origin"/>, if it is a usable renewal.</summary>
+    public static TlsCertificate? FindRenewal(TlsCertificate origin) =>
+        File.Exists(origin.ChainFile) && !IsCurrent(origin) && Reload(origin, out _) is { } found && found.Renews(origin) ? found : null;
+
+    // A revision holds a copy of each certificate, but tools such as certbot keep renewing the original.
+    private static TlsCertificate PreferRenewedOriginal(ConfigReadContext reading, TlsCertificate loaded)
+    {
+        if (OriginalOf(loaded.ChainFile) is not { } chain)
+            return loaded;
+        var origin = loaded with { ChainFile = chain, KeyFile = OriginalOf(loaded.KeyFile) ?? loaded.KeyFile };
+        return (FindRenewal(origin) ?? loaded) with { Origin = origin };
+
+        string? OriginalOf(string file) => reading.Copies?[Path.GetFullPath(file)].FirstOrDefault()?.Original;
     }
 
     private static string? FindCertbotChain(string folder) =>

@@ -36,8 +36,9 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
         foreach (var each in _watched)
         {
-            var chain = VersionOf(each.Configured.ChainFile);
-            var version = (chain, each.Configured.KeyFile == each.Configured.ChainFile ? chain : VersionOf(each.Configured.KeyFile));
+            var files = each.Configured.Origin ?? each.Configured;
+            var chain = VersionOf(files.ChainFile);
+            var version = (chain, files.KeyFile == files.ChainFile ? chain : VersionOf(files.KeyFile));
             if (version != each.Version)
                 (each.Version, each.IsLoaded) = (version, false);
             else if (!each.IsLoaded)
@@ -67,6 +68,13 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private void Load(WatchedCertificate watched)
     {
         watched.IsLoaded = true;
+        if (watched.Configured.Origin is { } origin)
+        {
+            // This node need not have the original of a revision's certificate. Any other change of it is reported as an ignored edit.
+            Replace(watched, CertificateFiles.FindRenewal(origin) ?? watched.Current);
+            return;
+        }
+
         var file = watched.Configured.ChainFile;
         // Try the cheap content comparison first. Every file is examined after a start or reload, but few will have changed since the
         // configuration was read.
@@ -85,10 +93,15 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         }
 
         problems.Clear(ProblemKind, file);
+        Replace(watched, loaded);
+    }
+
+    private void Replace(WatchedCertificate watched, TlsCertificate loaded)
+    {
         if (loaded.Fingerprint == watched.Current.Fingerprint)
             return;
         (watched.Current, _hasChanges) = (loaded, true);
-        LogLoaded(logger, file, loaded.NotAfter);
+        LogLoaded(logger, loaded.ChainFile, loaded.NotAfter);
     }
 
     private readonly record struct FileVersion(DateTime Written, long Length);

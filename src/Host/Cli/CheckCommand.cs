@@ -2,6 +2,7 @@ using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Cli;
 
@@ -12,13 +13,23 @@ internal static class CheckCommand
     /// The interfaces of the target machine. Checks that need an interface that is not listed here are skipped, and run when the node
     /// starts.
     /// </param>
-    public static int Run(string file, Interfaces interfaces, TextWriter output, TextWriter errors)
+    /// <param name="stateFolder">Holds the revisions of <c>config apply</c>. Null to validate the file alone.</param>
+    public static int Run(string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null)
     {
-        var result = new HaConfigReader(interfaces, Environment.MachineName).ReadFile(file, revision: 1);
+        using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
+        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
         foreach (var error in result.Errors)
             errors.WriteLine(error);
         if (result.Settings is not { } settings)
             return ExitStatus.BadConfiguration;
+        if (result.Overlay is not null)
+        {
+            var revision = loader.StoreOf(settings.Cluster.Name)!.History.Head.Number;
+            errors.WriteLine($"note: checked with cluster revision {revision} from {stateFolder}; only local keys are read from {file}");
+        }
+
+        if (loader.FindIgnoredEdits(result).Message is { } ignored)
+            errors.WriteLine($"note: {ignored}");
         if (settings.AllowsUnauthenticatedPeers)
             errors.WriteLine($"note: {ConfigWarnings.FormatNoAuthWarning(settings)}");
         foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow)

@@ -17,9 +17,6 @@ internal static class HostCommands
         "Exit status: 0 success, 1 invalid configuration (one error per line on stderr), 2 usage error, 3 start failed (port in use, "
             + "interface or privilege missing), 4 internal error, 5 output could not be written.";
 
-    /// <summary>The default configuration file. The packaged systemd service uses the same path.</summary>
-    private const string DefaultConfig = "/etc/haactors/node.conf";
-
     public static int Run(string[] args, TextWriter output, TextWriter errors)
     {
         try
@@ -61,8 +58,11 @@ internal static class HostCommands
         root.Add(CreateCommand("node", "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it "
             + "gracefully; a second signal stops it immediately.",
             file => NodeCommand.Run(ConfigSource.FromFile(file), errors)));
-        root.Add(CreateCommand("check", "Validates a configuration and reports all errors.",
-            file => CheckCommand.Run(file, Interfaces.ReadLocal(), output, errors)));
+        var state = CommonOptions.CreateState();
+        var check = CreateCommand("check", "Validates a configuration and reports all errors.",
+            (file, parsed) => CheckCommand.Run(file, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state)));
+        check.Add(state);
+        root.Add(check);
         root.Add(ExplainCommand.Create(output, errors));
         root.Add(CreateClusterKeyCommand(output, errors));
         var stop = new Argument<string[]>("COMMAND")
@@ -149,12 +149,7 @@ internal static class HostCommands
 
     private static Command CreateCommand(string name, string description, Func<string, ParseResult, int> run)
     {
-        var config = new Option<string>("--config")
-        {
-            Description = "Configuration file (HOCON).",
-            HelpName = "FILE",
-            DefaultValueFactory = _ => DefaultConfig,
-        };
+        var config = CommonOptions.CreateConfig();
         var command = new Command(name, description) { config };
         command.SetAction(parsed => run(parsed.GetValue(config)!, parsed));
         return command;

@@ -10,6 +10,7 @@ using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Net.Connections;
 using HaActors.Net.Forwarding;
@@ -51,14 +52,18 @@ internal static partial class NodeCommand
     {
         var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
-        var result = source.Read(reader, 1);
-        if (SettingsOf(result, errors) is not { } own)
-            return ExitStatus.BadConfiguration;
+        using var loader = new NodeLoader(source, cluster => StateFolder.PathOf("") is { } state ? RevisionStore.Open(state, cluster) : null);
+        var result = loader.Load(reader);
+        if ((result.Settings ?? reader.ReadMachine(result.Own)) is not { } machine)
+            return RejectConfiguration(result, errors);
 
-        using var logs = ProcessLog.CreateForConsole(own.LogLevel, own.LogFormat);
-        result = StartupCatchUp.RunAsync(result, reader, logs).GetAwaiter().GetResult();
-        if (SettingsOf(result, errors) is not { } settings)
-            return ExitStatus.BadConfiguration;
+        using var logs = ProcessLog.CreateForConsole(machine.LogLevel, machine.LogFormat);
+        result = StartupCatchUp.RunAsync(loader, reader, result, machine, logs).GetAwaiter().GetResult();
+        if (result.Settings is not { } settings)
+        {
+            StartupCatchUp.ReportFailureAsync(result, machine, $"{result.Errors[0]}", logs).GetAwaiter().GetResult();
+            return RejectConfiguration(result, errors);
+        }
 
         var startErrors = StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess()).ToArray();
         foreach (var startError in startErrors)
@@ -66,21 +71,23 @@ internal static partial class NodeCommand
         foreach (var note in RootPrograms.FindWarnings(settings.Services))
             LogConfigWarning(logs.CreateLogger("host"), note);
         if (startErrors.Length > 0)
+        {
+            StartupCatchUp.ReportFailureAsync(result, machine, startErrors[0], logs).GetAwaiter().GetResult();
             return ExitStatus.StartFailed;
+        }
 
         foreach (var restriction in Privileges.OfThisProcess().FindRestrictions(settings))
             LogConfigWarning(logs.CreateLogger("host"), restriction);
-        var reloader = new Reloader(source, result, Interfaces.ReadLocal, logs.CreateLogger("reload"));
+        var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload"));
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
         return RunNode(reloader, logs, errors);
     }
 
-    /// <summary>Returns the settings. If the configuration has errors, prints them and returns null.</summary>
-    private static HostSettings? SettingsOf(ConfigResult result, TextWriter errors)
+    private static int RejectConfiguration(ConfigResult result, TextWriter errors)
     {
         foreach (var error in result.Errors)
             errors.WriteLine(error);
-        return result.Settings;
+        return ExitStatus.BadConfiguration;
     }
 
     /// <summary>Creates the services that outlive the actor systems, runs the node, and disposes of the services.</summary>

@@ -39,7 +39,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
     private HostSettings Settings => reloader.Current;
 
-    private RolloutService Rollouts => field ??= new(reloader, _link, services.Problems);
+    private RolloutService Rollouts => field ??= new(reloader, _link, services);
 
     /// <summary>Runs until a stop is requested and returns the exit status.</summary>
     /// <param name="errors">Receives the error message if the start fails.</param>
@@ -74,6 +74,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         {
             errors.WriteLine($"haactors: {failure}");
             await Task.WhenAny(incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
+            await StartupCatchUp.ReportFailureAsync(reloader.Loaded, Settings, failure, services.Logs);
             return ExitStatus.StartFailed;
         }
 

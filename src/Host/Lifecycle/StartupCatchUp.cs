@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -11,23 +12,65 @@ namespace HaActors.Host.Lifecycle;
 /// </summary>
 internal static partial class StartupCatchUp
 {
-    /// <param name="own">The node's own file, without errors.</param>
-    public static async Task<ConfigResult> RunAsync(ConfigResult own, HaConfigReader reader, ILoggerFactory logs)
+    /// <summary>Returns the configuration to start with. It has errors if this node cannot run the site's revision.</summary>
+    /// <param name="stored">The loader's result. It may have errors that a newer revision corrects.</param>
+    /// <param name="machine">Settings that are sufficient to contact the seeds.</param>
+    public static async Task<ConfigResult> RunAsync(
+        NodeLoader loader, HaConfigReader reader, ConfigResult stored, HostSettings machine, ILoggerFactory logs)
     {
-        var settings = own.Settings!;
-        if (settings.Admin.Apply is null)
-            return own;
+        if (machine.Admin.Apply is null)
+            return stored;
+        if (loader.StoreOf(machine.Cluster.Name) is not { } store)
+            return ConfigResult.WithoutRevision(stored.Own!, $"needs a state folder; set {StateFolder.Variable}, as systemd does");
+        try
+        {
+            await ContactSeedsAsync(machine, logs, (network, seeds) => StartupRevision.CatchUpAsync(machine, store, network, seeds));
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return ConfigResult.WithoutRevision(stored.Own!, e.Message);
+        }
 
-        var probes = await Task.WhenAll(settings.Cluster.Seeds.Select(ClusterDiscovery.ProbePortAsync));
-        List<RolloutPeer> running =
-            [.. settings.Cluster.Seeds.Where((_, index) => probes[index].Listens).Select(seed => new RolloutPeer($"{seed}", $"{seed}"))];
-        await using var client = running.Count == 0 ? null : new ClusterQueryClient(settings, logs);
-        var store = RevisionStore.OpenInStateFolder(settings.Cluster.Name);
-        var result = await StartupRevision.LoadAsync(own, reader, store, new AkkaRolloutNetwork(() => client!.System), running);
+        var isCurrent = stored.Settings is not null && (stored.Overlay?.Id ?? "") == store.History.Head.Bundle;
+        var result = isCurrent ? stored : loader.Load(reader);
         if (result.Overlay is not null)
-            LogRevision(logs.CreateLogger("host"), store!.History.Head.Number);
+            LogRevision(logs.CreateLogger("host"), store.History.Head.Number);
         return result;
     }
+
+    /// <summary>
+    /// Reports to the running seeds that this node cannot start with the site's revision. Their status would otherwise treat it as stopped
+    /// on purpose.
+    /// </summary>
+    public static async Task ReportFailureAsync(ConfigResult read, HostSettings machine, string reason, ILoggerFactory logs)
+    {
+        if (read.Overlay is null)
+            return;
+        var report = new RolloutRequest.StartFailed(machine.Services.Node.Name, reason);
+        try
+        {
+            await ContactSeedsAsync(machine, logs, (network, seeds) => Task.WhenAll(seeds.Select(seed => network.SendAsync(seed, report))));
+        }
+        catch (Exception e)
+        {
+            // The cause of the failed start, such as a missing address, may also prevent the report. It must not hide that cause.
+            LogNotReported(logs.CreateLogger("host"), e.GetBaseException().Message);
+        }
+    }
+
+    private static async Task ContactSeedsAsync(HostSettings machine, ILoggerFactory logs, Func<IRolloutNetwork, SiteNode[], Task> exchange)
+    {
+        var seeds = machine.Cluster.Seeds.Remove(new HostPort($"{machine.Services.Node.Address}", machine.Cluster.Port));
+        var probes = await Task.WhenAll(seeds.Select(ClusterDiscovery.ProbePortAsync));
+        SiteNode[] running = [.. seeds.Where((_, index) => probes[index].Listens).Select(seed => new SiteNode($"{seed}", $"{seed}"))];
+        if (running.Length == 0)
+            return;
+        await using var client = new ClusterQueryClient(machine, logs);
+        await exchange(new AkkaRolloutNetwork(() => client.System), running);
+    }
+
+    [LoggerMessage(LogLevel.Warning, "cannot report the failed start to the other nodes: {Reason}")]
+    private static partial void LogNotReported(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Information, "starting with cluster revision {Revision}; only node-local keys are read from this node's file")]
     private static partial void LogRevision(ILogger logger, int revision);

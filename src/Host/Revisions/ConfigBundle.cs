@@ -17,6 +17,8 @@ internal sealed record ConfigBundle(
 {
     public const int CurrentFormat = 1;
 
+    public const int IdLength = 2 * SHA256.HashSizeInBytes;
+
     /// <summary>The limit on the total size of all files. It is needed because a bundle is held in memory while it is sent.</summary>
     public const int MaxFileBytes = 32 << 20;
 

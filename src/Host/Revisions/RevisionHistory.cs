@@ -1,79 +1,100 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace HaActors.Host.Revisions;
 
-/// <summary>A configuration that was applied to the cluster. Property names are JSON keys on disk and on the wire.</summary>
-/// <param name="Stamp">Milliseconds since 1970, and always greater than the stamp of the previous revision.</param>
-/// <param name="Bundle">The id of its <see cref="ConfigBundle"/>. Empty if every node uses its own file.</param>
-internal sealed record Revision(int Number, long Stamp, string Bundle, string Node, string Issuer, string Comment)
-{
-    /// <summary>The state before the first <c>config apply</c>.</summary>
-    public static readonly Revision OwnFiles = new(0, 0, "", "", "", "");
-
-    /// <summary>
-    /// Whether this revision is newer than the other. The order is total, so all nodes choose the same revision after a partition. The
-    /// later timestamp wins, as it does for operator commands such as drains and pins.
-    /// </summary>
-    public bool Supersedes(Revision other) => Stamp != other.Stamp ? Stamp > other.Stamp : string.CompareOrdinal(Node, other.Node) > 0;
-}
-
-/// <summary>The committed revisions, oldest first.</summary>
+/// <summary>The latest committed revisions, oldest first, with their ancestry. Property names are JSON keys on disk and on the wire.</summary>
 internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revisions)
 {
+    /// <summary>Release 0.2 reads the same format, and drops the properties that it does not know. See <see cref="Migrate"/>.</summary>
     public const int CurrentFormat = 1;
 
+    // These limits keep a history within one cluster message. A node that misses more than MaxLineage revisions is reported as a fork.
+    public const int MaxLineage = 1000, MaxForks = 8;
+    private const int MaxForkLineage = 50;
+
     public static readonly RevisionHistory Empty = new(CurrentFormat, []);
+
+    /// <summary>The ids of the head and its ancestors, oldest first. Includes pruned revisions and resolved forks.</summary>
+    public ImmutableArray<string> Lineage { get; init; } = [];
+
+    public ImmutableArray<Fork> Forks { get; init; } = [];
+
+    /// <summary>The nodes of the site when the head was committed, including stopped ones. Without a head, the known peers.</summary>
+    public ImmutableArray<SiteNode> Nodes { get; init; } = [];
 
     [JsonIgnore]
     public Revision Head => Revisions.LastOrDefault(Revision.OwnFiles);
 
-    /// <summary>The ids of all bundles, newest first.</summary>
+    /// <summary>The head's parent. Null if there is none.</summary>
     [JsonIgnore]
-    public IEnumerable<string> Bundles => Revisions.Reverse().Select(revision => revision.Bundle).Where(id => id.Length > 0).Distinct();
+    public Revision? Previous => Revisions.Prepend(Revision.OwnFiles).SkipLast(1).LastOrDefault();
+
+    /// <summary>Equal on nodes that have nothing to learn from each other.</summary>
+    [JsonIgnore]
+    public string Digest => string.Join(' ', Forks.Select(fork => fork.Head.Id).Order(StringComparer.Ordinal).Prepend(Head.Id));
+
+    /// <summary>The ids of all bundles, including those of the forks.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Bundles =>
+        Revisions.Concat(Forks.Select(fork => fork.Head)).Select(revision => revision.Bundle).Where(id => id.Length > 0).Distinct();
 
     public Revision? Find(int number) => number == 0 ? Revision.OwnFiles : Revisions.LastOrDefault(revision => revision.Number == number);
 
-    public RevisionHistory WithRevision(Revision next, int keep) => this with { Revisions = [.. Revisions.Append(next).TakeLast(keep)] };
-}
+    /// <summary>Whether the revision is the head or one of its ancestors.</summary>
+    public bool Contains(Revision revision) => revision.Number == 0 || Lineage.Contains(revision.Id);
 
-/// <summary>A step of a configuration change has failed. The message is for the operator.</summary>
-internal sealed class RevisionException(string message) : Exception(message)
-{
-    public static void ThrowIfAny<T>(IEnumerable<T> errors)
+    /// <summary>Appends a child of the head.</summary>
+    /// <param name="draft">Its number, stamp, site and parent are set here.</param>
+    /// <param name="resolved">Forks that become ancestors of the new revision, as in a merge commit.</param>
+    public RevisionHistory Append(Revision draft, IReadOnlyList<Fork> resolved, int keep)
     {
-        if (string.Join('\n', errors) is { Length: > 0 } message)
-            throw new RevisionException(message);
+        List<Revision> parents = [Head, .. resolved.Select(fork => fork.Head)];
+        var next = Link(Head, draft with
+        {
+            Number = parents.Max(parent => parent.Number) + 1,
+            Stamp = Math.Max(draft.Time, parents.Max(parent => parent.Stamp) + 1),
+        });
+        var appended = this with
+        {
+            Revisions = [.. Revisions.Append(next).TakeLast(keep)],
+            Lineage = [.. Lineage.Union(resolved.SelectMany(fork => fork.Lineage)).Append(next.Id).TakeLast(MaxLineage)],
+        };
+        return appended.WithForks([]);
     }
 
-    /// <summary>True for failures that come from the configuration, a peer or the disk, rather than from a bug.</summary>
-    public static bool IsExpected(Exception e) => e is RevisionException or IOException or UnauthorizedAccessException;
-}
+    /// <summary>Switches to another history. This history's forks and head are kept as forks, unless the other descends from them.</summary>
+    public RevisionHistory SwitchTo(RevisionHistory other) => (other with { Forks = [] }).WithForks([AsFork(), .. Forks, .. other.Forks]);
 
-/// <summary>The encoding of revisions on disk and between nodes.</summary>
-internal static class RevisionJson
-{
-    private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    public Fork AsFork() => new(Head, [.. Lineage.TakeLast(MaxForkLineage)]);
+
+    /// <summary>Adds forks, and drops each that is an ancestor of the head or of another fork.</summary>
+    public RevisionHistory WithForks(IEnumerable<Fork> more)
     {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
-    public static byte[] Encode<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, Options);
-
-    /// <param name="name">Names the data in the error message.</param>
-    public static T Decode<T>(byte[] json, string name)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<T>(json, Options) ?? throw new JsonException();
-        }
-        catch (Exception e) when (e is JsonException or NotSupportedException)
-        {
-            throw CreateUnreadableError(name);
-        }
+        var open = Forks.Concat(more).Where(fork => !Contains(fork.Head)).DistinctBy(fork => fork.Head.Id).ToList();
+        var ancestors = open.SelectMany(fork => fork.Lineage.SkipLast(1)).ToHashSet();
+        return this with { Forks = [.. open.Where(fork => !ancestors.Contains(fork.Head.Id)).Take(MaxForks)] };
     }
 
-    public static RevisionException CreateUnreadableError(string name) => new($"{name} is damaged or was written by a newer release");
+    /// <summary>Adds the ancestry to a history that release 0.2 has stored or sent. Such a history is a straight line.</summary>
+    /// <param name="known">Supplies the site, the nodes and the pruned ancestors, if this history continues it.</param>
+    public RevisionHistory Migrate(RevisionHistory known)
+    {
+        if (!Lineage.IsEmpty || Revisions.IsEmpty)
+            return this;
+
+        var ids = Revisions.Select(revision => revision.Id).ToList();
+        var start = ids.Contains(known.Head.Id) ? known : Empty;
+        var linked = new List<Revision>();
+        foreach (var revision in Revisions)
+        {
+            var stored = start.Revisions.FirstOrDefault(each => each.Id == revision.Id);
+            linked.Add(stored ?? Link(linked.LastOrDefault(Revision.OwnFiles), revision));
+        }
+
+        return start with { Revisions = [.. linked], Lineage = [.. start.Lineage.Except(ids).Concat(ids).TakeLast(MaxLineage)] };
+    }
+
+    private static Revision Link(Revision parent, Revision child) =>
+        child with { Parent = parent.Id, Site = parent.Number == 0 ? child.Id : parent.Site };
 }

@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using System.Collections.Concurrent;
 using HaActors.Config;
 using HaActors.Host.State;
 using HaActors.Net.Native;
@@ -7,98 +7,190 @@ namespace HaActors.Host.Revisions;
 
 /// <summary>
 /// The revisions on this node's disk: <c>history.json</c>, <c>bundles/ID</c>, and the unpacked files in <c>files/SET/PATH</c>. Only the
-/// node's account can enter the folder, because bundles hold private keys. One writer at a time; any thread may read.
+/// node's account can enter the folder, because bundles hold private keys. Whatever cannot be written stays in memory until
+/// <see cref="Flush"/> succeeds, so a node with a full disk still follows its site. One writer at a time; any thread may read.
 /// </summary>
-internal sealed class RevisionStore(string folder)
+/// <param name="write">Replaces a file atomically. Null for a store that changes nothing.</param>
+internal sealed class RevisionStore(string folder, Action<string, byte[]>? write) : IDisposable
 {
-    private const UnixFileMode OwnerReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files";
 
+    private const string BaselineName = "own-file.json", BundlesName = "bundles";
+    private const int BaselineFormat = 1;
+
+    private readonly ConcurrentDictionary<string, byte[]> _unsaved = [];
+    private readonly FileCopies _copies = new(Path.Combine(folder, CopiesName), (path, content) => Write(folder, write, path, content));
     private RevisionHistory? _history;
 
     /// <exception cref="RevisionException">The stored history is unreadable.</exception>
     public RevisionHistory History => LazyInitializer.EnsureInitialized(ref _history, ReadHistory);
 
-    private string HistoryFile => Path.Combine(folder, "history.json");
+    public bool IsReadable => Try(() => History) is not null;
 
-    /// <summary>
-    /// Returns null if the node has no state folder. Each cluster name has its own store, so a node that moves to another cluster does not
-    /// bring its revisions along.
-    /// </summary>
-    public static RevisionStore? OpenInStateFolder(string cluster) =>
-        StateFolder.PathOf($"config-{cluster}") is { } path ? new(path) : null;
+    /// <summary>False while a change is held only in memory.</summary>
+    public bool IsDurable => _unsaved.IsEmpty;
+
+    /// <summary>Why the last <see cref="Flush"/> failed, or null.</summary>
+    public string? WriteError { get; private set; }
+
+    /// <summary>The unreadable files that were renamed instead of overwritten.</summary>
+    public IEnumerable<string> Rejected => [.. RejectedFiles.List(HistoryFile), .. RejectedFiles.List(BaselineFile)];
+
+    /// <inheritdoc cref="IgnoredEdits.Baseline"/>
+    public Dictionary<string, string>? Baseline => Try(ReadBaseline)?.Keys;
+
+    private string HistoryFile => Path.Combine(folder, HistoryName);
+
+    private string BaselineFile => Path.Combine(folder, BaselineName);
+
+    /// <summary>Each cluster name has its own store, so a node that moves to another cluster does not bring its revisions along.</summary>
+    public static RevisionStore Open(string stateFolder, string cluster) =>
+        new(FolderOf(stateFolder, cluster), (path, content) => AtomicFile.WritePrivate(path, content));
+
+    public static RevisionStore OpenReadOnly(string stateFolder, string cluster) => new(FolderOf(stateFolder, cluster), write: null);
 
     public void Save(RevisionHistory history)
     {
-        Write(HistoryFile, RevisionJson.Encode(history));
+        if (!IsReadable)
+            RejectedFiles.SetAside(HistoryFile);
         Volatile.Write(ref _history, history);
+        Enqueue(HistoryFile, RevisionJson.Encode(history));
     }
 
-    public void AddBundle(byte[] bundle) => Write(PathOf("bundles", ConfigBundle.IdOf(bundle)), bundle);
-
-    /// <summary>Whether the bundle is stored and undamaged.</summary>
-    public bool HasBundle(string id)
+    public void SaveBaseline(Dictionary<string, string>? keys)
     {
-        if (!File.Exists(PathOf("bundles", id)))
-            return false;
-        using var bundle = OpenBundle(id);
-        return Convert.ToHexStringLower(SHA256.HashData(bundle)) == id;
+        var stored = Try(ReadBaseline);
+        if (stored is null)
+            RejectedFiles.SetAside(BaselineFile);
+        var encoded = RevisionJson.Encode(new StoredBaseline(BaselineFormat, keys));
+        if (!encoded.AsSpan().SequenceEqual(RevisionJson.Encode(stored)))
+            Enqueue(BaselineFile, encoded);
     }
 
-    public Stream OpenBundle(string id) => File.OpenRead(PathOf("bundles", id));
+    public void AddBundle(byte[] bundle) => Enqueue(PathOf(ConfigBundle.IdOf(bundle)), bundle);
+
+    public bool HasBundle(string id) => _unsaved.ContainsKey(PathOf(id)) || File.Exists(PathOf(id));
+
+    public bool HasIntactBundle(string id) => Read(PathOf(id)) is { } content && ConfigBundle.IdOf(content) == id;
+
+    public Stream OpenBundle(string id) =>
+        _unsaved.TryGetValue(PathOf(id), out var content) ? new MemoryStream(content) : File.OpenRead(PathOf(id));
 
     /// <summary>Writes out the files of a bundle, unless they are intact already. Returns null for the empty id.</summary>
     public ConfigOverlay? Unpack(string id)
     {
         if (id.Length == 0)
             return null;
-        var path = PathOf("bundles", id);
-        var bundle = HasBundle(id) ? RevisionJson.Decode<ConfigBundle>(File.ReadAllBytes(path), path) : null;
-        if (bundle is not { Format: ConfigBundle.CurrentFormat })
-            throw RevisionJson.CreateUnreadableError(path);
-
-        foreach (var (set, file) in bundle.FileSets.SelectMany(set => set.Value, (set, file) => (set.Key, file)))
+        var path = PathOf(id);
+        if (Read(path) is not { } content || ConfigBundle.IdOf(content) != id
+            || RevisionJson.Decode<ConfigBundle>(content, path) is not { Format: ConfigBundle.CurrentFormat } bundle)
         {
-            var copy = PathOf("files", set) + Path.GetFullPath(file.Path, "/");
-            if (!File.Exists(copy) || !File.ReadAllBytes(copy).AsSpan().SequenceEqual(file.Content))
-                Write(copy, file.Content);
+            throw RevisionJson.CreateUnreadableError(path);
         }
 
-        return bundle.ToOverlay(id, set => PathOf("files", set));
+        var folders = bundle.FileSets.ToDictionary(set => set.Key, set => _copies.Unpack(ValidateId(set.Key), set.Value));
+        return bundle.ToOverlay(id, set => folders[set]);
+    }
+
+    /// <summary>Writes what is held in memory. The history comes last, so the one on disk never names a bundle that is not.</summary>
+    public void Flush()
+    {
+        try
+        {
+            foreach (var (path, content) in _unsaved.ToArray().OrderBy(file => file.Key == HistoryFile))
+            {
+                Write(folder, write, path, content);
+                _unsaved.TryRemove(path, out _);
+            }
+
+            WriteError = null;
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            WriteError = $"Cannot write to {folder}: {e.Message.Split(" : '")[0].TrimEnd('.')}";
+        }
     }
 
     /// <summary>Deletes the bundles that are not in the history, and the unpacked files that are not in use.</summary>
-    /// <param name="running">The id of the bundle that the node runs.</param>
-    public void Prune(string running)
+    public void Prune(ConfigOverlay? running)
     {
-        IEnumerable<string> inUse = running.Length == 0
-            ? []
-            : RevisionJson.Decode<ConfigBundle>(File.ReadAllBytes(PathOf("bundles", running)), running).FileSets.Keys;
-        foreach (var bundle in ListEntries("bundles").ExceptBy(History.Bundles.Append(running), Path.GetFileName))
+        var bundles = Path.Combine(folder, BundlesName);
+        List<string?> needed = [.. History.Bundles, running?.Id];
+        foreach (var path in _unsaved.Keys.Except([HistoryFile, BaselineFile]).ExceptBy(needed, Path.GetFileName))
+            _unsaved.TryRemove(path, out _);
+        Flush();
+        // Until the history is written, a restart needs the bundles of the earlier one.
+        if (!IsDurable || !Directory.Exists(bundles))
+            return;
+        foreach (var bundle in Directory.GetFiles(bundles).ExceptBy(needed, Path.GetFileName))
             File.Delete(bundle);
-        foreach (var set in ListEntries("files").ExceptBy(inUse, Path.GetFileName))
-            Directory.Delete(set, recursive: true);
+        _copies.Prune(running?.Files ?? []);
     }
 
-    private string[] ListEntries(string kind) =>
-        Path.Combine(folder, kind) is var path && Directory.Exists(path) ? Directory.GetFileSystemEntries(path) : [];
+    public void Dispose() => _copies.Dispose();
+
+    private static string FolderOf(string stateFolder, string cluster) => Path.GetFullPath($"{stateFolder}/{FolderPrefix}{cluster}");
+
+    private static void Write(string folder, Action<string, byte[]>? write, string path, byte[] content)
+    {
+        if (write is null)
+            throw new IOException("the store is read-only");
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        write(path, content);
+    }
+
+    private static string ValidateId(string id) => id.Length == ConfigBundle.IdLength && id.All(char.IsAsciiHexDigitLower)
+        ? id
+        : throw RevisionJson.CreateUnreadableError("the id of a revision");
+
+    private static T? Try<T>(Func<T> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return null;
+        }
+    }
+
+    private void Enqueue(string path, byte[] content)
+    {
+        _unsaved[path] = content;
+        Flush();
+    }
 
     private RevisionHistory ReadHistory()
     {
-        if (!File.Exists(HistoryFile))
-            return RevisionHistory.Empty;
-        var history = RevisionJson.Decode<RevisionHistory>(File.ReadAllBytes(HistoryFile), HistoryFile);
-        return history.Format == RevisionHistory.CurrentFormat ? history : throw RevisionJson.CreateUnreadableError(HistoryFile);
+        var history = Read(HistoryFile) is { } json ? RevisionJson.Decode<RevisionHistory>(json, HistoryFile) : RevisionHistory.Empty;
+        return history.Format == RevisionHistory.CurrentFormat
+            ? history.Migrate(RevisionHistory.Empty)
+            : throw RevisionJson.CreateUnreadableError(HistoryFile);
     }
 
-    private string PathOf(string kind, string id) => id.Length == 2 * SHA256.HashSizeInBytes && id.All(char.IsAsciiHexDigitLower)
-        ? Path.Combine(folder, kind, id)
-        : throw RevisionJson.CreateUnreadableError("the id of a revision");
-
-    private void Write(string path, byte[] content)
+    private StoredBaseline ReadBaseline()
     {
-        Directory.CreateDirectory(folder, OwnerReadWrite | UnixFileMode.UserExecute);
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        AtomicFile.Write(path, content);
-        File.SetUnixFileMode(path, OwnerReadWrite);
+        var stored = Read(BaselineFile) is { } json ? RevisionJson.Decode<StoredBaseline>(json, BaselineFile) : new(BaselineFormat, null);
+        return stored.Format == BaselineFormat ? stored : throw RevisionJson.CreateUnreadableError(BaselineFile);
     }
+
+    /// <summary>Returns null if the file does not exist. Unlike File.Exists, it does not mistake a lack of permission for that.</summary>
+    private byte[]? Read(string path)
+    {
+        try
+        {
+            return _unsaved.GetValueOrDefault(path) ?? File.ReadAllBytes(path);
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private string PathOf(string bundle) => Path.Combine(folder, BundlesName, ValidateId(bundle));
+
+    private sealed record StoredBaseline(int Format, Dictionary<string, string>? Keys);
 }

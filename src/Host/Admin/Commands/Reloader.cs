@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -29,13 +30,21 @@ internal sealed partial class Reloader
     private volatile ApplySettings? _apply;
     private TaskCompletionSource _nextActors = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <param name="source">Read again on every reload.</param>
+    /// <summary>Creates a reloader for a node without a state folder.</summary>
+    public Reloader(ConfigSource source, ConfigResult start, Func<Interfaces> interfaces)
+        : this(new NodeLoader(source, _ => null), start, interfaces)
+    {
+    }
+
+    /// <param name="loader">Called on every reload.</param>
     /// <param name="start">The configuration read at startup. Must have no errors.</param>
     /// <param name="interfaces">Reads the machine's current interfaces.</param>
-    public Reloader(ConfigSource source, ConfigResult start, Func<Interfaces> interfaces, ILogger? logger = null)
+    public Reloader(NodeLoader loader, ConfigResult start, Func<Interfaces> interfaces, ILogger? logger = null)
     {
         _logger = logger ?? NullLogger.Instance;
-        (Source, _loaded, _interfaces) = (source, start, interfaces);
+        Loader = loader;
+        _loaded = start;
+        _interfaces = interfaces;
         _current = start.Settings ?? throw new ArgumentException("the initial configuration has errors", nameof(start));
         Active = new ActiveSettings(_current.Services);
     }
@@ -48,8 +57,9 @@ internal sealed partial class Reloader
 
     public HostSettings Current => _current;
 
-    /// <summary>The node's own configuration.</summary>
-    public ConfigSource Source { get; }
+    public NodeLoader Loader { get; }
+
+    public ConfigSource Source => Loader.Source;
 
     /// <summary>The result of reading the configuration that produced <see cref="Current"/>, including its files and raw values.</summary>
     public ConfigResult Loaded => _loaded;
@@ -99,17 +109,10 @@ internal sealed partial class Reloader
         await _reloadLock.WaitAsync();
         try
         {
-            var before = _loaded;
             var result = await ReloadCoreAsync(source ?? Source);
-            // Warn about files that were edited after "config apply" copied them, but only if an operator requested the reload. A reload
-            // that is part of a rollout is expected to use the stored copies.
-            var files = source is null ? _loaded.Overlay?.Files ?? [] : [];
-            var edited = files.Where(file => file.IsOutdated()).Select(file => file.Original);
-            if (ConfigOverlay.FindIgnoredEdits(before, _loaded).Union(edited).ToList() is [_, ..] hidden)
-            {
-                var refusal = $"Not applied: {string.Join(", ", hidden)}. Change shared keys and their files with pbm config apply.";
-                result = new CommandResult(false, result is { Ok: true, Changed: false } ? refusal : $"{result.Text}\n{refusal}");
-            }
+            // Only an operator's reload is expected to apply edits. A reload that is part of a rollout uses the stored copies.
+            if (source is null && result.Ok && Loader.FindIgnoredEdits(_loaded).Message is { } refusal)
+                result = new CommandResult(false, result.Changed == false ? refusal : $"{result.Text}\n{refusal}");
 
             LogOutcome(_logger, result.Ok ? LogLevel.Information : LogLevel.Error, result.Text);
             return result;
@@ -125,10 +128,8 @@ internal sealed partial class Reloader
         }
     }
 
-    /// <summary>
-    /// Creates a configuration reader for this machine that continues to use the settings distributed by <c>config apply</c>.
-    /// </summary>
-    public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { Overlay = _loaded.Overlay };
+    /// <summary>Creates a configuration reader for this machine.</summary>
+    public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName);
 
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>
     public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource source)

@@ -20,6 +20,10 @@ internal static class ConfigPalette
     private static readonly Argument DryRun = Optional("dry-run", "yes: only validate and show the differences.", "no", "yes");
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
     private static readonly Argument IfRevision = Optional("if-revision", "Fail unless the cluster has this revision.");
+    private static readonly Argument AllowRemoval =
+        Optional("allow-removal", "yes: the change may remove addresses and frontends.", "no", "yes");
+    private static readonly Argument AllowMinority =
+        Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
 
     public static readonly PbmCommand[] Commands =
     [
@@ -41,18 +45,39 @@ internal static class ConfigPalette
                 DryRun,
                 Watch,
                 IfRevision,
-                Optional("allow-removal", "yes: the change may remove addresses and frontends.", "no", "yes"),
+                AllowRemoval,
+                AllowMinority,
                 Optional("comment", "Shown in the history."),
             ],
             run => CreateCoordinator(run).ApplyAsync(
                 () => LoadConfigText(run),
-                ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, "allow-removal"), Comment = CommentOf(run) }))
+                ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name), Comment = CommentOf(run) }))
         {
             NeedsAuthentication = true,
         },
         new("config", "rollback", PbmLevel.Admin, "Applies an earlier revision to all nodes.",
-            [Optional("to", "The revision; 0 for each node's own file. Default: the previous one."), DryRun, Watch, IfRevision],
+            [
+                Optional("to", "The revision; 0 for each node's own file. Default: the previous one."),
+                DryRun,
+                Watch,
+                IfRevision,
+                AllowMinority,
+            ],
             run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run)))
+        {
+            NeedsAuthentication = true,
+        },
+        new("config", "resolve", PbmLevel.Admin, "Ends a conflict between revisions: applies one to all nodes and discards the others.",
+            [
+                Required("keep", $"The id of the revision from config history, or {RolloutCoordinator.Current} for that of this node."),
+                DryRun,
+                Watch,
+                IfRevision,
+                AllowRemoval,
+                AllowMinority,
+            ],
+            run => CreateCoordinator(run).ResolveAsync(
+                run["keep"], ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name) }))
         {
             NeedsAuthentication = true,
         },
@@ -69,6 +94,7 @@ internal static class ConfigPalette
     private static RolloutOptions ReadChangeOptions(Invocation run) => ReadOptions(run) with
     {
         IsDryRun = IsYes(run, DryRun.Name),
+        AllowsMinority = IsYes(run, AllowMinority.Name),
         Watches = IsYes(run, Watch.Name),
         IfRevision = RevisionOf(run, IfRevision.Name),
     };

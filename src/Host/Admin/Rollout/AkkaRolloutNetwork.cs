@@ -24,22 +24,23 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    public IReadOnlyList<RolloutPeer> Members
+    public IReadOnlyList<SiteNode> Members
     {
         get
         {
             var cluster = Cluster.Get(currentSystem());
             var nodes = cluster.IsTerminated ? [] : Membership.From(cluster.State, cluster.SelfAddress).Nodes.Values;
-            return [.. nodes.Where(node => node.IsUp && node.Reachable).Select(node => new RolloutPeer(node.Name, node.Endpoint))];
+            return [.. nodes.Where(node => node.IsUp && node.Reachable).Select(node => new SiteNode(node.Name, node.Endpoint))];
         }
     }
 
     /// <summary>Passes the requests that an actor system receives to the agent.</summary>
     public static void Listen(ActorSystem system, RolloutAgent agent) => system.ActorOf(Props.Create<RequestReceiver>(agent), ActorName);
 
-    public async Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request)
+    public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
     {
-        var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew;
+        var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
+            or RolloutRequest.StartFailed;
         var timeout = isQuery ? QueryTimeout : WorkTimeout;
         try
         {
@@ -52,7 +53,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             while (await Task.WhenAny(reply, Task.Delay(RetryInterval)) != reply)
             {
                 // A request to or from a starting node may be lost, so repeat those that are idempotent.
-                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.End)
+                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.End or RolloutRequest.StartFailed)
                     agent.Tell(message, replyTo);
 
                 // No response can reach an actor system that this node has replaced to rejoin its cluster.

@@ -1,28 +1,22 @@
+using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Rollout;
-
-/// <param name="Endpoint">"HOST:PORT" of the node's cluster port.</param>
-internal sealed record RolloutPeer(string Name, string Endpoint);
 
 /// <summary>Carries requests to the rollout agent of any node in the cluster, including this node.</summary>
 internal interface IRolloutNetwork
 {
     /// <summary>The reachable members, including this node.</summary>
-    IReadOnlyList<RolloutPeer> Members { get; }
+    IReadOnlyList<SiteNode> Members { get; }
 
     /// <summary>Sends a request to a node. Never throws: a timeout is returned as a response with an error.</summary>
-    Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request);
+    Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request);
 }
 
 /// <summary>The operations that a rollout needs from this node's actors.</summary>
 internal interface IRolloutNode
 {
-    /// <summary>The names of all nodes that belong to the cluster, including those that are down.</summary>
-    Task<IReadOnlyList<string>> GetKnownNodesAsync();
-
-    /// <summary>Returns the addresses of the seed nodes that are stopped: they are neither cluster members nor listed as down.</summary>
-    Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings);
+    Task<SiteRoster> GetRosterAsync(ServiceSettings settings);
 
     /// <summary>Returns the state of each VIP, frontend and backend, keyed by a name such as "backend app".</summary>
     Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings);

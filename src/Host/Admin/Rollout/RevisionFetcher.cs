@@ -1,3 +1,4 @@
+using HaActors.Config;
 using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Admin.Rollout;
@@ -5,45 +6,31 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Copies revisions from other nodes to this node's store.</summary>
 internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork network)
 {
-    /// <summary>
-    /// Asks the peers for a history that is newer than the given revision. Returns the newest such history and the peer that has it, or
-    /// null if no peer reports one.
-    /// </summary>
-    public async Task<(RolloutPeer Peer, RevisionHistory History)?> FindNewerAsync(IEnumerable<RolloutPeer> peers, Revision known)
+    /// <summary>Requests the histories of the other nodes. Those that do not respond are left out.</summary>
+    public async Task<HistoryComparison> CompareAsync(HostSettings settings, IEnumerable<SiteNode> nodes, RevisionHistory own)
     {
-        var request = new RolloutRequest.GetHistory(known);
-        (RolloutPeer Peer, RevisionHistory History)? newest = null;
-        foreach (var (peer, response) in await Task.WhenAll(peers.Select(async peer => (peer, await network.SendAsync(peer, request)))))
-        {
-            if (response.History is { Format: RevisionHistory.CurrentFormat } found && found.Head.Supersedes(newest?.History.Head ?? known))
-                newest = (peer, found);
-        }
-
-        return newest;
+        var self = $"{new HostPort($"{settings.Services.Node.Address}", settings.Cluster.Port)}";
+        var peers = await Task.WhenAll(nodes.Where(node => node.Endpoint != self).Select(node => QueryAsync(node, own)));
+        return new HistoryComparison(self, settings.Services.Seeds, [.. peers.OfType<PeerHistory>()]);
     }
 
-    /// <summary>Downloads the configuration bundles of a history that this node lacks, then stores the history.</summary>
-    public async Task FetchHistoryAsync(RolloutPeer peer, RevisionHistory history)
+    /// <summary>Downloads the bundles of a history that this node lacks.</summary>
+    /// <exception cref="RevisionException">No peer could supply the bundle of the head.</exception>
+    public async Task FetchBundlesAsync(RevisionHistory history, IReadOnlyList<PeerHistory> peers)
     {
-        foreach (var bundle in history.Bundles)
-        {
-            try
-            {
-                await DownloadAsync(peer, bundle);
-            }
-            catch (RevisionException) when (bundle != history.Head.Bundle)
-            {
-                // Not fatal: the files of earlier revisions are needed only for a rollback. The next commit tries to download them again.
-                break;
-            }
-        }
+        var sources = peers.ToList();
+        var head = history.Head.Bundle;
+        if (head.Length > 0 && !store.HasBundle(head) && await TryDownloadAsync(head, sources) is { } error)
+            throw new RevisionException(error);
 
-        store.Save(history);
+        // The other bundles are needed only for a rollback, so a failure is left to the next synchronization.
+        foreach (var bundle in history.Bundles.Reverse().Where(bundle => store.IsDurable && !store.HasBundle(bundle)))
+            await TryDownloadAsync(bundle, sources);
     }
 
-    public async Task DownloadAsync(RolloutPeer peer, string bundle)
+    public async Task DownloadAsync(SiteNode peer, string bundle)
     {
-        if (bundle.Length == 0 || store.HasBundle(bundle))
+        if (bundle.Length == 0 || store.HasIntactBundle(bundle))
             return;
 
         using var content = new MemoryStream();
@@ -60,4 +47,36 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
             throw new RevisionException($"cannot download the configuration from {peer.Name}: {response.Error ?? "its copy is damaged"}");
         store.AddBundle(bytes);
     }
+
+    /// <summary>Returns null on success, otherwise the last error.</summary>
+    /// <param name="sources">A peer that fails is removed, so that it causes at most one timeout.</param>
+    public async Task<string?> TryDownloadAsync(string bundle, List<PeerHistory> sources)
+    {
+        var error = "no reachable node has the files of the revision";
+        foreach (var source in sources.FindAll(source => source.History.Bundles.Contains(bundle)))
+        {
+            try
+            {
+                await DownloadAsync(source.Node, bundle);
+                return null;
+            }
+            catch (RevisionException e)
+            {
+                error = e.Message;
+                sources.Remove(source);
+            }
+        }
+
+        return error;
+    }
+
+    private async Task<PeerHistory?> QueryAsync(SiteNode node, RevisionHistory own) =>
+        await network.SendAsync(node, new RolloutRequest.GetHistory(Revision.OwnFiles) { Digest = own.Digest }) switch
+        {
+            { Error: not null } => null,
+            { IsSameHistory: true } => new PeerHistory(node, own),
+            { History: null } => new PeerHistory(node, RevisionHistory.Empty),
+            { History: { Format: RevisionHistory.CurrentFormat } history } => new PeerHistory(node, history.Migrate(own)),
+            _ => null,
+        };
 }

@@ -3,54 +3,50 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
-using HaActors.Host.State;
 using HaActors.Net.Status;
 using static HaActors.Host.Admin.Rollout.RolloutRequest;
 
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>
-/// This node's side of <c>config apply</c>. The node normally runs the latest revision that any member has committed. During a rollout it
+/// This node's side of <c>config apply</c>. The node normally runs the latest committed descendant of its revision. During a rollout it
 /// temporarily runs the uncommitted revision, which is called a trial. A trial is never persisted, and it expires unless the coordinating
 /// node keeps renewing it. All nodes therefore converge on one revision, even if the coordinator fails at any step. One per process.
 /// Thread-safe.
 /// </summary>
-/// <param name="store">Null if the node has no state folder.</param>
-internal sealed class RolloutAgent(
-    Reloader reloader, RevisionStore? store, IRolloutNetwork network, IRolloutNode node, NodeProblems problems, TimeProvider time)
+internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, IRolloutNode node, NodeProblems problems, TimeProvider time)
 {
     /// <summary>
     /// How long this node keeps running an uncommitted configuration after the last request from the rollout's coordinator.
     /// </summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(15);
 
+    /// <summary>How often <see cref="PollAsync"/> has to be called.</summary>
+    public static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+
+    /// <summary>The node compares its history with those of its peers once per this many ticks, in case it missed a commit.</summary>
+    private const int TicksPerComparison = 10;
+
     // The chunk size is chosen so that a Base64-encoded chunk stays below the 128,000-byte limit of a cluster message.
     private const int ChunkBytes = 64 * 1024;
-    private const string ProblemKind = "revision";
 
     private readonly SemaphoreSlim _changeLock = new(1, 1);
+    private readonly RevisionStatus _status = new(problems);
     private volatile PendingRollout? _trial;
+    private IReadOnlyList<SiteNode> _polledMembers = [];
+    private ConfigResult? _polledConfig;
+    private long _ticks;
 
     /// <summary>
     /// Configuration bundles that this node has built as a rollout's coordinator and that no node has stored yet, keyed by bundle id.
     /// </summary>
     public ConcurrentDictionary<string, byte[]> Offers { get; } = [];
 
-    public bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
+    public RevisionFollower Follower { get; } = new(reloader, network, node, new RevisionStatus(problems));
 
-    /// <exception cref="RevisionException">This node does not accept <c>config apply</c>.</exception>
-    public RevisionStore Store => reloader.Current switch
-    {
-        { Admin.Apply: null } => throw new RevisionException("config apply is off; set ha.admin.apply.enabled = on in each node's file"),
-        { Cluster.IsUnauthenticated: true } => throw new RevisionException(
-            "config apply needs an authenticated cluster; configure the cluster key or TLS, then restart the node"),
-        _ => store ?? throw new RevisionException($"config apply needs a state folder; set {StateFolder.Variable}, as systemd does"),
-    };
+    private bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
 
-    /// <summary>The id of the configuration bundle that this node runs. Empty if the node runs its own configuration file.</summary>
-    public string Running => reloader.Loaded.Overlay?.Id ?? "";
-
-    private RevisionFetcher Fetcher => new(Store, network);
+    private RevisionStore Store => Follower.Store;
 
     /// <summary>Handles an encoded request. Never throws.</summary>
     public async Task<byte[]> HandleAsync(byte[] request)
@@ -65,87 +61,108 @@ internal sealed class RolloutAgent(
         }
     }
 
-    /// <summary>
-    /// Ends the trial of an uncommitted configuration if it has expired, and switches to the latest revision that any member has. A failure
-    /// is reported as a problem in the node's status.
-    /// </summary>
+    /// <summary>Synchronizes at intervals, and after a reload, a change of the members or the expiry of a trial.</summary>
+    public async Task PollAsync()
+    {
+        var members = network.Members;
+        var hasChanged = !ReferenceEquals(reloader.Loaded, _polledConfig) || !members.SequenceEqual(_polledMembers);
+        _polledMembers = members;
+        _polledConfig = reloader.Loaded;
+        if (_ticks++ % TicksPerComparison == 0 || hasChanged || HasExpiredTrial)
+            await SynchronizeAsync();
+    }
+
+    /// <summary>Ends an expired trial and catches up with the members. A failure is reported as a problem in the node's status.</summary>
     public async Task SynchronizeAsync()
     {
         try
         {
-            if (reloader.Current.Admin.Apply is null)
-                _trial = null;
-            else
+            if (reloader.Current.Admin.Apply is not null)
+            {
                 await CatchUpAsync();
-            problems.Clear(ProblemKind, "");
+                return;
+            }
+
+            EndTrial();
+            _status.Clear();
         }
         catch (Exception e)
         {
-            problems.Raise(ProblemKind, "", $"cannot synchronize with the cluster's configuration: {e.Message.ReplaceLineEndings(" ")}");
+            _status.ReportFailure(e.Message);
         }
     }
 
-    /// <summary>
-    /// Returns a configuration source that combines a stored bundle with the node's own file as it was last loaded. Later edits of that
-    /// file take effect only with a reload.
-    /// </summary>
-    public ConfigSource SourceOf(string bundle)
-    {
-        var overlay = Store.Unpack(bundle);
-        return new ConfigSource(
-            "the cluster's configuration", (reader, number) => reader.ReadDocument(reloader.Loaded.Own!, overlay, number));
-    }
-
-    private async Task<RolloutResponse> HandleAsync(RolloutRequest request) => request switch
-    {
-        Reload { IsDryRun: true } => new() { Text = FormatDiff(Validate(reloader.Source)) },
-        Reload => new() { Text = EnsureSuccess(await reloader.ReloadAsync()) },
-        GetHistory get => new() { History = Store.History is var history && history.Head.Supersedes(get.Known) ? history : null },
-        GetChunk get => new() { Chunk = ReadChunk(Store, get) },
-        Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with { Text = RenewLease(prepare.Rollout).Differences },
-        Renew renew => new() { Text = RenewLease(renew.Rollout).Bundle },
-        Activate activate => await RunExclusiveAsync(() => ActivateAsync(RenewLease(activate.Rollout))),
-        Observe observe => await ObserveAsync(RenewLease(observe.Rollout)),
-        Commit commit => await RunExclusiveAsync(() => Fetcher.FetchHistoryAsync(RenewLease(commit.Rollout).Coordinator, commit.History)),
-        End end => await RunExclusiveAsync(() => _trial?.Id == end.Rollout ? ActivateHeadRevisionAsync() : Task.CompletedTask),
-        _ => RolloutResponse.Done,
-    };
-
-    private async Task CatchUpAsync()
+    /// <summary>Like <see cref="SynchronizeAsync"/>, but returns the peers' histories and throws if this node has none.</summary>
+    public async Task<HistoryComparison> CatchUpAsync()
     {
         // Query the peers before ending an expired trial, because its coordinator may have committed it on another node.
-        var newer = await Fetcher.FindNewerAsync(network.Members, Store.History.Head);
+        var comparison = await Follower.CompareAsync();
         await RunExclusiveAsync(async () =>
         {
             if (_trial is not null && !HasExpiredTrial)
                 return;
-            try
+            var expired = EndTrial();
+            var before = Follower.Running;
+            if (await Follower.FollowAsync(comparison, expired?.Before) is null && (expired is not null || Follower.Running != before))
             {
-                if (newer is var (peer, history) && history.Head.Supersedes(Store.History.Head))
-                    await Fetcher.FetchHistoryAsync(peer, history);
-            }
-            finally
-            {
-                if (_trial is not null || Running != Store.History.Head.Bundle)
-                {
-                    var cause = _trial is { } trial ? $"{trial.Coordinator.Name} did not finish its rollout" : "caught up";
-                    await ActivateHeadRevisionAsync();
-                    node.RecordEvent($"{cause}; running cluster revision {Store.History.Head.Number}");
-                }
+                var cause = expired is null ? "caught up" : $"{expired.Coordinator.Name} did not finish its rollout";
+                node.RecordEvent($"{cause}; running cluster revision {Store.History.Head.Number}");
             }
         });
+        return comparison;
+    }
+
+    private async Task<RolloutResponse> HandleAsync(RolloutRequest request) => request switch
+    {
+        Reload { IsDryRun: true } => PreviewReload(),
+        Reload => new() { Text = EnsureSuccess(await reloader.ReloadAsync()) },
+        GetHistory get => DescribeHistory(Store.History, get),
+        GetChunk get => new() { Chunk = ReadChunk(Store, get) },
+        Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
+        {
+            Text = RenewLease(prepare.Rollout).Differences,
+            IsUnsaved = !Store.IsDurable,
+        },
+        Renew renew => new() { Text = RenewLease(renew.Rollout).Bundle },
+        Activate activate => await RunExclusiveAsync(() => ActivateAsync(RenewLease(activate.Rollout))),
+        Observe observe => await ObserveAsync(RenewLease(observe.Rollout)),
+        Commit commit => await RunExclusiveAsync(() => CommitAsync(commit)) with { IsUnsaved = !Store.IsDurable },
+        End end => await RunExclusiveAsync(() => EndAsync(end)),
+        StartFailed failed => ReportFailedStart(failed),
+        _ => RolloutResponse.Done,
+    };
+
+    private static RolloutResponse DescribeHistory(RevisionHistory history, GetHistory request) => request.Digest == history.Digest
+        ? new() { IsSameHistory = true }
+        : new() { History = history.Contains(request.Known) ? history : null };
+
+    private RolloutResponse ReportFailedStart(StartFailed report)
+    {
+        _status.ReportFailedStart(report.Node, report.Reason);
+        return RolloutResponse.Done;
+    }
+
+    private RolloutResponse PreviewReload()
+    {
+        var next = Validate(reloader.Source);
+        return new() { Text = FormatDiff(next), Error = reloader.Loader.FindIgnoredEdits(next).Message };
     }
 
     private async Task PrepareAsync(Prepare request)
     {
         if (_trial is { } other)
             throw new RevisionException($"a rollout from {other.Coordinator.Name} is in progress; try again when it has ended");
-        if (Store.History.Head.Supersedes(request.Base))
-            throw new RevisionException($"cluster revision {Store.History.Head.Number} was applied meanwhile; review it and try again");
+        if (!CanReplaceHead(request))
+            await Follower.FollowAsync(await Follower.CompareAsync());
+        if (!CanReplaceHead(request))
+        {
+            throw new RevisionException(
+                $"has cluster revision {Store.History.Head.Number}, on which this change is not based; review config history and try again");
+        }
 
         var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle) { RenewedAt = time.GetTimestamp() };
-        await Fetcher.DownloadAsync(request.Coordinator, request.Bundle);
-        var next = Validate(SourceOf(request.Bundle));
+        await Follower.Fetcher.DownloadAsync(request.Coordinator, request.Bundle);
+        var next = Validate(Follower.SourceOf(request.Bundle));
         var current = reloader.Current.Services;
         RevisionException.ThrowIfAny(MissingPrograms.FindWarnings(next.Settings!.Services).Except(MissingPrograms.FindWarnings(current)));
         trial.Differences = FormatDiff(next);
@@ -153,10 +170,13 @@ internal sealed class RolloutAgent(
             [.. (await node.GetServiceStatesAsync(current)).Where(each => each.Value == ServiceState.Served).Select(each => each.Key)];
     }
 
+    private bool CanReplaceHead(Prepare request) => request.Resolves.Append(request.Base.Id).Contains(Store.History.Head.Id);
+
     private async Task ActivateAsync(PendingRollout trial)
     {
         trial.Before = reloader.Loaded;
-        EnsureSuccess(await reloader.ReloadAsync(SourceOf(trial.Bundle)));
+        reloader.Loader.TrialBundle = trial.Bundle;
+        EnsureSuccess(await reloader.ReloadAsync(Follower.SourceOf(trial.Bundle)));
     }
 
     private async Task<RolloutResponse> ObserveAsync(PendingRollout trial)
@@ -167,21 +187,23 @@ internal sealed class RolloutAgent(
         return new() { State = worst, Text = string.Join(", ", lost.Where(each => each.Value == worst).Select(each => each.Key)) };
     }
 
-    /// <summary>Ends any trial of an uncommitted configuration and runs the latest committed revision.</summary>
-    private async Task ActivateHeadRevisionAsync()
+    private Task CommitAsync(Commit request)
     {
-        var before = _trial?.Before;
-        _trial = null;
-        var head = Store.History.Head.Bundle;
-        if (Running != head)
-        {
-            // When returning to the node's own file, restore the earlier settings from memory. Files that the configuration refers to, such
-            // as ACL lists, may already have been edited for the abandoned rollout.
-            var canRestore = head.Length == 0 && before is { Overlay: null } && ReferenceEquals(before.Own, reloader.Loaded.Own);
-            EnsureSuccess(await reloader.ReloadAsync(canRestore ? ConfigSource.FromPrevious(before!) : SourceOf(head)));
-        }
+        var committed = new PeerHistory(RenewLease(request.Rollout).Coordinator, request.History.Migrate(Store.History));
+        return Follower.SaveAsync(Store.History.SwitchTo(committed.History), [committed]);
+    }
 
-        Store.Prune(Running);
+    private async Task EndAsync(End request)
+    {
+        // The peers are not queried here, because an unreachable one would delay a rollback.
+        if (_trial?.Id == request.Rollout && await Follower.FollowAsync(comparison: null, EndTrial()!.Before) is { } error)
+            throw new RevisionException(error);
+    }
+
+    private PendingRollout? EndTrial()
+    {
+        reloader.Loader.TrialBundle = null;
+        return Interlocked.Exchange(ref _trial, null);
     }
 
     private ConfigResult Validate(ConfigSource source)
@@ -226,7 +248,7 @@ internal sealed class RolloutAgent(
     private static string EnsureSuccess(CommandResult result) => result.Ok ? result.Text : throw new RevisionException(result.Text);
 
     /// <summary>The state of one rollout on this node.</summary>
-    private sealed record PendingRollout(Guid Id, RolloutPeer Coordinator, string Bundle)
+    private sealed record PendingRollout(Guid Id, SiteNode Coordinator, string Bundle)
     {
         public long RenewedAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

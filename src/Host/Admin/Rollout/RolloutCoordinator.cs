@@ -9,28 +9,6 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Admin.Rollout;
 
-/// <summary>The options that the operator has chosen for one configuration change.</summary>
-/// <param name="Issuer">Recorded in the history and in events.</param>
-internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
-{
-    public bool IsDryRun { get; init; }
-
-    /// <summary>True if the operator allows the change to remove VIP addresses or frontends.</summary>
-    public bool AllowsRemoval { get; init; }
-
-    /// <summary>True to watch the services and undo the change if one goes down. If false, the change is kept regardless.</summary>
-    public bool Watches { get; init; } = true;
-
-    /// <summary>The change is applied only if this is the cluster's current revision. Null means no such condition.</summary>
-    public int? IfRevision { get; init; }
-
-    public string Comment { get; init; } = "";
-}
-
-/// <summary>A row of <c>config history</c>.</summary>
-/// <param name="Running">True for the latest revision whose configuration this node runs.</param>
-internal sealed record RevisionRow(int Revision, bool Running, string Time, string Node, string By, string Comment);
-
 /// <summary>
 /// Changes the configuration of several nodes. Any node can coordinate a change. The coordinator first reserves all nodes, which locks out
 /// a second coordinator. A change continues if the operator disconnects. Errors before the first step throw
@@ -39,24 +17,16 @@ internal sealed record RevisionRow(int Revision, bool Running, string Time, stri
 internal sealed class RolloutCoordinator(
     Reloader reloader, RolloutAgent agent, IRolloutNetwork network, IRolloutNode node, TimeProvider time)
 {
+    /// <summary>For <see cref="ResolveAsync"/>: this node's latest revision.</summary>
+    public const string Current = "current";
+
     private const string Unchanged = "Nothing was changed.";
 
     private static readonly TimeSpan MaxCheckWait = TimeSpan.FromMinutes(1);
 
-    /// <summary>The latest committed revision.</summary>
-    public Revision Head => reloader.Current.Admin.Apply is null ? Revision.OwnFiles : agent.Store.History.Head;
+    private RevisionStore Store => agent.Follower.Store;
 
-    public IReadOnlyList<RevisionRow> GetHistory()
-    {
-        var revisions = agent.Store.History.Revisions;
-        var running = revisions.LastOrDefault(revision => revision.Bundle == agent.Running);
-        return
-        [
-            .. from revision in revisions
-               let applied = $"{DateTimeOffset.FromUnixTimeMilliseconds(revision.Stamp):s}Z"
-               select new RevisionRow(revision.Number, revision == running, applied, revision.Node, revision.Issuer, revision.Comment),
-        ];
-    }
+    public IReadOnlyList<RevisionRow> GetHistory() => RevisionRow.List(Store.History, agent.Follower.Running);
 
     /// <param name="load">Called only if this node accepts <c>config apply</c>.</param>
     public async Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options)
@@ -75,7 +45,7 @@ internal sealed class RolloutCoordinator(
             throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended");
         try
         {
-            return await RollOutAsync(history, id, options);
+            return await RollOutAsync(new Change(history, id, options));
         }
         finally
         {
@@ -88,10 +58,31 @@ internal sealed class RolloutCoordinator(
     public async Task<CommandResult> RollBackAsync(int? number, RolloutOptions options)
     {
         var history = await GetLatestHistoryAsync();
-        var target = history.Find(number ?? history.Head.Number - 1)
+        var target = (number is { } given ? history.Find(given) : history.Previous)
             ?? throw new RevisionException(
                 $"there is no {(number is null ? "previous revision" : $"revision {number}")}; see config history");
-        return await RollOutAsync(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" });
+        return await RollOutAsync(
+            new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" }));
+    }
+
+    /// <summary>Ends a conflict with a revision that descends from all forks and has the configuration of one side.</summary>
+    /// <param name="keep">The id of that side's latest revision, or <see cref="Current"/>.</param>
+    public async Task<CommandResult> ResolveAsync(string keep, RolloutOptions options)
+    {
+        var comparison = await agent.CatchUpAsync();
+        var history = Store.History;
+        if (history.Forks.IsEmpty && !comparison.FindRivals(history).Any())
+            return new CommandResult(true, $"There is no conflict. {Unchanged}") { Changed = false };
+
+        var sides = history.Forks.Select(fork => fork.Head).Prepend(history.Head).Where(side => side.Number > 0).ToList();
+        var kept = (keep == Current ? history.Head : sides.Find(side => side.Id == keep))
+            ?? throw new RevisionException($"-keep {keep}: must be {string.Join(", ", sides.Select(side => side.Id))} or {Current}");
+        var discarded = string.Join(", ", sides.Where(side => side != kept).Select(side => side.Id).DefaultIfEmpty("own files"));
+        var comment = $"kept {(kept.Number > 0 ? kept.Id : "own files")}, discarded {discarded}";
+        return await RollOutAsync(new Change(history, kept.Bundle, options with { Comment = comment })
+        {
+            Resolves = [Revision.OwnFiles.Id, .. history.Lineage, .. history.Forks.SelectMany(fork => fork.Lineage)],
+        });
     }
 
     /// <summary>Asks nodes to validate their own configuration files. If all files are valid, the nodes reload them.</summary>
@@ -102,9 +93,9 @@ internal sealed class RolloutCoordinator(
         var nodes = network.Members.Where(member => target == "all" || member.Name == target).ToList();
         if (nodes.Count == 0)
             throw new RevisionException($"-node {target}: matches no reachable member of the cluster; see node show");
-        var absent = target == "all" ? await FindAbsentNodesAsync(nodes) : [];
-        if (target == "all")
-            await ReportStoppedSeedsAsync("These nodes are stopped and will read their configuration files when they start", options);
+        var roster = target == "all" ? await node.GetRosterAsync(reloader.Current.Services) : new SiteRoster([], [], []);
+        var absent = roster.Expected.Except(nodes).Select(each => each.Name).ToList();
+        Report("These nodes are stopped and will read their configuration files when they start", roster.Stopped, options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         try
         {
@@ -130,22 +121,30 @@ internal sealed class RolloutCoordinator(
 
     private async Task<RevisionHistory> GetLatestHistoryAsync()
     {
-        await agent.SynchronizeAsync();
-        return agent.Store.History;
+        var comparison = await agent.CatchUpAsync();
+        var history = Store.History;
+        // A peer that is ahead is not in conflict: this node has yet to leave a rollout or to download the revision.
+        if (comparison.FindRivals(comparison.Follow(history)).Select(rival => rival.Node).ToList() is [_, ..] rivals)
+            throw new RevisionException($"this node's revision conflicts with that of {NamesOf(rivals)}; run config resolve first");
+        return history;
     }
 
-    private async Task<CommandResult> RollOutAsync(RevisionHistory history, string bundle, RolloutOptions options)
+    private async Task<CommandResult> RollOutAsync(Change change)
     {
-        var head = history.Head;
+        var options = change.Options;
+        var head = change.Base.Head;
         if (options.IfRevision is { } expected && expected != head.Number)
             throw new RevisionException($"-if-revision {expected}: the cluster has revision {head.Number}");
-        var (self, nodes) = await ParticipantsAsync(options);
+        var nodes = network.Members;
+        var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
+            ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
+        var quorum = await RequireQuorumAsync(nodes, change);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         using var reserved = run.StartLeaseRenewal();
         CommandResult result;
         try
         {
-            result = await RunStepsAsync(run, self, history, bundle, options);
+            result = await RunStepsAsync(run, self, quorum, change);
         }
         catch (Exception e)
         {
@@ -164,15 +163,15 @@ internal sealed class RolloutCoordinator(
             : result;
     }
 
-    private async Task<CommandResult> RunStepsAsync(
-        RolloutRun run, RolloutPeer self, RevisionHistory history, string bundle, RolloutOptions options)
+    private async Task<CommandResult> RunStepsAsync(RolloutRun run, SiteNode self, SiteQuorum quorum, Change change)
     {
+        var (history, bundle, options) = change;
         var (head, settings) = (history.Head, reloader.Current.Admin.Apply!);
-        var differs = await run.ValidateAsync(new RolloutRequest.Prepare(run.Id, self, head, bundle));
-        if (!differs && bundle == head.Bundle)
+        var differs = await run.ValidateAsync(new RolloutRequest.Prepare(run.Id, self, head, bundle) { Resolves = change.Resolves });
+        if (!differs && bundle == head.Bundle && change.Resolves is [])
             return new CommandResult(true, $"Cluster revision {head.Number} is identical. {Unchanged}") { Changed = false };
 
-        var (read, errors) = reloader.Validate(agent.SourceOf(bundle));
+        var (read, errors) = reloader.Validate(agent.Follower.SourceOf(bundle));
         RevisionException.ThrowIfAny(errors);
         var next = read.Settings!.Services;
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
@@ -183,48 +182,55 @@ internal sealed class RolloutCoordinator(
             return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false };
         if (removed.Count > 0 && !options.AllowsRemoval)
             throw new RevisionException("The change removes addresses or frontends. If that is intended, add -allow-removal yes.");
-
-        var stamp = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), head.Stamp + 1);
-        var revision = new Revision(head.Number + 1, stamp, bundle, self.Name, options.Issuer, options.Comment);
-        await run.ActivateAsync(options.Watches ? GetWatchDuration(settings, read) : null);
-        if (await run.CommitAsync(history.WithRevision(revision, settings.History), self) is { Count: > 0 } behind)
-            options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
-        node.RecordEvent($"applied cluster revision {revision.Number}, by {options.Issuer}");
-        return new CommandResult(true, $"Applied cluster revision {revision.Number}.") { Changed = true };
-    }
-
-    private async Task<(RolloutPeer Self, IReadOnlyList<RolloutPeer> All)> ParticipantsAsync(RolloutOptions options)
-    {
-        var nodes = network.Members;
-        var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
-            ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
-        var absent = await FindAbsentNodesAsync(nodes);
-        // A change needs a majority of the nodes. The exception is a two-node cluster, whose surviving node may continue alone, as it does
-        // for VIP placement.
-        if (absent.Count > 1 && absent.Count >= nodes.Count)
+        if (!options.AllowsMinority && !quorum.IsReachedBy(run.Saved))
         {
             throw new RevisionException(
-                $"a change needs more than half of the nodes, but {string.Join(", ", absent)} are not reachable; "
-                + "use node forget for nodes that will not return");
+                $"A revision must be stored by {quorum.Requirement}. Repair the state folders (see status), or add -allow-minority yes.");
         }
 
-        if (absent.Count > 0)
-            options.Progress(FormatList("These nodes are not reachable and will catch up later", absent));
-        await ReportStoppedSeedsAsync("These nodes are stopped and will catch up when they start", options);
-        return (self, nodes);
+        await run.ActivateAsync(options.Watches ? GetWatchDuration(settings, read) : null);
+        return await CommitAsync(run, self, quorum, change, settings.History);
     }
 
-    private async Task<List<string>> FindAbsentNodesAsync(IEnumerable<RolloutPeer> present) =>
-        [.. (await node.GetKnownNodesAsync()).Except(present.Select(member => member.Name))];
-
-    /// <summary>
-    /// Tells the operator which seed nodes are stopped. A node that was stopped cleanly has left the cluster, so it is not reported as an
-    /// unreachable member.
-    /// </summary>
-    private async Task ReportStoppedSeedsAsync(string title, RolloutOptions options)
+    private async Task<CommandResult> CommitAsync(RolloutRun run, SiteNode self, SiteQuorum quorum, Change change, int keep)
     {
-        if (await node.GetStoppedSeedsAsync(reloader.Current.Services) is { Count: > 0 } stopped)
-            options.Progress(FormatList(title, stopped));
+        var (history, bundle, options) = change;
+        var draft = new Revision(0, time.GetUtcNow().ToUnixTimeMilliseconds(), bundle, self.Name, options.Issuer, options.Comment);
+        var next = history.Append(draft, change.Resolves is [] ? [] : history.Forks, keep) with { Nodes = quorum.Nodes };
+        if (await run.CommitAsync(next, self) is { Count: > 0 } behind)
+            options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
+        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}");
+        var isSafe = options.AllowsMinority ? run.Saved.Count > 0 : quorum.IsReachedBy(run.Saved);
+        var text = isSafe
+            ? $"Applied cluster revision {next.Head.Number}."
+            : $"Cluster revision {next.Head.Number} is active, but may be lost until it is stored by {quorum.Requirement}; see status.";
+        return new CommandResult(isSafe, text) { Changed = true };
+    }
+
+    private async Task<SiteQuorum> RequireQuorumAsync(IReadOnlyList<SiteNode> present, Change change)
+    {
+        var roster = await node.GetRosterAsync(reloader.Current.Services);
+        // The history remembers stopped nodes across a restart of all nodes. The override drops those that nothing else knows of, which
+        // node forget cannot name.
+        var remembered = change.Options.AllowsMinority ? [] : change.Base.Nodes.ExceptBy(roster.Forgotten, each => each.Endpoint);
+        var quorum = new SiteQuorum([.. present, .. roster.Expected, .. roster.Stopped, .. remembered]);
+        var missing = quorum.Nodes.Except(present).ToList();
+        if (change.Options is { AllowsMinority: false, IsDryRun: false } && !quorum.IsReachedBy(present.Select(member => member.Name)))
+        {
+            throw new RevisionException(
+                $"a change needs {quorum.Requirement}; stopped or not reachable: {NamesOf(missing)}. "
+                + "Use node forget for nodes that will not return, or add -allow-minority yes if no change is made on the missing nodes");
+        }
+
+        Report("These nodes are not reachable and will catch up later", missing.Intersect(roster.Expected), change.Options);
+        Report("These nodes are stopped and will catch up when they start", missing.Except(roster.Expected), change.Options);
+        return quorum;
+    }
+
+    private static void Report(string title, IEnumerable<SiteNode> nodes, RolloutOptions options)
+    {
+        if (nodes.Select(each => each.Name).ToList() is [_, ..] names)
+            options.Progress(FormatList(title, names));
     }
 
     /// <summary>
@@ -245,7 +251,13 @@ internal sealed class RolloutCoordinator(
         settings.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"address {prefix.Address}")
             .Concat(settings.Frontends.Select(frontend => $"frontend {frontend.Name}"));
 
-    private static string NamesOf(IEnumerable<RolloutPeer> nodes) => string.Join(", ", nodes.Select(member => member.Name));
+    private static string NamesOf(IEnumerable<SiteNode> nodes) => string.Join(", ", nodes.Select(member => member.Name));
 
     private static string FormatList(string title, IEnumerable<string> lines) => string.Join("\n  ", lines.Prepend($"{title}:"));
+
+    private sealed record Change(RevisionHistory Base, string Bundle, RolloutOptions Options)
+    {
+        /// <inheritdoc cref="RolloutRequest.Prepare.Resolves"/>
+        public string[] Resolves { get; init; } = [];
+    }
 }

@@ -15,6 +15,7 @@ namespace HaActors.Host.Admin.Rollout;
 [JsonDerivedType(typeof(Observe), "observe")]
 [JsonDerivedType(typeof(Commit), "commit")]
 [JsonDerivedType(typeof(End), "end")]
+[JsonDerivedType(typeof(StartFailed), "start-failed")]
 internal abstract record RolloutRequest
 {
     /// <summary>
@@ -26,17 +27,23 @@ internal abstract record RolloutRequest
     /// <summary>Reloads the node's own file, or only validates it.</summary>
     public sealed record Reload(bool IsDryRun) : RolloutRequest;
 
-    /// <summary>
-    /// Requests the revision history. The node returns it only if its latest revision is newer than <paramref name="Known"/>.
-    /// </summary>
-    public sealed record GetHistory(Revision Known) : RolloutRequest;
+    /// <summary>Requests the revision history. The node returns it only if it descends from <paramref name="Known"/>.</summary>
+    public sealed record GetHistory(Revision Known) : RolloutRequest
+    {
+        /// <summary>The sender's <see cref="RevisionHistory.Digest"/>, which saves sending an equal history. Null from release 0.2.</summary>
+        public string? Digest { get; init; }
+    }
 
     /// <summary>Requests one chunk of a configuration bundle. An empty chunk marks the end.</summary>
     public sealed record GetChunk(string Bundle, long Offset) : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
-    public sealed record Prepare(Guid Rollout, RolloutPeer Coordinator, Revision Base, string Bundle) : RolloutRequest;
+    public sealed record Prepare(Guid Rollout, SiteNode Coordinator, Revision Base, string Bundle) : RolloutRequest
+    {
+        /// <summary>For <c>config resolve</c>, the ids of the other revisions that the rollout may replace.</summary>
+        public string[] Resolves { get; init; } = [];
+    }
 
     /// <summary>Extends the node's reservation for the rollout.</summary>
     public sealed record Renew(Guid Rollout) : RolloutRequest;
@@ -52,6 +59,9 @@ internal abstract record RolloutRequest
 
     /// <summary>Ends the node's reservation for the rollout. The node then runs the latest revision in its stored history.</summary>
     public sealed record End(Guid Rollout) : RolloutRequest;
+
+    /// <summary>Reports that the sender exits because it cannot start with the cluster's revision.</summary>
+    public sealed record StartFailed(string Node, string Reason) : RolloutRequest;
 }
 
 /// <summary>The response to any <see cref="RolloutRequest"/>.</summary>
@@ -68,6 +78,12 @@ internal sealed record RolloutResponse
     public string Text { get; init => field = Truncate(value); } = "";
 
     public RevisionHistory? History { get; init; }
+
+    /// <summary>True if the history is omitted because it equals the sender's.</summary>
+    public bool IsSameHistory { get; init; }
+
+    /// <summary>True if the node holds the revision only in memory, because it cannot write to its state folder.</summary>
+    public bool IsUnsaved { get; init; }
 
     public byte[] Chunk { get; init; } = [];
 

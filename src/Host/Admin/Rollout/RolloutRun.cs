@@ -4,7 +4,7 @@ using static HaActors.Host.Admin.Rollout.RolloutRequest;
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>The steps of one change on several nodes. A failed step throws <see cref="RevisionException"/>.</summary>
-internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutPeer> nodes, Action<string> progress, TimeProvider time)
+internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode> nodes, Action<string> progress, TimeProvider time)
 {
     /// <summary>
     /// After the watch time has ended, how much longer to wait for a VIP to get an owner or for a backend to get a health check result.
@@ -19,6 +19,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     /// <summary>Whether any node was asked to run the new configuration.</summary>
     public bool HasActivated { get; private set; }
 
+    /// <summary>The nodes that have written the bundle to disk or, after the commit, the revision.</summary>
+    public IReadOnlyList<string> Saved { get; private set; } = [];
+
     /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
     public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
@@ -27,7 +30,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     {
         progress($"Validating on {string.Join(", ", nodes.Select(node => node.Name))}");
         await RequireAsync(nodes, new Ping());
-        var changed = (await RequireAsync(nodes, request)).Where(each => each.Response.Text.Length > 0).ToList();
+        var results = await RequireAsync(nodes, request);
+        RecordSaved(results);
+        var changed = results.Where(each => each.Response.Text.Length > 0).ToList();
         foreach (var same in changed.GroupBy(each => each.Response.Text, each => each.Node))
             progress($"Changes on {string.Join(", ", same)}:\n  {same.Key.ReplaceLineEndings("\n  ")}");
         return changed.Count > 0;
@@ -60,10 +65,10 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
     }
 
     /// <summary>
-    /// Asks the nodes to store the revision. The commit succeeds if at least one node stores it, because the others copy it from that node.
+    /// Asks the nodes to store the revision. It takes effect if at least one node accepts it, because the others copy it from that node.
     /// </summary>
     /// <returns>The nodes that did not confirm.</returns>
-    public async Task<IReadOnlyList<string>> CommitAsync(RevisionHistory history, RolloutPeer self)
+    public async Task<IReadOnlyList<string>> CommitAsync(RevisionHistory history, SiteNode self)
     {
         await RequireAsync(nodes, new Renew(Id));
         progress("Committing");
@@ -75,7 +80,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
             results = [.. results, .. await SendAsync([self], commit)];
         if (results.All(each => each.Response.Error is not null))
             RevisionException.ThrowIfAny([.. ErrorsOf(results), "If any node stored the revision, all will adopt it; see config history."]);
-        return [.. ErrorsOf(results)];
+        RecordSaved(results);
+        var unsaved = results.Where(each => each.Response.IsUnsaved).Select(each => $"{each.Node}: cannot write to its state folder");
+        return [.. ErrorsOf(results), .. unsaved];
     }
 
     /// <summary>Releases the nodes. Without a commit, they return to the previous revision.</summary>
@@ -97,14 +104,17 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<RolloutP
         }
     }
 
-    private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<RolloutPeer> peers, RolloutRequest request)
+    private void RecordSaved(IEnumerable<(string Node, RolloutResponse Response)> results) =>
+        Saved = [.. results.Where(each => each.Response is { Error: null, IsUnsaved: false }).Select(each => each.Node)];
+
+    private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<SiteNode> peers, RolloutRequest request)
     {
         var results = await SendAsync(peers, request);
         RevisionException.ThrowIfAny(ErrorsOf(results));
         return results;
     }
 
-    private Task<(string Node, RolloutResponse Response)[]> SendAsync(IEnumerable<RolloutPeer> peers, RolloutRequest request) =>
+    private Task<(string Node, RolloutResponse Response)[]> SendAsync(IEnumerable<SiteNode> peers, RolloutRequest request) =>
         Task.WhenAll(peers.Select(async peer => (peer.Name, await network.SendAsync(peer, request))));
 
     private static IEnumerable<string> ErrorsOf(IEnumerable<(string Node, RolloutResponse Response)> results) =>

@@ -67,6 +67,13 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
     /// <summary>The OID of the key's algorithm. A name can have one certificate per algorithm, such as RSA and ECDSA.</summary>
     public string KeyAlgorithm { get; init; } = "";
 
+    /// <summary>If a revision holds a copy of the certificate: that copy's content, with the paths of the original files.</summary>
+    public TlsCertificate? Origin { get; init; }
+
+    /// <summary>Whether this certificate was issued later than the other one, for at least the same names.</summary>
+    public bool Renews(TlsCertificate other) =>
+        (NotBefore == other.NotBefore ? NotAfter > other.NotAfter : NotBefore > other.NotBefore) && !other.Names.Except(Names).Any();
+
     /// <summary>The certificates of frontends and backends that come from files.</summary>
     public static IEnumerable<TlsCertificate> ListFileBased(ServiceSettings settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.Acme is null)

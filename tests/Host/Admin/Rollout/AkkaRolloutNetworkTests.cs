@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 
@@ -20,7 +21,7 @@ public sealed class AkkaRolloutNetworkTests
         using var system = ActorSystem.Create("rollout-test", ConfigurationFactory.ParseString(Config));
         var self = Cluster.Get(system).SelfAddress;
         var response = new AkkaRolloutNetwork(() => system)
-            .SendAsync(new RolloutPeer("h1", $"{self.Host}:{self.Port}"), new RolloutRequest.Renew(Guid.NewGuid()));
+            .SendAsync(new SiteNode("h1", $"{self.Host}:{self.Port}"), new RolloutRequest.Renew(Guid.NewGuid()));
 
         await system.Terminate();
 

@@ -6,6 +6,7 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
+using HaActors.Net.Native;
 using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 
@@ -16,10 +17,11 @@ internal sealed class RolloutCluster : IDisposable
 {
     private readonly string _key;
 
-    public RolloutCluster()
+    public RolloutCluster(int count = 3)
     {
         _key = Files.Write("keys/cluster.key", ClusterKey.GenerateFileText());
-        Nodes = [new Node(this, "h1"), new Node(this, "h2"), new Node(this, "h3")];
+        List<string> names = [.. Enumerable.Range(1, count).Select(number => $"h{number}")];
+        Nodes = [.. names.Select(name => new Node(this, name, names))];
     }
 
     public TempFiles Files { get; } = new();
@@ -58,26 +60,45 @@ internal sealed class RolloutCluster : IDisposable
             await node.Agent.SynchronizeAsync();
     }
 
-    public void Dispose() => Files.Dispose();
+    /// <summary>Leaves only the given nodes reachable.</summary>
+    public void Isolate(params Node[] running) => Array.ForEach(Nodes, node => node.IsUp = running.Contains(node));
+
+    public void Dispose()
+    {
+        Array.ForEach(Nodes, node => node.Reloader.Loader.Dispose());
+        Files.Dispose();
+    }
 
     public sealed class Node : IRolloutNetwork, IRolloutNode
     {
         private readonly RolloutCluster _cluster;
 
-        public Node(RolloutCluster cluster, string name)
+        public Node(RolloutCluster cluster, string name, IReadOnlyList<string> seeds)
         {
             (_cluster, Name) = (cluster, name);
+            Seeds = seeds;
             WriteOwnFile("");
-            Start(TestConfig.File(OwnFile));
+            Start(CreateLoader(), TestConfig.File(OwnFile));
         }
 
         public string Name { get; }
 
         public bool IsUp { get; set; } = true;
 
+        public bool IsDiskFull { get; set; }
+
+        /// <summary>The names of the seeds for <see cref="WriteOwnFile"/>.</summary>
+        public IReadOnlyList<string> Seeds { get; set; }
+
+        public RevisionHistory History => Agent.Follower.Store.History;
+
+        public IEnumerable<string> ProblemKinds => Problems.Current.Select(problem => problem.Kind);
+
         public string OwnFile => Path.Combine(_cluster.Files.Folder, $"{Name}.conf");
 
-        public string StoreFolder => Path.Combine(_cluster.Files.Folder, $"{Name}.state");
+        public string StoreFolder => Path.Combine(StateFolder, "config-ha");
+
+        public string StateFolder => Path.Combine(_cluster.Files.Folder, $"{Name}.state");
 
         public Reloader Reloader { get; private set; } = null!;
 
@@ -85,7 +106,7 @@ internal sealed class RolloutCluster : IDisposable
 
         public RolloutCoordinator Coordinator { get; private set; } = null!;
 
-        public NodeProblems Problems { get; } = new(TimeProvider.System);
+        public NodeProblems Problems { get; private set; } = null!;
 
         /// <summary>The weight of each configuration that the actors received.</summary>
         public List<int> Activated { get; } = [];
@@ -96,12 +117,13 @@ internal sealed class RolloutCluster : IDisposable
 
         public int Weight => Services.Backends[0].Servers[0].Weight;
 
-        public IReadOnlyList<RolloutPeer> Members =>
-            [.. _cluster.Nodes.Where(node => node.IsUp).Select(node => new RolloutPeer(node.Name, node.Name))];
+        public IReadOnlyList<SiteNode> Members =>
+            [.. _cluster.Nodes.Where(node => node.IsUp).Select(node => Identify(node.Name))];
 
         public void WriteOwnFile(string more) => File.WriteAllText(OwnFile, $$"""
             ha.node { name = {{Name}}, interface = eth0 }
             ha.cluster.key = "{{_cluster._key}}"
+            ha.cluster { port = 405{{Name[1]}}, seeds = [{{string.Join(',', Seeds.Select(seed => $"\"{Identify(seed).Endpoint}\""))}}] }
             ha.admin.apply { enabled = on, watch = 0s, history = 3 }
             {{Shared(1)}}{{more}}
             """);
@@ -110,14 +132,18 @@ internal sealed class RolloutCluster : IDisposable
         public async Task<string> RestartAsync()
         {
             IsUp = true;
-            var peers = Members.Where(peer => peer.Name != Name);
-            var start = await StartupRevision.LoadAsync(TestConfig.File(OwnFile), Reloader.CreateReader(), new(StoreFolder), this, peers);
+            Reloader.Loader.Dispose();
+            var loader = CreateLoader();
+            var reader = Reloader.CreateReader();
+            if (reader.ReadMachine(loader.Load(reader).Own) is { } machine)
+                await StartupRevision.CatchUpAsync(machine, loader.StoreOf("ha")!, this, Members.Where(peer => Seeds.Contains(peer.Name)));
+            var start = loader.Load(reader);
             if (start.Errors.IsEmpty)
-                Start(start);
+                Start(loader, start);
             return string.Join('\n', start.Errors);
         }
 
-        public async Task<RolloutResponse> SendAsync(RolloutPeer peer, RolloutRequest request)
+        public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
         {
             var target = _cluster.Nodes.Single(node => node.Name == peer.Name);
             await _cluster.BeforeRequest(target, request);
@@ -128,9 +154,10 @@ internal sealed class RolloutCluster : IDisposable
             return RevisionJson.Decode<RolloutResponse>(response, "response");
         }
 
-        public Task<IReadOnlyList<string>> GetKnownNodesAsync() => Task.FromResult<IReadOnlyList<string>>(["h1", "h2", "h3"]);
-
-        public Task<IReadOnlyList<string>> GetStoppedSeedsAsync(ServiceSettings settings) => Task.FromResult(_cluster.StoppedSeeds);
+        public Task<SiteRoster> GetRosterAsync(ServiceSettings settings) => Task.FromResult(new SiteRoster(
+            Members,
+            [.. Seeds.Select(Identify).Except(Members), .. _cluster.StoppedSeeds.Select(seed => new SiteNode(seed, seed))],
+            Forgotten: []));
 
         public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
             Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(
@@ -140,10 +167,16 @@ internal sealed class RolloutCluster : IDisposable
 
         public void RecordEvent(string text) => Events.Add(text);
 
-        private void Start(ConfigResult start)
+        private static SiteNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");
+
+        private NodeLoader CreateLoader() => new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, (path, content) =>
+            AtomicFile.WritePrivate(path, IsDiskFull ? throw new IOException("No space left on device") : content)));
+
+        private void Start(NodeLoader loader, ConfigResult start)
         {
+            Problems = new NodeProblems(_cluster.Clock);
             Assert.Empty(start.Errors);
-            Reloader = new Reloader(ConfigSource.FromFile(OwnFile), start, () => TestConfig.Machine)
+            Reloader = new Reloader(loader, start, () => TestConfig.Machine)
             {
                 Apply = next =>
                 {
@@ -151,7 +184,7 @@ internal sealed class RolloutCluster : IDisposable
                     return Task.FromResult(new GuardianMessages.Reconfigured(null));
                 },
             };
-            Agent = new RolloutAgent(Reloader, new RevisionStore(StoreFolder), this, this, Problems, _cluster.Clock);
+            Agent = new RolloutAgent(Reloader, this, this, Problems, _cluster.Clock);
             Coordinator = new RolloutCoordinator(Reloader, Agent, this, this, _cluster.Clock);
         }
     }
@@ -160,6 +193,10 @@ internal sealed class RolloutCluster : IDisposable
     public sealed class JumpingClock : TimeProvider
     {
         private long _ticks;
+
+        public DateTimeOffset Now { get; set; } = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+        public override DateTimeOffset GetUtcNow() => Now;
 
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 

@@ -100,15 +100,15 @@ public sealed class RolloutTests : IDisposable
             using var cluster = new RolloutCluster();
             var (left, dying) = (step, cluster.Nodes[victim]);
             cluster.BeforeRequest = (_, _) => Task.FromResult(Interlocked.Decrement(ref left) == 0 && (dying.IsUp = false));
-            var isAcknowledged = false;
-            await Record.ExceptionAsync(async () => isAcknowledged = (await cluster.ApplyAsync(2)).Ok);
+            var isChanged = false;
+            await Record.ExceptionAsync(async () => isChanged = (await cluster.ApplyAsync(2)).Changed == true);
             if (dying.IsUp)
                 break;
 
             cluster.Clock.Advance(RolloutAgent.Lease * 2);
             await cluster.SynchronizeAsync();
             var weight = Assert.Single(cluster.Nodes.Where(node => node.IsUp).Select(node => node.Weight).Distinct());
-            Assert.Equal(isAcknowledged ? 2 : 1, weight);
+            Assert.Equal(isChanged ? 2 : 1, weight);
             Assert.Equal("", await dying.RestartAsync());
             Assert.Equal(weight, dying.Weight);
             outcomes.Add(weight);
@@ -165,7 +165,8 @@ public sealed class RolloutTests : IDisposable
 
         await _cluster.SynchronizeAsync();
 
-        Assert.Contains("ha.frontends.own.backend", Assert.Single(H3.Problems.Current).Text);
+        Assert.Equal([RevisionStatus.FailureKind, RevisionStatus.OutdatedKind], H3.ProblemKinds);
+        Assert.Contains("ha.frontends.own.backend", H3.Problems.Current[0].Text);
         Assert.Contains("ha.frontends.own.backend", await H3.RestartAsync());
     }
 
@@ -194,7 +195,7 @@ public sealed class RolloutTests : IDisposable
     public async Task Node_with_a_corrupt_revision_store_starts_only_if_a_peer_is_up_to_repair_the_store(string folder)
     {
         await _cluster.ApplyAsync(2);
-        File.WriteAllText(Directory.GetFiles(Path.Combine(H3.StoreFolder, folder)).Single(), "{");
+        File.WriteAllText(Directory.GetFiles(Path.Combine(H3.StoreFolder, folder)).Min()!, "{");
         Array.ForEach(_cluster.Nodes, node => node.IsUp = false);
         Assert.Contains("is damaged", await H3.RestartAsync());
 

@@ -1,0 +1,116 @@
+using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Revisions;
+using HaActors.Host.State;
+
+namespace HaActors.Host.Admin.Rollout;
+
+/// <summary>
+/// Keeps this node on the latest committed descendant of its revision, and reports what prevents that. <see cref="RolloutAgent"/> calls the
+/// methods that change something one at a time.
+/// </summary>
+internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork network, IRolloutNode node, RevisionStatus status)
+{
+    private HistoryComparison _comparison = new("", [], []);
+    private ConfigResult? _examined;
+    private IgnoredEdits _edits = IgnoredEdits.None;
+
+    /// <exception cref="RevisionException">This node does not accept <c>config apply</c>.</exception>
+    public RevisionStore Store => reloader.Current switch
+    {
+        { Admin.Apply: null } => throw new RevisionException("config apply is off; set ha.admin.apply.enabled = on in each node's file"),
+        { Cluster.IsUnauthenticated: true } => throw new RevisionException(
+            "config apply needs an authenticated cluster; configure the cluster key or TLS, then restart the node"),
+        var settings => reloader.Loader.StoreOf(settings.Cluster.Name)
+            ?? throw new RevisionException($"config apply needs a state folder; set {StateFolder.Variable}, as systemd does"),
+    };
+
+    /// <summary>The id of the configuration bundle that this node runs. Empty if the node runs its own configuration file.</summary>
+    public string Running => reloader.Loaded.Overlay?.Id ?? "";
+
+    public RevisionFetcher Fetcher => new(Store, network);
+
+    /// <summary>
+    /// Returns a configuration source that combines a stored bundle with the node's own file as it was last loaded. Later edits of that
+    /// file take effect only with a reload.
+    /// </summary>
+    public ConfigSource SourceOf(string bundle)
+    {
+        var overlay = Store.Unpack(bundle);
+        return new ConfigSource(
+            "the cluster's configuration", (reader, number) => reader.ReadDocument(reloader.Loaded.Own!, overlay, number));
+    }
+
+    public Task<HistoryComparison> CompareAsync() => Fetcher.CompareAsync(reloader.Current, network.Members, Store.History);
+
+    /// <summary>Stores what the peers have committed, runs the head, and updates the status.</summary>
+    /// <param name="comparison">Null to use the previous one.</param>
+    /// <param name="beforeTrial">The configuration that was active before the rollout that has just ended, or null.</param>
+    /// <returns>Null on success, otherwise the error.</returns>
+    public async Task<string?> FollowAsync(HistoryComparison? comparison, ConfigResult? beforeTrial = null)
+    {
+        _comparison = comparison ?? _comparison;
+        var next = _comparison.Follow(Store.History);
+        var fetchError = await TryAsync(() => SaveAsync(next, comparison?.Peers ?? []));
+        var error = await TryAsync(() => RunHeadAsync(beforeTrial)) ?? fetchError;
+        status.Update(next, _comparison, Running == next.Head.Bundle, error);
+        UpdateIgnoredEdits();
+        Store.Prune(reloader.Loaded.Overlay);
+        status.ReportStorage(Store);
+        return error;
+    }
+
+    public async Task SaveAsync(RevisionHistory next, IReadOnlyList<PeerHistory> sources)
+    {
+        var before = Store.History;
+        await Fetcher.FetchBundlesAsync(next, sources);
+        if (next.Digest != before.Digest || next.Nodes != before.Nodes)
+            Store.Save(next);
+        foreach (var fork in next.Forks.ExceptBy(before.Forks.Select(fork => fork.Head.Id), fork => fork.Head.Id))
+            node.RecordEvent(RevisionStatus.Describe(fork, next));
+    }
+
+    private async Task RunHeadAsync(ConfigResult? beforeTrial)
+    {
+        var head = Store.History.Head.Bundle;
+        if (Running != head)
+        {
+            // When returning to the node's own file, restore the earlier settings from memory. Files that the configuration refers to, such
+            // as ACL lists, may already have been edited for the abandoned rollout.
+            var canRestore = head.Length == 0 && beforeTrial is { Overlay: null } && ReferenceEquals(beforeTrial.Own, reloader.Loaded.Own);
+            var result = await reloader.ReloadAsync(canRestore ? ConfigSource.FromPrevious(beforeTrial!) : SourceOf(head));
+            if (!result.Ok)
+                throw new RevisionException(result.Text);
+        }
+    }
+
+    private void UpdateIgnoredEdits()
+    {
+        var loaded = reloader.Loaded;
+        if (!ReferenceEquals(loaded, _examined))
+        {
+            // Prefer the file on disk to the loaded one, because the operator may have edited it and then applied it without a reload.
+            var onDisk = loaded.Overlay is null ? loaded : reloader.Loader.Load(reloader.CreateReader());
+            var baseline = Store.Baseline ?? reloader.Loader.FindIgnoredEdits(loaded).Baseline;
+            var isUsable = onDisk.Settings is not null && onDisk.Overlay?.Id == loaded.Overlay?.Id;
+            _edits = loaded.Overlay is null ? IgnoredEdits.None : IgnoredEdits.Find(isUsable ? onDisk : loaded, baseline);
+            Store.SaveBaseline(_edits.Baseline);
+            _examined = loaded;
+        }
+
+        status.ReportIgnoredEdits(_edits with { Files = IgnoredEdits.FindEditedFiles(loaded) });
+    }
+
+    private static async Task<string?> TryAsync(Func<Task> step)
+    {
+        try
+        {
+            await step();
+            return null;
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return e.Message;
+        }
+    }
+}

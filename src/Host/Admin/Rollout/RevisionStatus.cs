@@ -1,0 +1,75 @@
+using HaActors.Actors.Common;
+using HaActors.Host.Revisions;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Admin.Rollout;
+
+/// <summary>Raises and clears the status problems that concern this node's revisions.</summary>
+internal sealed class RevisionStatus(NodeProblems problems)
+{
+    /// <summary>The node does not run the site's revision, so the planner moves its VIPs away.</summary>
+    public const string OutdatedKind = "revision-outdated";
+
+    public const string FailureKind = "revision", ForkKind = "revision-fork", StartKind = "revision-start", EditKind = "ignored-edit";
+    public const string UnsavedKind = "revision-unsaved", RejectedKind = "revision-rejected";
+
+    /// <summary>Each attempt to start renews the problem, so it expires only after an operator has stopped the service.</summary>
+    private static readonly TimeSpan StartFailureLifetime = TimeSpan.FromHours(1);
+
+    public static string Describe(Fork fork, RevisionHistory history)
+    {
+        var head = fork.Head;
+        var site = head.Site == history.Head.Site ? "" : " of another site";
+        return $"revision {head.Number}{site} ({head.Id}, applied on {head.Node}) conflicts with revision {history.Head.Number} "
+            + "and is not in effect here";
+    }
+
+    /// <param name="isCurrent">Whether the node runs the latest revision that it knows of.</param>
+    /// <param name="failure">Why the synchronization failed, or null.</param>
+    public void Update(RevisionHistory history, HistoryComparison comparison, bool isCurrent, string? failure)
+    {
+        ReportFailure(failure);
+        problems.Clear(StartKind, name => comparison.Peers.Any(peer => peer.Node.Name == name));
+        problems.Clear(ForkKind, id => history.Forks.All(fork => fork.Head.Id != id));
+        foreach (var fork in history.Forks)
+            problems.Raise(ForkKind, fork.Head.Id, $"{Describe(fork, history)}. See pbm config history, then run pbm config resolve.");
+
+        if (comparison.IsOutnumbered(history))
+        {
+            var rivals = NameList.Format(comparison.FindRivals(history).Select(rival => rival.Node.Name));
+            Set(OutdatedKind, $"runs a revision that conflicts with that of {rivals}, and leaves its VIPs to them");
+        }
+        else
+        {
+            Set(OutdatedKind, isCurrent ? null : "does not run the latest cluster revision, and leaves its VIPs to the nodes that do");
+        }
+    }
+
+    public void ReportFailure(string? failure) =>
+        Set(FailureKind, failure is null ? null : $"cannot synchronize with the cluster's configuration: {failure}");
+
+    public void ReportStorage(RevisionStore store)
+    {
+        Set(UnsavedKind, store.WriteError is { } error ? $"{error}. If this node restarts alone, it runs an earlier revision." : null);
+        Set(RejectedKind, store.Rejected.FirstOrDefault() is { } file ? $"{file} was unreadable and was set aside. Delete it." : null);
+    }
+
+    public void ReportIgnoredEdits(IgnoredEdits edits) => Set(EditKind, edits.Message);
+
+    public void ReportFailedStart(string node, string reason) => problems.Raise(
+        StartKind, node, $"{node} cannot start with the cluster's revision: {reason.ReplaceLineEndings(" ")}", lifetime: StartFailureLifetime);
+
+    public void Clear()
+    {
+        foreach (var kind in new[] { OutdatedKind, FailureKind, ForkKind, StartKind, EditKind, UnsavedKind, RejectedKind })
+            problems.Clear(kind, _ => true);
+    }
+
+    private void Set(string kind, string? text)
+    {
+        if (text is null)
+            problems.Clear(kind, "");
+        else
+            problems.Raise(kind, "", text.ReplaceLineEndings(" "));
+    }
+}

@@ -1,0 +1,22 @@
+namespace HaActors.Host.Admin.Rollout;
+
+/// <summary>The options that the operator has chosen for one configuration change.</summary>
+/// <param name="Issuer">Recorded in the history and in events.</param>
+internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
+{
+    public bool IsDryRun { get; init; }
+
+    /// <summary>True if the operator allows the change to remove VIP addresses or frontends.</summary>
+    public bool AllowsRemoval { get; init; }
+
+    /// <summary>True if the operator accepts the risk of a fork from a change without a majority of the nodes.</summary>
+    public bool AllowsMinority { get; init; }
+
+    /// <summary>True to watch the services and undo the change if one goes down. If false, the change is kept regardless.</summary>
+    public bool Watches { get; init; } = true;
+
+    /// <summary>The change is applied only if this is the cluster's current revision. Null means no such condition.</summary>
+    public int? IfRevision { get; init; }
+
+    public string Comment { get; init; } = "";
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json.Serialization;
+
+namespace HaActors.Host.Revisions;
+
+/// <summary>A configuration that was applied to the cluster. Property names are JSON keys on disk and on the wire.</summary>
+/// <param name="Stamp">
+/// Milliseconds since 1970, and always greater than the stamps of its ancestors. Only nodes of release 0.2 order revisions by it.
+/// </param>
+/// <param name="Bundle">The id of its <see cref="ConfigBundle"/>. Empty if every node uses its own file.</param>
+internal sealed record Revision(int Number, long Stamp, string Bundle, string Node, string Issuer, string Comment)
+{
+    /// <summary>The state before the first <c>config apply</c>. Its id is empty.</summary>
+    public static readonly Revision OwnFiles = new(0, 0, "", "", "", "");
+
+    private const int IdLength = 12;
+
+    /// <summary>
+    /// Identifies the revision among those of all sites. It depends only on properties that release 0.2 stores, so all nodes compute the
+    /// same ids when they migrate their histories.
+    /// </summary>
+    [JsonIgnore]
+    public string Id => Number == 0 ? "" : ConfigBundle.IdOf(Encoding.UTF8.GetBytes($"{Number} {Stamp} {Bundle} {Node}"))[..IdLength];
+
+    /// <summary>The id of the first revision of its site.</summary>
+    public string Site { get; init; } = "";
+
+    /// <summary>The id of the revision that it replaced.</summary>
+    public string Parent { get; init; } = "";
+
+    /// <summary>The coordinator's time of day in milliseconds since 1970, for display.</summary>
+    public long Time { get; init; } = Stamp;
+}
+
+/// <summary>A line of revisions that the history does not descend from. It is kept until <c>config resolve</c>.</summary>
+/// <param name="Lineage">The ids of <paramref name="Head"/> and its most recent ancestors, oldest first.</param>
+internal sealed record Fork(Revision Head, ImmutableArray<string> Lineage);
