@@ -24,6 +24,8 @@ usage: ./ha COMMAND
   lab explore [--seed N] [--minutes M]
                             injects random faults into a cluster and checks its invariants (docs/explore.md)
   lab down                  removes every trace of a lab
+  sim [--seed N] [--minutes M]
+                            runs the nodes in virtual time under random faults; needs no root (docs/simulator.md)
   bench NAME [OPTION...]    runs a benchmark; ./ha bench lists the names
   package [ARCHITECTURE]    builds a self-contained Debian package and tar.gz in artifacts/package; amd64 or arm64
   package image             builds a container image as an OCI archive, in artifacts/package
@@ -198,6 +200,12 @@ lab)
     if [ "${1:-}" != down ]; then build_programs; else need_sdk; choose_packages; fi
     build_lab
     exec "$artifacts/bin/lab" "$@"
+    ;;
+sim)
+    shift
+    need_sdk
+    choose_packages
+    exec dotnet run -c Release --project sim/HaActors.Sim.csproj -- "$@"
     ;;
 bench)
     shift

@@ -16,6 +16,7 @@ internal sealed class ExploreCommand : Command
     private readonly Option<int?> _rounds =
         CreateNumberOption("--rounds", 1, 1000, $"rounds per seed (default: {ScheduleGenerator.DefaultRounds})");
     private readonly Option<string> _schedule = new("--schedule") { Description = "run a named schedule instead of a seed" };
+    private readonly Option<FileInfo> _file = new("--file") { Description = "run a schedule from a file, as ./ha sim writes it" };
     private readonly Option<bool> _provider = new("--provider") { Description = "route the addresses through a provider's API" };
     private readonly Option<bool> _print = new("--print") { Description = "print the schedule and do not run it" };
     private readonly Option<DirectoryInfo> _programs =
@@ -24,8 +25,9 @@ internal sealed class ExploreCommand : Command
     public ExploreCommand() : base("explore", "injects random faults into a cluster and checks its invariants")
     {
         _schedule.AcceptOnlyFromAmong([.. NamedSchedules.All.Keys]);
+        _file.AcceptExistingOnly();
         _programs.AcceptExistingOnly();
-        foreach (var option in new Option[] { _seed, _minutes, _rounds, _schedule, _provider, _print, _programs })
+        foreach (var option in new Option[] { _seed, _minutes, _rounds, _schedule, _file, _provider, _print, _programs })
             Add(option);
         Validators.Add(result =>
         {
@@ -33,6 +35,12 @@ internal sealed class ExploreCommand : Command
                 && new[] { _seed, _minutes, _rounds }.Any(option => result.GetResult(option) is not null))
             {
                 result.AddError("--schedule cannot be combined with --seed, --minutes or --rounds");
+            }
+
+            if (result.GetResult(_file) is not null
+                && new Option[] { _seed, _minutes, _rounds, _schedule }.Any(option => result.GetResult(option) is not null))
+            {
+                result.AddError("--file cannot be combined with --seed, --minutes, --rounds or --schedule");
             }
         });
     }
@@ -67,12 +75,18 @@ internal sealed class ExploreCommand : Command
         return rounds.Contains(Outcome.Failed) ? ExitFailed : rounds.Contains(Outcome.Passed) ? 0 : ExitInconclusive;
     }
 
-    private IEnumerable<Schedule> SelectSchedules(ParseResult parsed) => parsed.GetValue(_schedule) is { } name
-        ? [NamedSchedules.All[name]]
-        : Enumerable.Range(parsed.GetValue(_seed) ?? Random.Shared.Next(MaxSeed), MaxSeed)
-            .Select(seed => ScheduleGenerator.Generate(seed, parsed.GetValue(_rounds) ?? ScheduleGenerator.DefaultRounds));
+    private IEnumerable<Schedule> SelectSchedules(ParseResult parsed)
+    {
+        if (parsed.GetValue(_file) is { } file)
+            return [ScheduleFile.Read(file.FullName)];
+        if (parsed.GetValue(_schedule) is { } name)
+            return [NamedSchedules.All[name]];
 
-    private static Option<int?> CreateNumberOption(string name, int min, int max, string description) => new(name)
+        return Enumerable.Range(parsed.GetValue(_seed) ?? Random.Shared.Next(MaxSeed), MaxSeed)
+            .Select(seed => ScheduleGenerator.Generate(seed, parsed.GetValue(_rounds) ?? ScheduleGenerator.DefaultRounds));
+    }
+
+    public static Option<int?> CreateNumberOption(string name, int min, int max, string description) => new(name)
     {
         Description = description,
         CustomParser = result =>

@@ -1,3 +1,4 @@
+using HaActors.Lab.Explore.Faults;
 using HaActors.Lab.Explore.Invariants;
 using HaActors.Lab.Explore.Probes;
 using HaActors.Lab.Network;
@@ -33,6 +34,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
             {
                 try
                 {
+                    ClockStep.Prepare(site, schedule);
                     RunRounds(new RoundRunner(site, probes), schedule, outcomes, report);
                 }
                 catch (LabException e)
@@ -100,7 +102,7 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
 
     private string SaveEvidence(Schedule schedule, List<string> report)
     {
-        var name = $"{schedule.Name.Replace("--", "").Replace(' ', '-')}-{Clock.Now:yyyyMMdd-HHmmss}-{LabNetwork.Name}";
+        var name = $"{Path.GetFileName(schedule.Name).Replace("--", "").Replace(' ', '-')}-{Clock.Now:yyyyMMdd-HHmmss}-{LabNetwork.Name}";
         var folder = Directory.CreateDirectory(Path.Combine(evidenceFolder, name)).FullName;
         File.WriteAllLines(Path.Combine(folder, "timeline.txt"), report);
         var files = Directory.Exists(LabNetwork.StateFolder) ? Directory.GetFiles(LabNetwork.StateFolder) : [];

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using HaActors.Lab.Explore.Commands;
 using HaActors.Lab.Explore.Probes;
 using HaActors.Lab.Network;
+using HaActors.Lab.Network.Rough;
 using HaActors.Lab.Routed;
 using HaActors.Lab.Sites;
 
@@ -71,6 +72,9 @@ internal sealed class ExplorerSite : IDisposable
     /// to move the route.
     /// </summary>
     public TimeSpan RoutingDelay => TimeSpan.FromSeconds(Provider is null ? 0 : 2.3);
+
+    /// <summary>The wall clocks that the schedule steps, by node.</summary>
+    public Dictionary<string, SteppedClock> Clocks { get; } = [];
 
     public CommandLedger Ledger { get; } = new();
 

@@ -12,6 +12,9 @@ internal sealed record Schedule(string Name, int Nodes, IReadOnlyList<Round> Rou
     /// <summary>True if clients reach the VIPs through a hosting provider's routes instead of through ARP.</summary>
     public bool HasProvider { get; init; }
 
+    /// <summary>Selects the delays and lost frames in the simulator. The explorer has no control over them.</summary>
+    public int TimingSeed { get; init; }
+
     public override string ToString() =>
         $"{Name}: {Nodes} nodes{string.Concat(Rounds.Select((round, index) => $"\nround {index + 1}{round}"))}";
 }
@@ -32,5 +35,5 @@ internal sealed record Step(Fault Fault, double Start, double Duration = 0)
 {
     public bool IsActiveAt(double time) => Start <= time && time <= Start + Duration;
 
-    public override string ToString() => $"at {Start,4:0.0} s {Fault.Description}{(Duration > 0 ? $" for {Duration:0.0} s" : "")}";
+    public override string ToString() => $"at {Start,4:0.0##} s {Fault.Description}{(Duration > 0 ? $" for {Duration:0.0##} s" : "")}";
 }

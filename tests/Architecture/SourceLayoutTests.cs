@@ -14,7 +14,7 @@ public sealed partial class SourceLayoutTests
 
     [Fact]
     public void Lines_outside_raw_strings_fit_the_max_length() => Assert.All(
-        from file in Repository.Sources("src", "embedded", "tests", "lab", "bench")
+        from file in Repository.Sources("src", "embedded", "tests", "lab", "sim", "bench")
         from line in RawString().Replace(File.ReadAllText(file), "\n").Split('\n')
         where line.Length > MaxLineLength
         select $"{Path.GetFileName(file)}: {line.Trim()}",

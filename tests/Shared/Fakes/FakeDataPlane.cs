@@ -29,6 +29,9 @@ public sealed class FakeDataPlane : IDataPlane
     /// <summary>The open connections that <see cref="ReadCounters"/> returns for each frontend.</summary>
     public long Clients { get; set; }
 
+    /// <summary>The received bytes that <see cref="ReadCounters"/> returns for each frontend.</summary>
+    public long BytesIn { get; set; }
+
     /// <summary>If set, opening any frontend throws this exception.</summary>
     public ListenException? ListenError { get; set; }
 
@@ -172,7 +175,7 @@ public sealed class FakeDataPlane : IDataPlane
             [
                 .. Frontends.Keys.Order(StringComparer.Ordinal)
                     .Select(name =>
-                        new FrontendCounters(name, Clients, 0, 0, 0, 0)
+                        new FrontendCounters(name, Clients, 0, 0, BytesIn, 0)
                         {
                             FullPauses = FullPauses,
                             AcceptPauses = AcceptPauses,

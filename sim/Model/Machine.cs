@@ -1,0 +1,114 @@
+using System.Net;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Model;
+using HaActors.Lab.Explore;
+using HaActors.Net.Link;
+using HaActors.Net.Link.Netlink;
+using HaActors.Net.Wire;
+using HaActors.Sim.Time;
+
+namespace HaActors.Sim.Model;
+
+/// <summary>The parts of a node that outlive its process: the NIC, the kernel's addresses, the wall clock and the state folder.</summary>
+internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
+{
+    public const string Interface = "eth0";
+    public const int InterfaceIndex = 2;
+
+    // The kernel removes expired addresses in a periodic pass.
+    private static readonly TimeSpan AddressLifetime = TimeSpan.FromSeconds(NetlinkAddressTable.LifetimeSeconds + 0.1);
+
+    private readonly TimeSpan[] _addressExpiry;
+
+    public Machine(Site site, string name, int index)
+    {
+        Site = site;
+        Name = name;
+        Index = index;
+        Address = IPAddress.Parse(SiteLayout.AddressOf(name));
+        Wire = WireAddress.From(Address).V4;
+        _addressExpiry = new TimeSpan[site.Vips.Length];
+    }
+
+    public Site Site { get; }
+
+    public string Name { get; }
+
+    public int Index { get; }
+
+    public IPAddress Address { get; }
+
+    public uint Wire { get; }
+
+    public MacAddress Mac => new(0x0200_0000_0001ul + (ulong)Index);
+
+    public bool HasCarrier { get; private set; } = true;
+
+    public TimeSpan ClockSkew { get; set; }
+
+    public OperatorIntent StoredIntent { get; private set; } = OperatorIntent.Empty;
+
+    /// <summary>Null while no process is running.</summary>
+    public NodeProcess? Process { get; private set; }
+
+    /// <summary>True if the process is running and the machine can exchange frames with the clients.</summary>
+    public bool IsReachable => Process is { Scope.IsRunning: true } && Site.Lan.IsOpenBothWays(this, null);
+
+    public bool Owns(SiteVip vip) => _addressExpiry[vip.Index] > Site.Now;
+
+    public void Record(string text) => Site.Simulation.Record(Name, text);
+
+    public void Start() => Process = new NodeProcess(this);
+
+    /// <summary>Called when the process has ended. The crash guard removes its addresses.</summary>
+    public void OnExit()
+    {
+        Process = null;
+        Array.Clear(_addressExpiry);
+    }
+
+    public void SetCarrier(bool hasCarrier)
+    {
+        HasCarrier = hasCarrier;
+        Process?.Engine.OnCarrierChanged(hasCarrier);
+    }
+
+    public void Receive(byte[] frame)
+    {
+        if (ArpFrame.TryRead(frame, out var arp) && arp is { Operation: ArpFrame.Request, IsGratuitous: false }
+            && (arp.TargetIp == Wire || (Site.FindVip(arp.TargetIp) is { } vip && Owns(vip))))
+        {
+            Site.Lan.ReplyTo(arp, this);
+        }
+
+        Process?.Engine.Nic.Receive(frame);
+    }
+
+    Task<string?> IStateStore<OperatorIntent>.SaveAsync(OperatorIntent intent)
+    {
+        var saved = new TaskCompletionSource<string?>();
+        Process!.Scope.After(TimeSpan.FromMilliseconds(5), () =>
+        {
+            StoredIntent = intent;
+            saved.SetResult(null);
+        });
+        return saved.Task;
+    }
+
+    int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + AddressLifetime);
+
+    int IAddressTable.Renew(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + AddressLifetime);
+
+    int IAddressTable.Remove(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, TimeSpan.Zero);
+
+    int IAddressTable.SkipDuplicateDetection(ReadOnlySpan<InterfaceAddress> addresses) => 0;
+
+    int IAddressTable.SetLinkUp(int interfaceIndex) => 0;
+
+    private int SetExpiry(ReadOnlySpan<InterfaceAddress> addresses, TimeSpan expiry)
+    {
+        foreach (var address in addresses)
+            _addressExpiry[Site.FindVip(address.Address.V4)!.Index] = expiry;
+        return 0;
+    }
+}

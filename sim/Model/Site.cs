@@ -1,0 +1,77 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Revisions;
+using HaActors.Lab.Explore;
+using HaActors.Net.Model;
+using HaActors.Net.Wire;
+using HaActors.Sim.Time;
+
+namespace HaActors.Sim.Model;
+
+/// <summary>The simulated counterpart of the explorer's site: its machines, switch and clients, with the same configuration.</summary>
+internal sealed class Site
+{
+    // Parsing a configuration takes longer than a whole schedule.
+    private static readonly ConcurrentDictionary<(int Nodes, string Node, int Revision), HostSettings> Configurations = new();
+
+    private int _lastId;
+
+    public Site(Simulation simulation, int nodes)
+    {
+        Simulation = simulation;
+        Lan = new Lan(this);
+        Vips = [.. SiteLayout.VipAddresses(nodes).Select((address, index) => new SiteVip(index, IPAddress.Parse(address)))];
+        Machines = [.. SiteLayout.NodeNames(nodes).Select((name, index) => new Machine(this, name, index))];
+        Clients = new Clients(this);
+    }
+
+    /// <summary>An actor has logged an error.</summary>
+    public event Action<string>? ErrorLogged;
+
+    public Simulation Simulation { get; }
+
+    public TimeSpan Now => Simulation.Now;
+
+    public Lan Lan { get; }
+
+    public SiteVip[] Vips { get; }
+
+    public Machine[] Machines { get; }
+
+    public Clients Clients { get; }
+
+    /// <summary>The revision of the configuration file that all nodes share.</summary>
+    public int Revision { get; set; }
+
+    public Machine this[string name] => Machines.First(machine => machine.Name == name);
+
+    /// <summary>Replaces the random identifiers of processes and actor systems.</summary>
+    public int NextId() => ++_lastId;
+
+    public void ReportError(string text) => ErrorLogged?.Invoke(text);
+
+    public SiteVip? FindVip(uint address) => address - Vips[0].Wire is var index && index < Vips.Length ? Vips[index] : null;
+
+    public HostSettings ReadConfiguration(Machine machine) => Configurations.GetOrAdd((Machines.Length, machine.Name, Revision), key =>
+    {
+        var addresses = ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add(Machine.Interface, [new(machine.Address, 24)]);
+        var result = new HaConfigReader(new Interfaces(addresses), machine.Name).ReadText($$"""
+            {{SiteLayout.BuildConfig(SiteLayout.NodeNames(key.Nodes), key.Revision)}}
+            ha.node { name = {{machine.Name}}, interface = {{Machine.Interface}}, address = {{machine.Address}} }
+            """);
+        return result.Settings ?? throw new InvalidOperationException(string.Join('\n', result.Errors));
+    });
+}
+
+/// <summary>A VIP of the site, which has one IPv4 address.</summary>
+internal sealed class SiteVip(int index, IPAddress address)
+{
+    public int Index => index;
+
+    public string Name { get; } = $"v{index + 1}";
+
+    public uint Wire { get; } = WireAddress.From(address).V4;
+}

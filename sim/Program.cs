@@ -1,0 +1,97 @@
+using System.CommandLine;
+using System.Diagnostics;
+using HaActors.Lab.Explore;
+using HaActors.Lab.Network;
+using HaActors.Sim.Invariants;
+
+namespace HaActors.Sim;
+
+/// <summary>The command line of <c>./ha sim</c>.</summary>
+internal static class Program
+{
+    private const int MaxSeed = 899_999_999;
+    private const int MaxCount = 100_000_000;
+    private const int DefaultCount = 300;
+    private const int MaxShrunkFailures = 5;
+
+    private static int Main(string[] args)
+    {
+        var seed = ExploreCommand.CreateNumberOption("--seed", 0, MaxSeed, "the first seed (default: a random one)");
+        var count = ExploreCommand.CreateNumberOption(
+            "--count", 1, MaxCount, $"the number of seeds (default: 1 with --seed, otherwise {DefaultCount})");
+        var minutes = ExploreCommand.CreateNumberOption("--minutes", 1, 7 * 24 * 60, "continue with the following seeds for this long");
+        var file = new Option<FileInfo>("--file") { Description = "run a schedule from a file instead of a seed" }.AcceptExistingOnly();
+        var trace = new Option<bool>("--trace") { Description = "print each schedule, its events and the nodes' logs" };
+        var root = new RootCommand("Runs the nodes in virtual time under random faults.") { seed, count, minutes, file, trace };
+        root.Validators.Add(result =>
+        {
+            if (result.GetResult(file) is not null && new[] { seed, count, minutes }.Any(option => result.GetResult(option) is not null))
+                result.AddError("--file cannot be combined with --seed, --count or --minutes");
+        });
+        root.SetAction(parsed =>
+        {
+            try
+            {
+                var schedules = parsed.GetValue(file) is { } path
+                    ? [ScheduleFile.Read(path.FullName)]
+                    : Generate(parsed.GetValue(seed), parsed.GetValue(count), parsed.GetValue(minutes));
+                return Run(schedules, parsed.GetValue(trace) ? Console.Out : null);
+            }
+            catch (Exception e) when (e is LabException or IOException or UnauthorizedAccessException)
+            {
+                Console.Error.WriteLine($"sim: {e.Message}");
+                return 2;
+            }
+        });
+        return root.Parse(args).Invoke();
+    }
+
+    private static IEnumerable<Schedule> Generate(int? seed, int? count, int? minutes)
+    {
+        if (minutes is null)
+            count ??= seed is null ? DefaultCount : 1;
+        seed ??= Random.Shared.Next(MaxSeed);
+        Console.WriteLine($"First seed: {seed}");
+        var running = Stopwatch.StartNew();
+        return Enumerable.Range(seed.Value, count ?? MaxCount)
+            .TakeWhile(_ => minutes is null || running.Elapsed.TotalMinutes < minutes)
+            .Select(RandomSchedule.Generate);
+    }
+
+    private static int Run(IEnumerable<Schedule> schedules, TextWriter? trace)
+    {
+        var passed = 0;
+        var failed = 0;
+        var hash = 0ul;
+        var simulated = TimeSpan.Zero;
+        foreach (var schedule in schedules)
+        {
+            trace?.Write(ScheduleFile.Format(schedule));
+            var result = ScheduleRun.Execute(schedule, trace);
+            hash += result.Hash;
+            simulated += result.Duration;
+            if (result.Violation is not { } violation)
+            {
+                passed++;
+                continue;
+            }
+
+            Console.WriteLine($"FAILED {schedule.Name}: {violation}");
+            if (++failed <= MaxShrunkFailures && trace is null)
+                SaveShrunk(schedule, violation);
+        }
+
+        Console.WriteLine($"Simulated {simulated.TotalSeconds:0} s in {Environment.CpuUsage.TotalTime.TotalSeconds:0.0} s of CPU time");
+        Console.WriteLine($"Schedules: {passed} passed, {failed} failed; trace hash {hash:x16}");
+        return failed == 0 ? 0 : 1;
+    }
+
+    private static void SaveShrunk(Schedule schedule, Violation violation)
+    {
+        var shrunk = Shrinker.Shrink(schedule, simpler => ScheduleRun.Execute(simpler).Violation?.Invariant == violation.Invariant);
+        var path = $"artifacts/sim/{schedule.TimingSeed}.txt";
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, ScheduleFile.Format(shrunk));
+        Console.WriteLine($"{ScheduleFile.Format(shrunk)}To repeat it: ./ha sim --file {path} --trace, or ./ha lab explore --file {path}");
+    }
+}
