@@ -13,6 +13,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
     private static readonly string[] FixedAtStart =
     [
         "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster",
+        "ha.node.memory-budget-mb", "ha.node.max-descriptors",
         "ha.admin.petabridge",
         "ha.replication.max-events", "ha.replication.max-backlog-mb", "akka",
     ];

@@ -20,6 +20,13 @@ public sealed partial class ArchitectureTests
         Files("").Where(file => !file.Contains("/Net/Native/")), """\b(DllImport|LibraryImport)\b""");
 
     [Fact]
+    public void Only_the_Native_folder_and_the_pooled_memory_block_contain_unsafe_code() => AssertNone(
+        Files("Net").Where(file => !file.Contains("/Net/Native/") && !file.EndsWith("/Proxy/Core/MemoryBlock.cs")), """\bunsafe\b""");
+
+    [Fact]
+    public void Proxy_core_knows_no_HTTP() => AssertNone(Files("Net/Proxy/Core"), "Http|Hpack");
+
+    [Fact]
     public void Only_one_source_file_references_SharpPcap() =>
         Assert.Single(Files(""), file => Code(file).Contains("SharpPcap", StringComparison.Ordinal));
 

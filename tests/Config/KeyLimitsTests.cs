@@ -10,6 +10,8 @@ public sealed class KeyLimitsTests
         { "ha.node.weight", "0|1000", "-1|1001|1.5|many" },
         { "ha.node.bufsize", "16384|61439", "16383|61440" },
         { "ha.node.http2-memory-mb", "0|65536", "-1|65537" },
+        { "ha.node.memory-budget-mb", "0|16|1048576", "-1|15|1048577" },
+        { "ha.node.max-descriptors", "0|512|1073741824", "-1|511|1073741825" },
         { "ha.node.name", "h-1|a.b_c|7", "\"a b\"|-x|\"../x\"|\"h\\n\"" },
         { "ha.node.shutdown-timeout", "1s|90s|1h", "0s|61m|10|10sec|-1s" },
         { "ha.cluster.name", "ha|x-1", "1x|\"a b\"" },

@@ -29,10 +29,20 @@ internal static class NodeReader
             BufferSize = section.GetInt("bufsize", NodeSettings.MinBufferSize, NodeSettings.MaxBufferSize),
             TicketKeyRotation = section.GetDuration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
             Http2MemoryMegabytes = section.GetInt("http2-memory-mb", 0, 65536),
+            MemoryBudgetMegabytes = GetIntOrZero(section, "memory-budget-mb", 16, 1 << 20),
+            MaxDescriptors = GetIntOrZero(section, "max-descriptors", 512, 1 << 30),
         };
         var shutdownTimeout = section.GetDuration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);
         section.RejectUnknownKeys();
         return (node, shutdownTimeout);
+    }
+
+    private static int GetIntOrZero(Section section, string key, int min, int max)
+    {
+        var value = section.GetInt(key, 0, max);
+        if (value > 0 && value < min)
+            section.Reading.Fail(section.GetScalar(key)!, $"must be 0 or at least {min}");
+        return value;
     }
 
     private static IPAddress ReadAddress(

@@ -98,6 +98,7 @@ internal static partial class NodeCommand
         CrashReport.Install(logger, errors);
         using var signals = new StopSignals(logger);
         using var trim = new Timer(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
+        using var supervisor = new ProxySupervisor(logs.CreateLogger("proxy"), errors);
         IRedundancyEngine? redundancy = null;
         IDataPlane? dataPlane = null;
         TrackMonitor? tracks = null;
@@ -122,14 +123,13 @@ internal static partial class NodeCommand
             reloader.Reloaded += SessionLogs.CreateReloadHandler(log, reloader.Current, logger);
             signals.ReopenRequested += () => SessionLogs.Reopen(log, logger);
             var forwarding = new KernelForwarding(driftEvents, logs.CreateLogger("forward"), problems: problems);
-            var nodeSettings = reloader.Current.Services.Node;
-            var proxy = new DataPlane(
-                log: log, bufferSize: nodeSettings.BufferSize, http2MemoryMegabytes: nodeSettings.Http2MemoryMegabytes);
+            var proxy = supervisor.CreateProxy(reloader.Current.Services.Node, log);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"));
             handover = StartHandover(reloader.Current, arp, driftEvents, logs.CreateLogger("handover"));
             var engine = redundancy = StartRedundancy(
                 reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, logs.CreateLogger("redundancy"));
+            supervisor.Watch(proxy, problems, releaseVips: engine.Dispose);
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
             using var connections = new ConnectionReplication(reloader.Current.Services, problems, TimeProvider.System);

@@ -21,6 +21,9 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
 
     public void NotifyStopping() => Send("STOPPING=1");
 
+    /// <summary>Restarts the timer of WatchdogSec.</summary>
+    public void NotifyAlive() => Send("WATCHDOG=1");
+
     private void Send(string state)
     {
         if (string.IsNullOrEmpty(socketName))
@@ -28,6 +31,7 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+            socket.SendTimeout = 1000;
             var name = socketName[0] == '@' ? $"\0{socketName[1..]}" : socketName;
             socket.SendTo(Encoding.ASCII.GetBytes(state), new UnixDomainSocketEndPoint(name));
         }

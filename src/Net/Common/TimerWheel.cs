@@ -68,18 +68,26 @@ internal sealed class TimerWheel(long nowMilliseconds, int slots = 512)
     /// <summary>Fires the timers that are due.</summary>
     public void Advance(long nowMilliseconds)
     {
+        while (TakeDue(nowMilliseconds) is { } timer)
+            timer.Expire();
+    }
+
+    /// <summary>Unsets and returns the next timer that is due, or returns null.</summary>
+    public WheelTimer? TakeDue(long nowMilliseconds)
+    {
         var now = nowMilliseconds >> TickShift;
-        var first = Math.Max(_tick + 1, now - _slots.Length + 1);
-        for (var tick = first; tick <= now; tick++)
+        // Advance one tick at a time. A timer is never set in the current tick's slot, so that slot becomes empty.
+        while (true)
         {
-            // Advance one tick at a time, so that a timer set by a callback goes to a slot other than the one being processed. Cancelled
-            // timers leave the slot's list, so the loop over that list terminates.
-            _tick = tick;
-            while (_slots[tick % _slots.Length] is { } timer)
+            if (_slots[_tick % _slots.Length] is { } timer)
             {
                 Cancel(timer);
-                timer.Expire();
+                return timer;
             }
+
+            if (_tick >= now)
+                return null;
+            _tick = Math.Max(_tick + 1, now - _slots.Length + 1);
         }
     }
 

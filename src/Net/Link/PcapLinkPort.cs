@@ -21,9 +21,6 @@ public sealed class PcapLinkPort : ILinkPort
     // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4).
     private const string Filter = "ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136)";
 
-    // The offset of the length in struct pcap_pkthdr (pcap/pcap.h). It follows the timestamp, which has 16 bytes on 64-bit systems.
-    private const int LengthInHeader = 16;
-
     private readonly LibPcapLiveDevice _device;
     private readonly CloseLastOnExit _late;
     private readonly PacketSocket _frames;
@@ -147,9 +144,9 @@ public sealed class PcapLinkPort : ILinkPort
     /// <summary>
     /// Passes a frame to the handler without its VLAN tag. The kernel filter sees untagged frames, but libpcap reinserts the tag.
     /// </summary>
-    private unsafe void Deliver(nint header, nint data, FrameHandler received)
+    private void Deliver(nint header, nint data, FrameHandler received)
     {
-        var frame = new ReadOnlySpan<byte>((void*)data, *(int*)(header + LengthInHeader));
+        var frame = PcapCalls.GetFrame(header, data);
         if (VlanTag.TryRemove(ref frame, _untagged))
             received(frame);
     }

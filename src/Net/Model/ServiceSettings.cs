@@ -79,4 +79,10 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
 
     /// <summary>Memory that HTTP/2 streams may use together beyond their initial 64 kB each, 0-65536 MB.</summary>
     public int Http2MemoryMegabytes { get; init; } = DefaultHttp2MemoryMegabytes;
+
+    /// <summary>The memory for connections, streams and buffers; 0 derives it from the limits of the process.</summary>
+    public int MemoryBudgetMegabytes { get; init; }
+
+    /// <summary>The file descriptors that the node may use; 0 for the limit of the process.</summary>
+    public int MaxDescriptors { get; init; }
 }

@@ -16,6 +16,7 @@ using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Proxy.Supervision;
 using HaActors.Net.Proxy.Tls;
 using HaActors.Net.Proxy.Tracing;
 
@@ -48,6 +49,7 @@ public sealed class DataPlane : IDataPlane
     private readonly ListenQueueCounters _kernelBaseline = ListenQueueCounters.Read();
     private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
     private readonly SessionLog? _log;
+    private LoopWatchdog? _watchdog;
     private bool _holdsBinds;
     private bool _disposed;
 
@@ -56,20 +58,29 @@ public sealed class DataPlane : IDataPlane
     /// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
     /// <param name="descriptors">The file descriptors shared by clients and the rest of the process; null for the process limit.</param>
     /// <param name="http2MemoryMegabytes">See <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
+    /// <param name="memory">The memory budget in bytes; null to derive it from the limits of the process.</param>
     /// <exception cref="LinuxException">The process has no descriptors left.</exception>
     public DataPlane(
         int? loops = null,
         SessionLog? log = null,
         int bufferSize = NodeSettings.MinBufferSize,
         int? descriptors = null,
-        int http2MemoryMegabytes = NodeSettings.DefaultHttp2MemoryMegabytes)
+        int http2MemoryMegabytes = NodeSettings.DefaultHttp2MemoryMegabytes,
+        long? memory = null)
     {
         _log = log;
         var count = loops ?? Math.Min(Environment.ProcessorCount, 64);
         ArgumentOutOfRangeException.ThrowIfNotEqual(count, Math.Clamp(count, 1, 64), nameof(loops));
-        _budget = new ResourceBudget(descriptors ?? DescriptorLimit.Read(), count);
-        Http2Memory = new MemoryBudget((long)http2MemoryMegabytes << 20, count);
-        var factory = new LoopFactory(_budget, Http2Memory, bufferSize, log) { Violations = _violations, Certificates = Certificates };
+        var maxDescriptors = Math.Min(descriptors ?? int.MaxValue, DescriptorLimit.Read());
+        _budget = new ResourceBudget(maxDescriptors, count, memory ?? MemoryLimit.Read().Budget);
+        Http2Memory = new WindowAllowance((long)http2MemoryMegabytes << 20, _budget);
+        var factory = new LoopFactory(_budget, bufferSize, log)
+        {
+            Windows = Http2Memory,
+            Violations = _violations,
+            Certificates = Certificates,
+            Faults = Faults,
+        };
         _loops = [.. Enumerable.Range(0, count).Select(factory.Create)];
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in _loops)
@@ -81,11 +92,39 @@ public sealed class DataPlane : IDataPlane
 
     public ClientGuard Guard { get; } = new();
 
-    internal MemoryBudget Http2Memory { get; }
+    internal WindowAllowance Http2Memory { get; }
 
     public TicketKeyRing TicketKeys { get; } = new();
 
     public LiveCertificates Certificates { get; } = new();
+
+    /// <summary>The exceptions that the loops have contained.</summary>
+    public FaultQueue Faults { get; } = new();
+
+    internal EventLoop[] Loops => _loops;
+
+    /// <summary>Watches the loops until the data plane is disposed. Call it at most once.</summary>
+    public void StartWatchdog(IWatchdogListener listener)
+    {
+        _watchdog = new LoopWatchdog(_loops, listener);
+        _watchdog.Start();
+    }
+
+    /// <summary>Charges the kernel's socket buffers to the budget, in place of the previous measurement.</summary>
+    public void SetSocketBuffers(long bytes) => _budget.SetSocketBuffers(bytes);
+
+    /// <summary>Reads the state of the budget. It takes no lock, so it works while a loop is hung.</summary>
+    public ResourceUsage ReadResources() => new()
+    {
+        MemoryBudget = _budget.Memory,
+        MemoryUsed = _budget.UsedMemory,
+        MaxSockets = _budget.MaxSockets,
+        Sockets = _budget.Sockets,
+        Evictions = _loops.Sum(loop => loop.Frontends.Shedder.Evictions),
+        RefusedStreams = _loops.Sum(loop => loop.Frontends.Shedder.RefusedStreams),
+        AcceptPauses = _loops.Sum(loop => loop.Frontends.Shedder.AcceptPauses),
+        InternalErrors = Faults.Total,
+    };
 
     public void OpenFrontend(FrontendSettings frontend)
     {
@@ -299,6 +338,7 @@ public sealed class DataPlane : IDataPlane
                 Descriptors = _budget.Descriptors,
                 Kernel = _kernel,
                 Memory = MemoryLoad.Read(),
+                Resources = ReadResources(),
                 Http2Violations = _violations.Read(),
                 Pipes = _loops.Sum(loop => loop.Memory.HeldPipes),
             };
@@ -328,6 +368,7 @@ public sealed class DataPlane : IDataPlane
             if (_disposed)
                 return;
             _disposed = true;
+            _watchdog?.Dispose();
             _rateTimer.Dispose();
             _kernelPollTimer.Dispose();
             foreach (var loop in _loops)
@@ -338,7 +379,8 @@ public sealed class DataPlane : IDataPlane
     private void UpdateGuardedPorts()
     {
         Guard.Ports = [.. _frontends.Values.SelectMany(shared => shared.Binds.Keys).Select(endpoint => endpoint.Port)];
-        _sessionLimit.MaxSessions = _budget.MaxSessions(listeners: _loops.Length * _frontends.Values.Sum(each => each.Binds.Count));
+        _budget.Listeners = _loops.Length * _frontends.Values.Sum(each => each.Binds.Count);
+        _sessionLimit.MaxSessions = _budget.MaxSessions(_budget.Listeners);
     }
 
     private void SampleRates()
@@ -396,13 +438,25 @@ public sealed class DataPlane : IDataPlane
     {
         // The countdown is never disposed, because an event loop may still signal it after the wait has timed out.
         var done = new CountdownEvent(_loops.Length);
+        Exception? failure = null;
         PostToEveryLoop((loop, i) =>
         {
-            change(loop, i);
+            try
+            {
+                change(loop, i);
+            }
+            catch (Exception error)
+            {
+                failure = error;
+                loop.Contain(error);
+            }
+
             done.Signal();
         });
         if (!done.Wait(ChangeTimeout))
             throw new TimeoutException($"an event loop did not apply a change within {ChangeTimeout.TotalSeconds} s");
+        if (failure is not null)
+            throw new InvalidOperationException($"an event loop could not apply a change: {failure.Message}", failure);
     }
 
     /// <summary>Loads renewed certificates for use in new handshakes. Listeners and open connections are not affected.</summary>

@@ -111,6 +111,8 @@ public sealed record DataPlaneCounters(
 
     public MemoryLoad Memory { get; init; }
 
+    public ResourceUsage Resources { get; init; }
+
     /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
     public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
 }

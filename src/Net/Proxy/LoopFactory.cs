@@ -14,18 +14,22 @@ namespace HaActors.Net.Proxy;
 /// <summary>Creates the event loops of a data plane, each with the state of every layer. Holds the objects that the loops share.</summary>
 /// <param name="bufferSize">See <see cref="LoopMemory.BufferSize"/>.</param>
 /// <param name="log">Null if ended sessions are not logged.</param>
-internal sealed class LoopFactory(ResourceBudget budget, MemoryBudget windows, int bufferSize, SessionLog? log = null)
+internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, SessionLog? log = null)
 {
     private readonly RateTableRegistry _rates = new();
+
+    public WindowAllowance Windows { get; init; } = new(0, budget);
 
     public ViolationLog Violations { get; init; } = new();
 
     public LiveCertificates Certificates { get; init; } = new();
 
+    public FaultQueue Faults { get; init; } = new();
+
     public EventLoop Create(int index)
     {
-        var loop = new EventLoop(index, budget, bufferSize);
-        loop.Layers.Add(new Http2LoopState(loop, windows, Violations));
+        var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
+        loop.Layers.Add(new Http2LoopState(loop, Windows, Violations));
         loop.Layers.Add(new HttpWorkspace(bufferSize));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop));
@@ -37,6 +41,7 @@ internal sealed class LoopFactory(ResourceBudget budget, MemoryBudget windows, i
             Rates = _rates,
             Certificates = Certificates,
         });
+        loop.OnMemoryShort = loop.Frontends.Shedder.OnMemoryShort;
         return loop;
     }
 }

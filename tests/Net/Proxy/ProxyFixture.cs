@@ -31,10 +31,11 @@ internal sealed class ProxyFixture : IDisposable
         TlsBindSettings? tls = null,
         int logSampling = 0,
         int bufferSize = NodeSettings.MinBufferSize,
-        int? descriptors = null)
+        int? descriptors = null,
+        long? memory = null)
     {
         _log = logSampling > 0 ? new SessionLog(_lines, logSampling) : null;
-        Plane = new DataPlane(loops, _log, bufferSize, descriptors);
+        Plane = new DataPlane(loops, _log, bufferSize, descriptors, memory: memory);
         Endpoint = FreePort();
         Frontend = new FrontendSettings("www", [Endpoint], "app", maxConnections, timeouts ?? Relaxed) { Http = http, Tls = tls };
         Plane.OpenFrontend(Frontend);
@@ -110,6 +111,12 @@ internal sealed class ProxyFixture : IDisposable
         _log?.Dispose();
         foreach (var listener in _listeners)
             listener.Dispose();
+
+        // The loops contain exceptions, so a test would not notice them otherwise.
+        if (Plane.Faults.Take() is [var fault, ..])
+            Assert.Fail($"an event loop has thrown: {fault}");
+        Assert.All(Plane.Loops, loop => Assert.Equal((0, 0), (loop.Memory.HeldBuffers, loop.Memory.Charged)));
+        Assert.Equal(0, Plane.ReadResources().Sockets);
     }
 
     private static ImmutableArray<PoolServer> Servers(int maxConnections, IPEndPoint[] servers) =>

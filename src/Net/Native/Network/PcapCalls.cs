@@ -8,6 +8,9 @@ namespace HaActors.Net.Native.Network;
 /// </summary>
 internal static unsafe class PcapCalls
 {
+    // The offset of the length in struct pcap_pkthdr (pcap/pcap.h). It follows the timestamp, which has 16 bytes on 64-bit systems.
+    private const int LengthInHeader = 16;
+
     // The library names in the order in which SharpPcap tries them, so that this class and SharpPcap load the same library.
     private static readonly string[] Names = ["libpcap.so", "libpcap.so.0", "libpcap.so.0.8", "libpcap.so.1"];
 
@@ -19,6 +22,9 @@ internal static unsafe class PcapCalls
 
     /// <summary>The capture socket of a handle, which is readable when frames are queued.</summary>
     public static int GetDescriptor(SafeHandle capture) => GetFd(capture.DangerousGetHandle());
+
+    /// <summary>The bytes of a captured frame. Valid until the next frame is read.</summary>
+    public static ReadOnlySpan<byte> GetFrame(nint header, nint data) => new((void*)data, *(int*)(header + LengthInHeader));
 
     /// <summary>Frames lost to a full buffer since the capture began; 0 if unknown, for example after the interface was removed.</summary>
     public static long CountDroppedFrames(SafeHandle capture)

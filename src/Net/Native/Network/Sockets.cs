@@ -108,6 +108,32 @@ internal static unsafe partial class Sockets
             return (int)recv(fd, start, (nuint)buffer.Length, PeekOnly);
     }
 
+    /// <summary>The milliseconds since the kernel last sent or received payload: tcpi_last_data_sent and tcpi_last_data_recv.</summary>
+    public static long GetIdleTime(int fd)
+    {
+        const int LastSent = 44 / sizeof(int), LastReceived = 52 / sizeof(int);
+        var info = stackalloc uint[LastReceived + 1];
+        uint size = (LastReceived + 1) * sizeof(int);
+        return getsockopt(fd, LevelTcp, Info, info, &size) == 0 ? Math.Min(info[LastSent], info[LastReceived]) : long.MaxValue;
+    }
+
+    /// <summary>The kernel memory in the socket's receive and send queues, in bytes.</summary>
+    public static int GetQueuedMemory(int fd)
+    {
+        const int MemoryInfo = 55, Received = 0, Unsent = 5;    // SO_MEMINFO; SK_MEMINFO_RMEM_ALLOC and _WMEM_QUEUED
+        var info = stackalloc int[Unsent + 1];
+        uint size = (Unsent + 1) * sizeof(int);
+        return getsockopt(fd, LevelSocket, MemoryInfo, info, &size) == 0 ? info[Received] + info[Unsent] : 0;
+    }
+
+    /// <summary>Limits the unread and the unsent bytes, which the kernel otherwise lets grow to several megabytes.</summary>
+    public static void LimitBuffers(int fd, int bytes)
+    {
+        const int ReceiveBuffer = 8, UnsentLimit = 25;      // SO_RCVBUF, TCP_NOTSENT_LOWAT
+        _ = setsockopt(fd, LevelSocket, ReceiveBuffer, &bytes, sizeof(int));
+        _ = setsockopt(fd, LevelTcp, UnsentLimit, &bytes, sizeof(int));
+    }
+
     /// <summary>The local endpoint of a connection.</summary>
     public static SocketName GetLocalName(int fd)
     {

@@ -32,10 +32,10 @@ internal static unsafe partial class OpenSsl
 
     /// <summary>Prepares the contexts that the key callback receives. To encrypt, it also writes a random IV.</summary>
     public static bool TryUseTicketKey(
-        nint cipher, nint mac, ReadOnlySpan<byte> cipherKey, ReadOnlySpan<byte> macKey, byte* iv, bool encrypts)
+        nint cipher, nint mac, ReadOnlySpan<byte> cipherKey, ReadOnlySpan<byte> macKey, Span<byte> vector, bool encrypts)
     {
         const uint utf8String = 4;  // OSSL_PARAM_UTF8_STRING
-        fixed (byte* name = "digest"u8, digest = "SHA256"u8, cipherStart = cipherKey, macStart = macKey)
+        fixed (byte* name = "digest"u8, digest = "SHA256"u8, cipherStart = cipherKey, macStart = macKey, iv = vector)
         {
             var parameters = stackalloc Parameter[] { new(name, utf8String, digest, (nuint)"SHA256"u8.Length), default };
             return (!encrypts || RAND_bytes(iv, TicketIvLength) == 1)

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends.Queueing;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
@@ -107,8 +106,15 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// <summary>Called when a slot has become free and has been reserved for this exchange.</summary>
     public void OnSlotGranted(LoopServer server)
     {
-        Connect(server, SessionOutcome.NoServer);
-        owner.Process();
+        try
+        {
+            Connect(server, SessionOutcome.NoServer);
+            owner.Process();
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error, this);
+        }
     }
 
     public void OnFault() => session.OnFault();

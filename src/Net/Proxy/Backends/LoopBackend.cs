@@ -1,7 +1,6 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends.Balance;
-using HaActors.Net.Proxy.Backends.Queueing;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
@@ -169,9 +168,9 @@ internal sealed class LoopBackend(EventLoop loop, string name)
             return bound.TryAcquireSlot() ? bound : null;
         for (var i = 0; i < MaxPickAttempts; i++)
         {
-            var next = _balancer?.Pick(hash, failed);
+            var next = (LoopServer?)_balancer?.Pick(hash, failed);
             if (_overflow is not null && next is not { HasFreeSlot: true })
-                next = _overflow.Pick(hash, failed);
+                next = (LoopServer?)_overflow.Pick(hash, failed);
             if (next is null)
                 return null;
             if (next.TryAcquireSlot())

@@ -1,7 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy.Backends.Queueing;
+using HaActors.Net.Proxy.Backends.Balance;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Tls;
@@ -9,7 +9,7 @@ using HaActors.Net.Proxy.Tls;
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>A server's state on one loop. The object lives as long as the process. Changed only on the loop's thread.</summary>
-internal sealed class LoopServer
+internal sealed class LoopServer : BalancedServer
 {
     /// <param name="load">Shared with the other loops.</param>
     /// <param name="counters">This loop's counters, indexed by <see cref="ServerCounter"/>.</param>
@@ -58,9 +58,6 @@ internal sealed class LoopServer
     /// <summary>The settings, with the current weight. Null if the server was never in a pool.</summary>
     public PoolServer? Settings { get; private set; }
 
-    /// <summary>The server's weight, 0-256. With 0, the server gets only sessions that are bound to it.</summary>
-    public int Weight => Settings!.Weight;
-
     /// <summary>The maximum number of concurrent sessions on this node, or <see cref="ServerLoad.NoLimit"/>.</summary>
     public int MaxConnections { get; private set; } = ServerLoad.NoLimit;
 
@@ -81,10 +78,9 @@ internal sealed class LoopServer
     /// </summary>
     public bool AcceptsNewSessions { get; set; }
 
-    /// <summary>The server's current score in the smooth weighted round robin algorithm.</summary>
-    public int Score { get; set; }
+    public override long OpenSessions => Load.Open;
 
-    public bool HasFreeSlot => Load.Open < MaxConnections;
+    public override bool HasFreeSlot => Load.Open < MaxConnections;
 
     /// <summary>The TLS client configuration; null without TLS.</summary>
     public TlsClientState? Tls { get; private set; }
@@ -104,6 +100,7 @@ internal sealed class LoopServer
         }
 
         Settings = settings;
+        Weight = settings.Weight;
         Address = new SocketName(settings.Endpoint);
         UnixAddress = settings.IsUnixSocket
             ? [.. BitConverter.GetBytes(SocketName.FamilyUnix), .. Encoding.UTF8.GetBytes(settings.Host)]

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends.Queueing;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;

@@ -86,6 +86,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     {
         (_server, _user, _generation) = (server, user, server.Generation);
         (Uses, IsPrivate, PinsClient, _isHandshaking) = (0, server.IsPrivate, false, false);
+        if (Loop.Memory.Budget.FreeSockets <= 0)
+            return ConnectResult.NoResources;
         var fd = Sockets.Open(server.UnixAddress is null ? server.Address.Family : SocketName.FamilyUnix);
         if (fd < 0)
             return ConnectResult.NoResources;
@@ -284,6 +286,19 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
             return;
         }
 
+        // The exchange may give up this connection before it throws, so the loop could not find its session.
+        try
+        {
+            Advance(user, events);
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error, user);
+        }
+    }
+
+    private void Advance(Exchange user, EpollEvents events)
+    {
         if (user.State == ExchangeState.Connecting)
         {
             // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using HaActors.Net.Proxy.Backends.Queueing;
 
 namespace HaActors.Net.Proxy.Backends;
 

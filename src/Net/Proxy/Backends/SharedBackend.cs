@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends.Queueing;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;

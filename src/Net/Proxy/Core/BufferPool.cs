@@ -21,6 +21,7 @@ internal sealed class BufferPool(LoopMemory memory, int size, int maxFree) : IDi
 
     public PooledBuffer Rent()
     {
+        memory.FaultInjector?.Invoke();
         if (!_free.TryPop(out var block))
             block = Allocate();
         else if (PoisonsBuffers && block.Span.ContainsAnyExcept(Poison))

@@ -15,6 +15,7 @@ internal class Connection(EventLoop loop)
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
+    private const int SmallSocketBuffer = 64 * 1024;
     private const int MaxTlsRecord = 16384;     // RFC 8446 section 5.1
 
     private bool _watchesWritable;
@@ -24,6 +25,7 @@ internal class Connection(EventLoop loop)
     private nint _tls;          // 0 without TLS
     private TlsSocketHandle _tlsSocket;      // valid while _tls is not 0
     private ITlsContext? _tlsContext;
+    private TlsMemory _tlsMemory;
     private ulong _token;       // valid while the socket is registered
     private IStreamChannel? _stream;
     private Connection? _transport;   // the connection that carries the stream
@@ -66,6 +68,31 @@ internal class Connection(EventLoop loop)
     /// <param name="connected">False if the socket is still connecting. It is then not writable until an event arrives.</param>
     public void Attach(int fd, bool connected)
     {
+        Reset(fd, connected);
+        loop.Memory.Budget.AddSockets(1);
+        ShrinkSocketBuffers();
+    }
+
+    /// <summary>The kernel memory that closing the connection would return to the budget, in bytes.</summary>
+    public int SocketBufferBytes => loop.Memory.Budget.CountsSocketBuffers && HasSocket ? Sockets.GetQueuedMemory(Fd) : 0;
+
+    /// <summary>True during the TLS handshake, and while a record is partly received or sent.</summary>
+    public bool HoldsTlsBuffers => _tlsMemory.Held != TlsBuffers.None;
+
+    private bool HasSocket => Fd >= 0 && _stream is null;
+
+    /// <summary>Limits the kernel's buffers if they are part of a budget that is running short.</summary>
+    public void ShrinkSocketBuffers()
+    {
+        if (loop.Memory.Budget is { CountsSocketBuffers: true, Pressure: > MemoryPressure.None } && HasSocket)
+            Sockets.LimitBuffers(Fd, SmallSocketBuffer);
+    }
+
+    /// <summary>True if the kernel has recently moved payload. It serves a slow peer from its buffers without waking the loop.</summary>
+    public bool HasTransferredWithin(long milliseconds) => HasSocket && Sockets.GetIdleTime(Fd) < milliseconds;
+
+    private void Reset(int fd, bool connected)
+    {
         Fd = fd;
         Readable = Writable = connected;
         HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
@@ -77,7 +104,7 @@ internal class Connection(EventLoop loop)
     /// <param name="transport">The connection that owns the socket.</param>
     public void Attach(IStreamChannel stream, Connection transport)
     {
-        Attach(transport.Fd, connected: true);
+        Reset(transport.Fd, connected: true);
         (_stream, _transport, IsRegistered) = (stream, transport, true);
     }
 
@@ -88,6 +115,7 @@ internal class Connection(EventLoop loop)
         if (_tls == 0)
             return false;
         _tlsContext = context;
+        _tlsMemory.Begin(loop.Memory);
         _tlsSocket = OpenSsl.SocketOf(_tls);
         _awaitsFirstTlsData = context.IsServer;
         _hasSentCloseNotify = false;
@@ -107,6 +135,10 @@ internal class Connection(EventLoop loop)
     public TlsResult Handshake()
     {
         var result = OpenSsl.Handshake(_tls);
+        if (result == TlsResult.Done)
+            _tlsMemory.EndHandshake(loop.Memory);
+        if (result == TlsResult.Broken)
+            HandshakeCallbacks.ThrowPending();
         if (result == TlsResult.WantsWrite)
             WaitForWritable();
         return result;
@@ -175,6 +207,7 @@ internal class Connection(EventLoop loop)
     /// <returns>The bytes received, 0 at end of stream, or a negative value with errno set.</returns>
     public int Receive(Span<byte> buffer)
     {
+        loop.Memory.FaultInjector?.Invoke();
         if (!IsPlain)
             return _stream is null ? ReceiveTls(buffer) : ReceiveStream(_stream, buffer);
         var received = Sockets.Receive(Fd, buffer);
@@ -197,6 +230,7 @@ internal class Connection(EventLoop loop)
     /// <returns>The bytes accepted, or a negative value with errno set.</returns>
     public int Send(ReadOnlySpan<byte> buffer, bool last = false, bool more = false)
     {
+        loop.Memory.FaultInjector?.Invoke();
         if (!IsPlain)
             return _stream is null ? SendTls(buffer, last || more) : SendStream(_stream, buffer, last);
         _isCorked = last || more;
@@ -312,6 +346,7 @@ internal class Connection(EventLoop loop)
                 ShutdownSend();
             _tlsContext!.OnClosing(_tls);
             OpenSsl.Free(_tls);
+            _tlsMemory.End(loop.Memory);
             (_tls, _tlsContext) = (0, null);
         }
 
@@ -326,6 +361,7 @@ internal class Connection(EventLoop loop)
         else
             _ = FileDescriptor.Close(Fd);
         Fd = -1;
+        loop.Memory.Budget.AddSockets(-1);
     }
 
     /// <summary>
@@ -376,10 +412,14 @@ internal class Connection(EventLoop loop)
         var result = _awaitsFirstTlsData
             ? ReadFirstTlsData(buffer, out var received)
             : OpenSsl.Read(_tls, buffer, out received);
+        var hasBuffered = OpenSsl.HasBufferedInput(_tls);
+        if (result == TlsResult.Done)
+            _tlsMemory.EndHandshake(loop.Memory);
+        _tlsMemory.Set(loop.Memory, TlsBuffers.Read, hasBuffered);
         if (result == TlsResult.Done)
         {
             // As without TLS, a short read has drained the socket. But OpenSSL may have buffered more data, which epoll cannot see.
-            if (_tlsSocket.State.IsDrained && !HungUp && !OpenSsl.HasBufferedInput(_tls))
+            if (_tlsSocket.State.IsDrained && !HungUp && !hasBuffered)
                 Readable = false;
             LastActive = loop.Now;
             return received;
@@ -388,6 +428,8 @@ internal class Connection(EventLoop loop)
         Readable = false;
         if (result == TlsResult.WantsWrite)
             WaitForWritable();
+        if (result == TlsResult.Broken)
+            HandshakeCallbacks.ThrowPending();
         return result == TlsResult.Ended ? 0 : FailWithErrno(result);
     }
 
@@ -401,6 +443,7 @@ internal class Connection(EventLoop loop)
             (_tlsSocket.State.HoldsBack, _tlsSocket.State.IsCorked) = (holdsBack || buffer.Length - all > MaxTlsRecord, _isCorked);
             var result = OpenSsl.Write(_tls, buffer[all..], out var sent);
             (_tlsSocket.State.HoldsBack, _isCorked) = (false, _tlsSocket.State.IsCorked);
+            _tlsMemory.Set(loop.Memory, TlsBuffers.Write, result != TlsResult.Done);
             // The write may have produced handshake messages. They must not be held back, because the peer is waiting for them.
             if (result != TlsResult.Done)
                 Uncork();

@@ -35,6 +35,8 @@ internal sealed class EventLoop
     private readonly Lock _stopLock = new();    // never taken by a loop
     private bool _isStopped;
     private bool _stopping;
+    private bool _hasFaulted;           // in this iteration
+    private long _steps;
     private int _eventsSinceFlush;      // events since output was first held back
 
     /// <param name="index">The zero-based index of the loop.</param>
@@ -60,6 +62,17 @@ internal sealed class EventLoop
     public LoopMemory Memory { get; }
 
     public LayerStates Layers { get; } = new();
+
+    public FaultQueue Faults { get; init; } = new();
+
+    /// <summary>Called between two steps, when no session is running, while clients have to be evicted to free memory.</summary>
+    public Action? OnMemoryShort { get; set; }
+
+    /// <summary>The events, timers and changes that the loop has finished. Any thread may read it.</summary>
+    public long Steps => Volatile.Read(ref _steps);
+
+    /// <summary>The folder of the loop's thread in /proc; null until the thread runs.</summary>
+    public string? ThreadFolder { get; private set; }
 
     /// <summary>Milliseconds on the system's coarse monotonic clock, read once per iteration.</summary>
     public long Now { get; private set; } = Environment.TickCount64;
@@ -101,11 +114,31 @@ internal sealed class EventLoop
 
     public void ScheduleRecycle(IRecycler pool) => _pendingRecycle.Add(pool);
 
+    /// <summary>
+    /// Handles an unexpected exception. The loop calls it for each of its steps. Code that runs one session on behalf of another, or of a
+    /// shared connection, must call it too, so that the exception ends only the session that caused it.
+    /// </summary>
+    /// <param name="scope">The work to end; null if the caller is already ending it.</param>
+    public void Contain(Exception error, IFaultScope? scope = null)
+    {
+        _hasFaulted = true;
+        Faults.Add(error);
+        try
+        {
+            scope?.OnFault();
+        }
+        catch (Exception second)
+        {
+            Faults.Add(second);
+        }
+    }
+
     private void Run()
     {
         // Request a short scheduler time slice. Otherwise a request waits while the JIT compiler or an actor finishes its slice on the same
         // processor.
         TimeSlice.TryShorten();
+        ThreadFolder = ThreadActivity.FolderOfCurrentThread();
         while (!_stopping)
             RunIteration();
         Layers.Dispose();
@@ -122,12 +155,14 @@ internal sealed class EventLoop
         for (var i = 0; i < count; i++)
             Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
         ResumeYielded();
-        Wheel.Advance(Now);
+        while (Wheel.TakeDue(Now) is { } timer)
+            RunStep(timer, static timer => timer.Expire());
         _eventsSinceFlush = _pendingFlush.Count > 0 ? _eventsSinceFlush + count : count;
         Flush(mayHoldBack: count > 0 && _eventsSinceFlush < EventsPerFlush);
         foreach (var pool in _pendingRecycle)
-            pool.Recycle(discard: false);
+            pool.Recycle(discard: _hasFaulted);
         _pendingRecycle.Clear();
+        _hasFaulted = false;
     }
 
     /// <summary>Waits until there is work.</summary>
@@ -147,16 +182,62 @@ internal sealed class EventLoop
     private void Dispatch(ulong token, EpollEvents events)
     {
         if (token == WakeToken)
+        {
             ApplyChanges();
-        else
-            Handlers.Find(token)?.OnEvent(events);
+            return;
+        }
+
+        var handler = Handlers.Find(token);
+        try
+        {
+            handler?.OnEvent(events);
+        }
+        catch (Exception error)
+        {
+            Contain(error, handler);
+        }
+
+        FinishStep();
+    }
+
+    private void RunStep<T>(T work, Action<T> step)
+    {
+        try
+        {
+            step(work);
+        }
+        catch (Exception error)
+        {
+            Contain(error, work as IFaultScope);
+        }
+
+        FinishStep();
+    }
+
+    private void FinishStep()
+    {
+        Volatile.Write(ref _steps, _steps + 1);
+        if (Memory.Budget.Pressure >= MemoryPressure.Evicting)
+            FreeMemory();
+    }
+
+    private void FreeMemory()
+    {
+        try
+        {
+            OnMemoryShort?.Invoke();
+        }
+        catch (Exception error)
+        {
+            Contain(error);
+        }
     }
 
     private void ApplyChanges()
     {
         _wake.Drain();
         while (_changes.TryDequeue(out var change))
-            change(this);
+            RunStep(this, change);
     }
 
     private void ResumeYielded()
@@ -165,7 +246,7 @@ internal sealed class EventLoop
             return;
         (_yielded, _resumed) = (_resumed, _yielded);
         foreach (var each in _resumed)
-            each.Resume();
+            RunStep(each, static each => each.Resume());
         _resumed.Clear();
     }
 
@@ -180,7 +261,7 @@ internal sealed class EventLoop
             if (mayHoldBack && output.ExpectsMore)
                 _pendingFlush[held++] = output;
             else
-                output.Flush();
+                RunStep(output, static output => output.Flush());
         }
 
         _pendingFlush.RemoveRange(held, _pendingFlush.Count - held);

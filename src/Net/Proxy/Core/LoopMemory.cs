@@ -53,6 +53,9 @@ internal sealed class LoopMemory : IDisposable
 
     public ResourceBudget Budget { get; }
 
+    /// <summary>Lets a test throw before a buffer is rented, and before a connection reads or writes. Null in the product.</summary>
+    public Action? FaultInjector { get; set; }
+
     /// <summary>The maximum size of one read and of a head (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize { get; }
 

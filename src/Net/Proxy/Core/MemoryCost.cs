@@ -10,4 +10,10 @@ internal static class MemoryCost
 
     /// <summary>The stream table and the header compression table of a multiplexed connection.</summary>
     public const int Multiplexer = 12 * 1024;
+
+    /// <summary>OpenSSL's state of an established connection that holds no record.</summary>
+    public const int Tls = 16 * 1024;
+
+    /// <summary>One of OpenSSL's buffers, which it holds only while the buffer is in use.</summary>
+    public const int TlsBuffer = 18 * 1024;
 }

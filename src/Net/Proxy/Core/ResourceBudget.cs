@@ -16,6 +16,8 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     private const int MaxPipes = 256;
 
     private long _charged;
+    private long _socketBuffers = -1;
+    private int _sockets;
     private volatile MemoryPressure _pressure;
 
     // Reserve is the number of descriptors kept free for health checks, operators and other nodes. Spare is the number for pipes and for
@@ -29,7 +31,30 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
 
     public long Memory => memory;
 
-    public long UsedMemory => Volatile.Read(ref _charged);
+    /// <summary>The bytes that the loops have charged.</summary>
+    public long ChargedMemory => Volatile.Read(ref _charged);
+
+    // The budget is only half of the available memory, to allow for garbage and fragmentation. The kernel's figure includes such overhead,
+    // so it counts half.
+    public long UsedMemory => ChargedMemory + (Math.Max(Volatile.Read(ref _socketBuffers), 0) / 2);
+
+    /// <summary>True if the kernel's socket buffers count against the memory limit of the process.</summary>
+    public bool CountsSocketBuffers => _socketBuffers >= 0;
+
+    /// <summary>The number of listening sockets.</summary>
+    public int Listeners { get; set; }
+
+    /// <summary>The open sockets to clients and servers.</summary>
+    public int Sockets => Volatile.Read(ref _sockets);
+
+    public int MaxSockets => (2 * MaxSessions(Listeners)) + Spare;
+
+    public int FreeSockets => MaxSockets - Sockets;
+
+    /// <summary>
+    /// True if a client may open a concurrent stream, which can need another server socket. The last sockets are kept for other clients.
+    /// </summary>
+    public bool HasSocketsForStreams => FreeSockets > MaxSockets / 8;
 
     public MemoryPressure Pressure => _pressure;
 
@@ -51,6 +76,23 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     {
         Interlocked.Add(ref _charged, bytes);
         UpdatePressure();
+    }
+
+    /// <summary>Counts an opened socket (1) or a closed one (-1).</summary>
+    public void AddSockets(int change) => Interlocked.Add(ref _sockets, change);
+
+    /// <summary>Records a measurement of the kernel's socket buffers, in bytes.</summary>
+    public void SetSocketBuffers(long bytes)
+    {
+        Interlocked.Exchange(ref _socketBuffers, bytes);
+        UpdatePressure();
+    }
+
+    /// <summary>Deducts the buffers of a closed socket, until the next measurement.</summary>
+    public void ReleaseSocketBuffers(int bytes)
+    {
+        if (bytes > 0)
+            SetSocketBuffers(Math.Max(Volatile.Read(ref _socketBuffers) - bytes, 0));
     }
 
     private void UpdatePressure()

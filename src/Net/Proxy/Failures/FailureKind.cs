@@ -36,6 +36,8 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         SessionOutcome.NoResources => ("no-resources", "The node ran out of file descriptors, memory or queue space."),
         SessionOutcome.Killed => ("killed", "An operator or a shutdown closed the session."),
         SessionOutcome.Evicted => ("evicted", "The frontend was nearly full and closed a client that had sent no complete request."),
+        SessionOutcome.OverBudget => ("over-budget", "The node was short of memory or file descriptors and closed a stalled client."),
+        SessionOutcome.InternalError => ("internal-error", "A fault in HaActors ended the session. The node's log has the details."),
         _ when Server.Length == 0 => ("rule-status", "A rule responded with this status."),
         _ => ("server-status", "The server itself responded with this status. Check the server's log."),
     };

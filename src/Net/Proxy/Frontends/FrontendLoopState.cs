@@ -27,6 +27,8 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>The requests of clients that multiplex them on one connection.</summary>
     public required LoopPool<Session> StreamSessions { get; init; }
 
+    public LoadShedder Shedder => field ??= new LoadShedder(loop, [TcpSessions, HttpSessions, StreamSessions]);
+
     /// <summary>The requests that have failed since the failures were last collected.</summary>
     public FailureRecorder Failures { get; set; } = new();
 

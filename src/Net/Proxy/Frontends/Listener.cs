@@ -29,6 +29,9 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
 
     public int Fd => fd;
 
+    // A client needs a second socket for its server.
+    private bool IsOutOfSockets => loop.Memory.Budget.FreeSockets < 2;
+
     /// <summary>Starts accepting connections. Retries later if epoll cannot register the socket (fs.epoll.max_user_watches).</summary>
     public void Start()
     {
@@ -51,7 +54,13 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
                 slowest.Kill(SessionOutcome.Evicted);
             }
 
-            if (!frontend.TryAcquireSlot())
+            if (!loop.Frontends.Shedder.TryAdmitClient(frontend))
+            {
+                Pause(LimitPauseMilliseconds);
+                return;
+            }
+
+            if (IsOutOfSockets || !frontend.TryAcquireSlot())
             {
                 PauseAtLimit();
                 return;
@@ -72,10 +81,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
             }
 
             frontend.Counters.Add(FrontendCounter.Accepted, 1);
-            if (frontend.Http is null)
-                loop.Frontends.TcpSessions.Rent().Start(frontend, client, source);
-            else
-                loop.Frontends.HttpSessions.Rent().Start(frontend, client, source);
+            StartSession(client, source);
         }
     }
 
@@ -114,6 +120,19 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
             Register();
     }
 
+    private void StartSession(int client, in SocketName source)
+    {
+        var session = frontend.Http is null ? loop.Frontends.TcpSessions.Rent() : loop.Frontends.HttpSessions.Rent();
+        try
+        {
+            session.Start(frontend, client, source);
+        }
+        catch (Exception error)
+        {
+            loop.Contain(error, session);
+        }
+    }
+
     private void Register()
     {
         _isRegistered = loop.Epoll.TryAdd(fd, EpollEvents.In, _token);
@@ -123,11 +142,15 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
 
     private void PauseAtLimit()
     {
-        if (frontend.IsNodeFull)
-            PauseForResources(FrontendCounter.FullPauses);
-        else
-            Pause(LimitPauseMilliseconds);
         _atLimit = true;
+        if (!frontend.IsNodeFull && !IsOutOfSockets)
+        {
+            Pause(LimitPauseMilliseconds);
+            return;
+        }
+
+        loop.Frontends.Shedder.OnNodeFull(Sockets.AcceptQueue(fd).Waiting);
+        PauseForResources(FrontendCounter.FullPauses);
     }
 
     private void PauseForResources(int counter)

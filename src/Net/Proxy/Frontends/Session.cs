@@ -76,7 +76,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
     }
 
-    public void OnFault() => Kill(SessionOutcome.NoResources);
+    public void OnFault() => Kill(SessionOutcome.InternalError);
 
     /// <summary>Handles an event on the client connection.</summary>
     public abstract void OnEvent(EpollEvents events);
@@ -98,11 +98,15 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     }
 
     /// <summary>Ends the session, if there is one, with RST to both sides.</summary>
-    /// <param name="outcome"><see cref="SessionOutcome.Killed"/> or <see cref="SessionOutcome.ServerDown"/>.</param>
     public abstract void Kill(SessionOutcome outcome);
 
     /// <summary>The current phase; null if the object is not in use.</summary>
     public abstract SessionPhase? CurrentPhase { get; }
+
+    public virtual SessionWait Wait => SessionWait.None;
+
+    /// <summary>When the session last made progress.</summary>
+    public virtual long WaitingSince => Math.Max(Client.LastActive, Exchange.Connection?.LastActive ?? 0);
 
     /// <summary>True if the session is active and matches the filter.</summary>
     public bool Matches(SessionFilter filter) =>

@@ -27,6 +27,9 @@ internal sealed class Tunnel(Session session, Exchange exchange, Pump up, Pump d
 
     public SessionPhase Phase => _firstClosed == SessionOutcome.ServerClosed ? SessionPhase.Last : SessionPhase.Data;
 
+    /// <summary>True if the tunnel holds data that it cannot deliver yet.</summary>
+    public bool IsStalled => up.IsBlocked || down.IsBlocked || session.Client.HoldsTlsBuffers;
+
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
     public long Deadline =>
         _serverFailure is not null ? _nextPoll

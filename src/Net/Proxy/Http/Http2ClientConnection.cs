@@ -186,6 +186,8 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         // cause a connection error, which would end the streams that are still being served.
         else if (StreamCount >= MaxStreams || _isClosing)
             RejectStream(stream, Http2Error.RefusedStream);
+        else if (StreamCount > 0 && !Loop.Frontends.Shedder.TryAdmitConcurrentStream(_owner.Frontend))
+            RejectStream(stream, Http2Error.RefusedStream);
         else
             ((StreamSession)Loop.Frontends.StreamSessions.Rent()).Start(_owner, this, stream, request, isEnd);
         if (!_owner.AllowsKeepAlive)

@@ -82,6 +82,20 @@ internal class HttpSession : Session
         _ => SessionPhase.Data,
     };
 
+    public override SessionWait Wait => _phase switch
+    {
+        Phase.Free => SessionWait.None,
+        Phase.Idle => _headBegun || _requests == 0 || Client.HoldsTlsBuffers ? SessionWait.Head : SessionWait.NextRequest,
+        Phase.Transaction => _transaction.IsStalled ? SessionWait.Transfer : SessionWait.Server,
+        Phase.Tunnel => _tunnel!.IsStalled ? SessionWait.Transfer : SessionWait.None,
+        Phase.Streams when _streams!.IsStalled || Client.HoldsTlsBuffers => SessionWait.Transfer,
+        Phase.Streams when _streams.StreamCount > 0 => SessionWait.None,
+        _ => SessionWait.NextRequest,
+    };
+
+    // A client cannot postpone its eviction by sending a head byte by byte.
+    public override long WaitingSince => _phase == Phase.Idle && _headBegun ? _deadline - Http.RequestTimeout : base.WaitingSince;
+
     private long Deadline => _phase switch
     {
         Phase.Transaction => _transaction.Deadline,
@@ -397,7 +411,15 @@ internal class HttpSession : Session
     {
         _streams?.End();
         Client.Close(abort);
-        _transaction.End(outcome, CurrentPhase ?? SessionPhase.Data);
+        try
+        {
+            _transaction.End(outcome, CurrentPhase ?? SessionPhase.Data);
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error);
+        }
+
         _phase = Phase.Free;
         Release(outcome);
     }

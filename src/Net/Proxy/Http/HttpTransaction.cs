@@ -76,6 +76,8 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
     /// <summary>True if the client may have sent more than was read, so closing the socket now would send an RST.</summary>
     public bool MayHaveUnreadInput => !_session.Client.IsStream && ((_hasFailed && !_session.Client.HungUp) || Request.MayHaveMore);
 
+    public bool IsStalled => Request.Body.IsBlocked || Response.Body.IsBlocked || !Request.Body.IsAllRead;
+
     public SessionPhase Phase => IsAcquiringServer ? Exchange.Phase : _awaitsResponse ? SessionPhase.Response : SessionPhase.Data;
 
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>

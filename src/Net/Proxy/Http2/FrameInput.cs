@@ -40,6 +40,8 @@ internal sealed class FrameInput(StreamMemory memory, Http2Connection connection
     private bool _isLastData;
     private Http2Stream? _stream;   // the target of the current DATA frame; null discards it
 
+    public bool HasPending => _count > 0;
+
     /// <summary>Starts with bytes that were already received.</summary>
     /// <param name="awaitsPreface">True if the peer starts with <see cref="FrameHeader.Preface"/>.</param>
     public void Begin(ReadOnlySpan<byte> received, bool awaitsPreface)

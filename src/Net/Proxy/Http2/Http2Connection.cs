@@ -54,6 +54,9 @@ internal abstract class Http2Connection : Http2Sender
     /// <summary>The number of bytes by which the receive windows of the streams may still grow.</summary>
     public abstract int MaxWindowGrowth { get; }
 
+    /// <summary>True if the peer is not reading, or has sent only a part of a frame or of a header block.</summary>
+    public bool IsStalled => (!Output.IsEmpty && !Socket.Writable) || _input.HasPending || _block.Stream != 0;
+
     /// <summary>True if the peer is a client and therefore opens the streams.</summary>
     protected abstract bool IsPeerClient { get; }
 

@@ -5,7 +5,7 @@ using HaActors.Net.Proxy.Http2.Translation;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>The state that a loop's HTTP/2 connections share. Used by one thread.</summary>
-internal sealed class Http2LoopState(EventLoop loop, MemoryBudget budget, ViolationLog violations)
+internal sealed class Http2LoopState(EventLoop loop, WindowAllowance budget, ViolationLog violations)
 {
     public StreamMemory Memory { get; } = new(loop.Memory, budget);
 

@@ -132,7 +132,15 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     {
         if (HasFailed)
             return;
-        Output.AddFrame(type, stream, first, second, length, flags);
+        try
+        {
+            Output.AddFrame(type, stream, first, second, length, flags);
+        }
+        catch (Exception error)
+        {
+            Break(error);
+        }
+
         ScheduleFlush();
     }
 
@@ -198,7 +206,23 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
 
     protected void Send(bool more = false)
     {
-        if (!Output.Flush(Socket, more))
-            HasFailed = IsBroken = true;
+        try
+        {
+            if (!Output.Flush(Socket, more))
+                HasFailed = IsBroken = true;
+        }
+        catch (Exception error)
+        {
+            Break(error);
+        }
+    }
+
+    // A connection that has lost a frame cannot continue. The next flush ends it, because the caller may be closing one of its streams.
+    private void Break(Exception error)
+    {
+        loop.Contain(error);
+        HasFailed = IsBroken = true;
+        Output.Clear();
+        ScheduleFlush();
     }
 }

@@ -8,7 +8,7 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>The object that reads from and writes to an HTTP/2 stream, and receives the stream's events.</summary>
-internal interface IStreamOwner
+internal interface IStreamOwner : IFaultScope
 {
     /// <summary>Reports an event on the stream, expressed as epoll flags.</summary>
     void OnStreamEvent(EpollEvents events);
@@ -301,9 +301,16 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
 
     private void Notify(EpollEvents events)
     {
-        owner.OnStreamEvent(events);
-        if (Id != 0)
-            _input.QueueUnreadBytes();
+        try
+        {
+            owner.OnStreamEvent(events);
+            if (Id != 0)
+                _input.QueueUnreadBytes();
+        }
+        catch (Exception error)
+        {
+            Parent.Socket.Loop.Contain(error, owner);
+        }
     }
 
     private static int FailWithErrno(int error)

@@ -100,7 +100,7 @@ internal struct StreamOutput
     {
         if (_state == WriteState.Data && _kind == BodyKind.UntilClose)
         {
-            stream.Parent.Output.AddFrame(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
+            stream.Parent.WriteFrame(FrameType.Data, stream.Id, length: 0, flags: FrameFlags.EndStream);
             _state = WriteState.Done;
         }
 

@@ -24,7 +24,7 @@ internal static class TerminationCode
         SessionOutcome.ServerReset or SessionOutcome.ConnectFailed or SessionOutcome.NoServer or SessionOutcome.ServerHandshakeFailed =>
             'S',
         SessionOutcome.ServerTimeout or SessionOutcome.ConnectTimeout or SessionOutcome.QueueTimeout => 's',
-        SessionOutcome.NoResources or SessionOutcome.Evicted => 'R',
+        SessionOutcome.NoResources or SessionOutcome.Evicted or SessionOutcome.OverBudget => 'R',
         SessionOutcome.Killed => 'K',
         SessionOutcome.ServerDown => 'D',
         SessionOutcome.BadHeader or SessionOutcome.HandshakeFailed or SessionOutcome.BadRequest or SessionOutcome.BadResponse => 'P',

@@ -65,6 +65,12 @@ public enum SessionOutcome : byte
     /// See <c>PendingConnections</c>.
     /// </summary>
     Evicted,
+
+    /// <summary>The session made no progress and was evicted, because the node was short of memory or descriptors.</summary>
+    OverBudget,
+
+    /// <summary>An exception in the proxy ended the session.</summary>
+    InternalError,
 }
 
 /// <summary>The phase of a session, also logged when it ends.</summary>

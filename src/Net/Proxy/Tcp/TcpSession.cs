@@ -78,6 +78,14 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _ => _tunnel.Phase,
     };
 
+    public override SessionWait Wait => _phase switch
+    {
+        Phase.Free => SessionWait.None,
+        Phase.Pausing or Phase.Connecting => SessionWait.Server,
+        Phase.Relaying => _tunnel.IsStalled ? SessionWait.Transfer : SessionWait.None,
+        _ => SessionWait.Head,
+    };
+
     public override void Start(LoopFrontend frontend, int client, in SocketName source)
     {
         Begin(frontend, client, source);
@@ -396,7 +404,15 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         _phase = Phase.Free;
-        Frontend.Log(this, outcome, phase);
+        try
+        {
+            Frontend.Log(this, outcome, phase);
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error);
+        }
+
         _exchange.Release();
         LeaveFrontend(outcome);
         Loop.Frontends.TcpSessions.Return(this);

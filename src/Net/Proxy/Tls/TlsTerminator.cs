@@ -14,12 +14,10 @@ namespace HaActors.Net.Proxy.Tls;
 /// A frontend's certificates, ready for handshakes. Shared by all loops. It lives as long as a frontend or session references it, so
 /// certificates can be replaced while sessions are open.
 /// </summary>
-internal sealed unsafe class TlsTerminator : ITlsContext
+internal sealed class TlsTerminator : ITlsContext, IHandshakeHandler
 {
-    private const int Accepted = 0;         // SSL_TLSEXT_ERR_OK
-    private const int NoAck = 3;      // SSL_TLSEXT_ERR_NOACK
-    private const int InternalError = 80;       // alerts: RFC 8446 section 6
-    private const int UnrecognizedName = 112;
+    private const int InternalError = HandshakeCallbacks.InternalError;
+    private const int UnrecognizedName = 112;       // an alert, RFC 8446 section 6
 
     // One OpenSSL context for each set of certificates. Every handshake starts with the first, which also serves unknown names.
     private readonly List<nint> _contexts = [];
@@ -64,12 +62,7 @@ internal sealed unsafe class TlsTerminator : ITlsContext
         // Unused certificates are loaded too, so that a broken file is reported now and not when it comes into use.
         foreach (var certificate in selection.Unused)
             ContextOf([certificate]);
-        OpenSsl.SetClientHelloCallback(first, &OnClientHello, GCHandle.ToIntPtr(_self));
-        OpenSsl.SetServerNameCallback(first, &OnServerName, 0);
-        if (settings.UsesTickets)
-            OpenSsl.SetTicketKeyCallback(first, &OnTicketKey);
-        else
-            OpenSsl.DisableTickets(first);
+        HandshakeCallbacks.InstallFirst(first, GCHandle.ToIntPtr(_self), settings.UsesTickets);
 
         nint ContextOf(ImmutableArray<TlsCertificate> certificates)
         {
@@ -113,7 +106,7 @@ internal sealed unsafe class TlsTerminator : ITlsContext
     {
         var context = OpenSsl.NewContext(server: true);
         _contexts.Add(context);
-        OpenSsl.SetContextData(context, GCHandle.ToIntPtr(_self));
+        HandshakeCallbacks.Install(context, GCHandle.ToIntPtr(_self));
         OpenSsl.SetOptions(context, OpenSsl.NoRenegotiation | OpenSsl.TolerateTruncation);
         if (!settings.PrefersClientCiphers)
             OpenSsl.SetOptions(context, OpenSsl.ServerPreference);
@@ -123,7 +116,6 @@ internal sealed unsafe class TlsTerminator : ITlsContext
         // client.
         if (settings.Algorithms.Ciphers.Length > 0)
             OpenSsl.UseAutomaticDhParameters(context);
-        OpenSsl.SetProtocolCallback(context, &OnAlpnSelect, GCHandle.ToIntPtr(_self));
         if (OpenSsl.UseAlgorithms(context, settings.Algorithms) is { } unsupported)
             throw new ListenException($"ha.frontends.{frontend}.tls: ciphers, ciphersuites or groups: {unsupported}", Errno.Invalid);
         foreach (var certificate in certificates)
@@ -135,9 +127,7 @@ internal sealed unsafe class TlsTerminator : ITlsContext
         return context;
     }
 
-    /// <summary>Selects the certificates and the client authentication for the name in a ClientHello.</summary>
-    /// <returns>0, or the alert that ends the handshake.</returns>
-    private int SelectForServerName(nint connection)
+    int IHandshakeHandler.OnClientHello(nint connection)
     {
         // The second ClientHello after a HelloRetryRequest must not switch to another name's policy.
         if (OpenSsl.GetConnectionData(connection) != 0)
@@ -159,60 +149,20 @@ internal sealed unsafe class TlsTerminator : ITlsContext
         return _policies[policy].TryApply(connection, name) && OpenSsl.TrySetConnectionData(connection, policy + 1) ? 0 : InternalError;
     }
 
-    [UnmanagedCallersOnly]
-    private static int OnClientHello(nint connection, int* alert, nint self)
-    {
-        var failure = GCHandle.FromIntPtr(self).Target is TlsTerminator terminator
-            ? terminator.SelectForServerName(connection)
-            : InternalError;
-        if (failure == 0)
-            return 1;
-        *alert = failure;
-        return 0;
-    }
-
-    // Acknowledges the client's SNI extension, as RFC 6066 section 3 requires of a server that has used the name.
-    [UnmanagedCallersOnly]
-    private static int OnServerName(nint connection, int* alert, nint argument) => Accepted;
-
-    [UnmanagedCallersOnly]
-    private static int OnTicketKey(nint connection, byte* keyName, byte* iv, nint cipher, nint mac, int encrypts)
+    int IHandshakeHandler.OnTicketKey(nint connection, Span<byte> name, Span<byte> iv, nint cipher, nint mac, bool encrypts)
     {
         const int failed = -1, noKey = 0, done = 1, renew = 2;
-        if (GCHandle.FromIntPtr(OpenSsl.GetContextData(connection)).Target is not TlsTerminator terminator)
-            return failed;
-        var name = new Span<byte>(keyName, OpenSsl.TicketNameLength);
-        var current = terminator._ticketKeys.Current;
-        if ((encrypts != 0 ? current : terminator._ticketKeys.Find(name)) is not { } key)
+        var current = _ticketKeys.Current;
+        if ((encrypts ? current : _ticketKeys.Find(name)) is not { } key)
             return noKey;
-        if (!OpenSsl.TryUseTicketKey(cipher, mac, key.CipherKey, key.MacKey, iv, encrypts != 0))
+        if (!OpenSsl.TryUseTicketKey(cipher, mac, key.CipherKey, key.MacKey, iv, encrypts))
             return failed;
-        if (encrypts != 0)
+        if (encrypts)
             key.Name.CopyTo(name);
         // Renew the ticket if its key is old, and always with TLS 1.3, whose clients use a ticket only once (RFC 8446 appendix C.4).
-        return encrypts == 0 && (key != current || OpenSsl.GetTlsVersion(connection) == (int)TlsVersion.Tls13) ? renew : done;
+        return !encrypts && (key != current || OpenSsl.GetTlsVersion(connection) == (int)TlsVersion.Tls13) ? renew : done;
     }
 
-    [UnmanagedCallersOnly]
-    private static int OnAlpnSelect(nint connection, byte** picked, byte* pickedLength, byte* wanted, uint length, nint self)
-    {
-        if (GCHandle.FromIntPtr(self).Target is not TlsTerminator terminator)
-            return NoAck;
-        var isChallenge = terminator._live.Challenges is not null && ChallengeResponses.Protocols.SequenceEqual(new(wanted, (int)length));
-        var protocols = isChallenge ? ChallengeResponses.Protocols : terminator._protocols;
-        for (var ours = 0; ours < protocols.Length; ours += protocols[ours] + 1)
-        {
-            var protocol = protocols.Slice(ours + 1, protocols[ours]);
-            for (var at = wanted; at < wanted + length; at += *at + 1)
-            {
-                if (!protocol.SequenceEqual(new ReadOnlySpan<byte>(at + 1, *at)))
-                    continue;
-                *picked = at + 1;
-                *pickedLength = *at;
-                return Accepted;
-            }
-        }
-
-        return NoAck;
-    }
+    ReadOnlySpan<byte> IHandshakeHandler.GetProtocols(ReadOnlySpan<byte> offered) =>
+        _live.Challenges is not null && ChallengeResponses.Protocols.SequenceEqual(offered) ? ChallengeResponses.Protocols : _protocols;
 }

@@ -4,6 +4,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Proxy.Tcp;
 using HaActors.Net.Tests.Proxy.Http;
 using HaActors.Net.Tests.Proxy.Http2;
 using HaActors.Net.Tests.Proxy.Tls;
@@ -100,7 +101,7 @@ public sealed class PendingConnectionTests : IDisposable
         Session? first = null, candidate = null;
         plane.Plane.RunOnEveryLoop((loop, _) =>
         {
-            var sessions = Enumerable.Range(0, pending).Select(_ => loop.Frontends.TcpSessions.Rent()).ToList();
+            var sessions = Enumerable.Range(0, pending).Select(_ => new TcpSession(loop)).ToList();
             var line = new PendingConnections(new SessionLimit());
             sessions.ForEach(line.Add);
             (first, candidate) = (sessions[0], line.EvictionCandidate(Slots, sessions[0].Accepted + age));

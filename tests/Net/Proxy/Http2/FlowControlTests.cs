@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Tests.Proxy.Http;
 using HaActors.Net.Wire.Http2;
@@ -58,7 +59,7 @@ public sealed class FlowControlTests
     [Fact]
     public void Receive_window_reaches_its_maximum_within_five_round_trips()
     {
-        var transfer = new Transfer(new MemoryBudget(128 * Megabyte, 1));
+        var transfer = new Transfer(new WindowAllowance(128 * Megabyte, new ResourceBudget(1024, 1)));
         transfer.Run(rounds: 5, RoundTrip);
         Assert.Equal(ReceiveWindow.MaxSize, transfer.Size);
     }
@@ -68,7 +69,7 @@ public sealed class FlowControlTests
     [InlineData(RoundTrip, ReceiveWindow.MaxSize / 2)]
     public void Window_shrinks_for_a_slow_sender_or_reader(long interval, int unread)
     {
-        var budget = new MemoryBudget(128 * Megabyte, 1);
+        var budget = new WindowAllowance(128 * Megabyte, new ResourceBudget(1024, 1));
         var transfer = new Transfer(budget);
         transfer.Run(rounds: 5, RoundTrip);
         transfer.Run(rounds: 20, interval, unread);
@@ -80,7 +81,7 @@ public sealed class FlowControlTests
     [InlineData(16 * Megabyte)]
     public void Receive_windows_of_many_streams_together_stay_within_the_memory_budget(int limit)
     {
-        var budget = new MemoryBudget(limit, 1);
+        var budget = new WindowAllowance(limit, new ResourceBudget(1024, 1));
         var transfers = Enumerable.Range(0, 50).Select(_ => new Transfer(budget)).ToList();
         for (var i = 0; i < 10; i++)
             transfers.ForEach(transfer => transfer.Run(rounds: 2, RoundTrip));
@@ -97,7 +98,7 @@ public sealed class FlowControlTests
         private int _available = StreamMemory.InitialWindow;
         private long _now;
 
-        public Transfer(MemoryBudget budget)
+        public Transfer(WindowAllowance budget)
         {
             _window = new ReceiveWindow(budget);
             _window.Begin(0);

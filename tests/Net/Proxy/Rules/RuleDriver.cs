@@ -19,7 +19,7 @@ public sealed class RuleDriver : IDisposable
     private const int BufferSize = 16 * 1024;
 
     private readonly EventLoop _loop =
-        new LoopFactory(new ResourceBudget(1024, 1), new MemoryBudget(1 << 20, 1), BufferSize).Create(0);
+        new LoopFactory(new ResourceBudget(1024, 1), BufferSize).Create(0);
 
     private readonly TcpSession _session;
 

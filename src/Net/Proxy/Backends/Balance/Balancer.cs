@@ -16,7 +16,7 @@ internal abstract class Balancer
     /// Null if no server has a free slot. A hashing algorithm returns its server even when that server is full, because the key must map to
     /// the same server; the session then waits for a slot on it.
     /// </returns>
-    public abstract LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed);
+    public abstract BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed);
 
     /// <summary>The current position in the rotation.</summary>
     public virtual int Next => 0;
@@ -26,7 +26,7 @@ internal abstract class Balancer
     /// The position of the balancer being replaced, or 0 if there was none. Weights change every second during slow start; restarting the
     /// rotation each time would favour the first servers.
     /// </param>
-    public static Balancer Create(ServerPool pool, LoopServer[] servers, MaglevTable? table, int next) => pool.Balance switch
+    public static Balancer Create(ServerPool pool, BalancedServer[] servers, MaglevTable? table, int next) => pool.Balance switch
     {
         BalanceAlgorithm.RoundRobin => new RoundRobin(servers),
         BalanceAlgorithm.StaticRoundRobin => new StaticRoundRobin(servers, next),
@@ -39,6 +39,6 @@ internal abstract class Balancer
     };
 
     /// <summary>True if a non-hashing algorithm may pick the server.</summary>
-    protected static bool IsEligible(LoopServer server, ReadOnlySpan<LoopServer> failed) =>
+    protected static bool IsEligible(BalancedServer server, ReadOnlySpan<BalancedServer> failed) =>
         server.HasFreeSlot && (failed.IsEmpty || !failed.Contains(server));
 }

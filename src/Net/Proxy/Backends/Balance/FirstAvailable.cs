@@ -4,9 +4,9 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// Picks the first server in configuration order that has a free slot, so the last servers stay idle and can be switched off. Without
 /// maxconn on the servers, the first one gets all sessions. HAProxy <c>first</c>.
 /// </summary>
-internal sealed class FirstAvailable(LoopServer[] servers) : Balancer
+internal sealed class FirstAvailable(BalancedServer[] servers) : Balancer
 {
-    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
         foreach (var server in servers)
         {

@@ -9,7 +9,7 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// </summary>
 /// <param name="table">Built from <paramref name="servers"/>, in the same order.</param>
 /// <param name="balanceFactor">Percent of the average load, 101-65535; 0 means unbounded.</param>
-internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int balanceFactor) : Balancer
+internal sealed class HashBalancer(BalancedServer[] servers, MaglevTable table, int balanceFactor) : Balancer
 {
     private const int Percent = 100;
 
@@ -17,7 +17,7 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
     // same time.
     private const int MaxRehashes = 16;
 
-    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
         if (servers.Length == 0)
             return null;
@@ -31,7 +31,7 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
         }
 
         var start = table[hash];
-        LoopServer? overloaded = null;
+        BalancedServer? overloaded = null;
         for (var i = 0; i < servers.Length; i++)
         {
             var server = servers[(start + i) % servers.Length];
@@ -44,7 +44,7 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
         return overloaded;
     }
 
-    private bool IsAcceptable(LoopServer server, ReadOnlySpan<LoopServer> failed, long total)
+    private bool IsAcceptable(BalancedServer server, ReadOnlySpan<BalancedServer> failed, long total)
     {
         if (failed.Contains(server))
             return false;
@@ -52,14 +52,14 @@ internal sealed class HashBalancer(LoopServer[] servers, MaglevTable table, int 
             return true;
         var maxLoad = ((total * server.Weight * balanceFactor) + ((long)table.TotalWeight * Percent) - 1)
             / ((long)table.TotalWeight * Percent);
-        return server.Load.Open < maxLoad;
+        return server.OpenSessions < maxLoad;
     }
 
     private long TotalOpen()
     {
         long sum = 0;
         foreach (var server in servers)
-            sum += server.Load.Open;
+            sum += server.OpenSessions;
         return sum;
     }
 }

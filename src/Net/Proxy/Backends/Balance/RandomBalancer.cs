@@ -7,13 +7,13 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// </summary>
 internal sealed class RandomBalancer : Balancer
 {
-    private readonly LoopServer[] _servers;
+    private readonly BalancedServer[] _servers;
     private readonly int[] _cumulativeWeights;
     private readonly int _draws;
     private ulong _state;
 
     /// <param name="draws">1-64.</param>
-    public RandomBalancer(LoopServer[] servers, int draws)
+    public RandomBalancer(BalancedServer[] servers, int draws)
     {
         (_servers, _draws) = (servers, draws);
         _state = (ulong)Random.Shared.NextInt64() | 1;
@@ -22,9 +22,9 @@ internal sealed class RandomBalancer : Balancer
             _cumulativeWeights[i] = sum += servers[i].Weight;
     }
 
-    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
-        LoopServer? best = null;
+        BalancedServer? best = null;
         for (var draw = 0; draw < _draws && _servers.Length > 0; draw++)
         {
             var server = DrawServer();
@@ -36,9 +36,9 @@ internal sealed class RandomBalancer : Balancer
     }
 
     // The fallback when every randomly drawn server was full or had just failed. Other servers may still have a free slot.
-    private LoopServer? FindLeastLoaded(ReadOnlySpan<LoopServer> failed)
+    private BalancedServer? FindLeastLoaded(ReadOnlySpan<BalancedServer> failed)
     {
-        LoopServer? best = null;
+        BalancedServer? best = null;
         foreach (var server in _servers)
         {
             if (IsEligible(server, failed) && (best is null || IsLessLoaded(server, best)))
@@ -48,7 +48,7 @@ internal sealed class RandomBalancer : Balancer
         return best;
     }
 
-    private LoopServer DrawServer()
+    private BalancedServer DrawServer()
     {
         // The xorshift64* generator (Marsaglia; Vigna) is random enough to spread load and takes only a few instructions.
         _state ^= _state >> 12;
@@ -59,5 +59,5 @@ internal sealed class RandomBalancer : Balancer
         return _servers[index < 0 ? ~index : index];
     }
 
-    private static bool IsLessLoaded(LoopServer a, LoopServer b) => (a.Load.Open + 1) * b.Weight < (b.Load.Open + 1) * a.Weight;
+    private static bool IsLessLoaded(BalancedServer a, BalancedServer b) => (a.OpenSessions + 1) * b.Weight < (b.OpenSessions + 1) * a.Weight;
 }

@@ -5,11 +5,11 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// by the sum of those weights. Weights 5, 1, 1 give a a b a c a a rather than a a a a a b c. The servers hold the scores, so a weight
 /// change does not restart the rotation. HAProxy <c>roundrobin</c>.
 /// </summary>
-internal sealed class RoundRobin(LoopServer[] servers) : Balancer
+internal sealed class RoundRobin(BalancedServer[] servers) : Balancer
 {
-    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
-        LoopServer? best = null;
+        BalancedServer? best = null;
         var sum = 0;
         foreach (var server in servers)
         {

@@ -5,10 +5,10 @@ namespace HaActors.Net.Proxy.Backends.Balance;
 /// </summary>
 internal sealed class StaticRoundRobin : Balancer
 {
-    private readonly LoopServer[] _order;
+    private readonly BalancedServer[] _order;
     private int _next;
 
-    public StaticRoundRobin(LoopServer[] servers, int next)
+    public StaticRoundRobin(BalancedServer[] servers, int next)
     {
         _order = BuildRotation(servers);
         _next = _order.Length == 0 ? 0 : next % _order.Length;
@@ -16,7 +16,7 @@ internal sealed class StaticRoundRobin : Balancer
 
     public override int Next => _next;
 
-    public override LoopServer? Pick(ulong hash, ReadOnlySpan<LoopServer> failed)
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
         for (var i = 0; i < _order.Length; i++)
         {
@@ -32,11 +32,11 @@ internal sealed class StaticRoundRobin : Balancer
     /// <summary>
     /// Builds one rotation in which each server appears in proportion to its weight, spread as evenly as by smooth round robin.
     /// </summary>
-    private static LoopServer[] BuildRotation(LoopServer[] servers)
+    private static BalancedServer[] BuildRotation(BalancedServer[] servers)
     {
         var divisor = servers.Aggregate(0, (known, server) => GreatestCommonDivisor(known, server.Weight));
         var scores = new int[servers.Length];
-        var order = new LoopServer[divisor == 0 ? 0 : servers.Sum(server => server.Weight) / divisor];
+        var order = new BalancedServer[divisor == 0 ? 0 : servers.Sum(server => server.Weight) / divisor];
         for (var pick = 0; pick < order.Length; pick++)
         {
             var best = 0;

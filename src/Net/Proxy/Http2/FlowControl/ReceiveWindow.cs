@@ -5,7 +5,7 @@ namespace HaActors.Net.Proxy.Http2.FlowControl;
 /// is limited to one window per round trip), and shrinks while the reader or the sender is the bottleneck. Times are in microseconds. Used
 /// by the loop's thread.
 /// </summary>
-internal struct ReceiveWindow(MemoryBudget budget)
+internal struct ReceiveWindow(WindowAllowance budget)
 {
     /// <summary>
     /// The largest stream window. It allows 200 MB/s over a round trip of 40 ms. For comparison, Linux allows a TCP connection 6 MB by

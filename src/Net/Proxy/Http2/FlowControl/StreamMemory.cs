@@ -4,7 +4,7 @@ using HaActors.Net.Proxy.Core;
 namespace HaActors.Net.Proxy.Http2.FlowControl;
 
 /// <summary>The memory that a loop's HTTP/2 connections share. Used by one thread.</summary>
-internal sealed class StreamMemory(LoopMemory buffers, MemoryBudget budget)
+internal sealed class StreamMemory(LoopMemory buffers, WindowAllowance budget)
 {
     /// <summary>The flow-control window that every stream begins with, RFC 9113 section 6.9.2.</summary>
     public const int InitialWindow = 65_535;
@@ -23,7 +23,7 @@ internal sealed class StreamMemory(LoopMemory buffers, MemoryBudget budget)
 
     public LoopMemory Buffers => buffers;
 
-    public MemoryBudget Budget => budget;
+    public WindowAllowance Budget => budget;
 
     /// <summary>The buffer that receives every read.</summary>
     public byte[] Input => field ??= GC.AllocateUninitializedArray<byte>(InputSize, pinned: true);

@@ -1,4 +1,4 @@
-namespace HaActors.Net.Proxy.Backends.Queueing;
+namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>The queue entry of an <see cref="Exchange"/>. It is reused, so queueing allocates nothing.</summary>
 internal sealed class QueueTicket(Exchange exchange)

@@ -1,4 +1,4 @@
-namespace HaActors.Net.Proxy.Backends.Queueing;
+namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
 /// The state of a queue that all loops share: for each loop, the arrival time of its oldest waiter. Each loop writes its own entry. A loop
