@@ -14,11 +14,14 @@ public sealed record ConfigError(string Path, string? Value, string Rule, string
     {
         (0, _) => Rule,
         (_, null) => $"{Path}: {Rule}",
-        _ => $"{Path} = {ToSingleLine(Value)}: {Rule}",
+        _ => $"{Path} = {Shorten(ToSingleLine(Value))}: {Shorten(Rule)}",
     };
 
     /// <summary>One line: <c>PATH = VALUE: RULE (FILE:LINE)</c>.</summary>
     public override string ToString() => $"{Text} ({Source})";
+
+    // A generated value may have megabytes, and a rule may quote it.
+    private static string Shorten(string text) => text.Length > 1000 ? $"{text[..300]} ... {text[^300..]}" : text;
 
     private static string ToSingleLine(string value) => value.Length == 0 ? "\"\"" : PrintableText.From(value);
 }

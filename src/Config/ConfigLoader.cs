@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
-using System.Text;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 
 namespace HaActors.Config;
 
 /// <summary>
-/// Loads a configuration file and expands its includes. Relative includes are resolved against the including file; a missing file or a
-/// cycle is an error. Later statements override earlier ones, as the HOCON specification requires. If the HOCON parser handled includes
-/// itself, an included file would always take precedence, and a shared file would override a node's own settings.
+/// Reads a configuration file and the files that it includes. Relative includes are resolved against the including file. A missing file
+/// or a cycle is an error.
 /// </summary>
 internal sealed class ConfigLoader
 {
@@ -17,8 +16,8 @@ internal sealed class ConfigLoader
     /// </summary>
     internal const int MaxLength = 4 * 1024 * 1024;
 
-    private readonly StringBuilder _text = new();
-    private readonly ImmutableArray<string>.Builder _lines = ImmutableArray.CreateBuilder<string>();
+    private const int MaxIncludeDepth = 32;
+
     private readonly ImmutableArray<ConfigError>.Builder _errors = ImmutableArray.CreateBuilder<ConfigError>();
     private readonly List<string> _includeStack = [];
     private int _bytesRead;
@@ -26,111 +25,119 @@ internal sealed class ConfigLoader
     public static ConfigText Load(string file)
     {
         var loader = new ConfigLoader();
-        loader.AppendFile(file, file);
-        return new ConfigText(loader._text.ToString(), loader._lines.ToImmutable(), loader._errors.ToImmutable());
+        var text = loader.LoadFile(file, file);
+        return text is not null && loader._errors.Count == 0 ? text : new ConfigText("", [file], loader._errors.ToImmutable());
     }
 
     /// <summary>Loads a text that is not from a file, and therefore cannot include one.</summary>
     public static ConfigText FromText(string name, string content)
     {
         var loader = new ConfigLoader();
-        content = content.TrimStart('\uFEFF').ReplaceLineEndings("\n");
+        content = FileText.Normalize(content);
+        var lines = NameLines(name, content);
         foreach (var include in HoconScanner.FindIncludes(content))
-            loader.Fail("include is allowed only when the configuration is loaded from a file", $"{name}:{LineAt(content, include.Start)}");
-        loader.AppendText(name, content, 0, content.Length);
-        return new ConfigText(loader._text.ToString(), loader._lines.ToImmutable(), loader._errors.ToImmutable());
+            loader.Fail("include is allowed only when the configuration is loaded from a file", SourceOf(include, content, lines));
+        return new ConfigText(content, lines, loader._errors.ToImmutable());
     }
 
-    private void AppendFile(string file, string source)
+    /// <summary>Returns null after reporting an error.</summary>
+    private ConfigText? LoadFile(string file, string source)
     {
-        if (file.Trim().Length == 0 || file.Contains('\0', StringComparison.Ordinal))
+        if (_bytesRead > MaxLength)
+            return null;
+        if (FindFault(file) is { } fault)
         {
-            Fail("a file name must not be empty or contain NUL characters", source);
-            return;
+            Fail(fault, source);
+            return null;
         }
 
         var full = Path.GetFullPath(file);
-        if (_includeStack.Contains(full))
+        if (Read(full, source) is not { } content)
+            return null;
+
+        var text = new ConfigText(content, NameLines(file, content), []) { FullPath = full };
+        _includeStack.Add(full);
+        foreach (var statement in text.Scanned.Statements.Where(statement => statement.Include is not null))
         {
-            Fail($"include \"{file}\" is circular: {string.Join(" -> ", _includeStack.Append(full).Select(Path.GetFileName))}", source);
-            return;
+            var at = SourceOf(statement, content, text.Lines);
+            var files = SelectFiles(statement.Include!, Path.GetDirectoryName(full)!, at);
+            text.Includes[statement.Start] = [.. files.Select(each => LoadFile(each, at)).OfType<ConfigText>()];
         }
 
-        string content;
+        _includeStack.RemoveAt(_includeStack.Count - 1);
+        return text;
+    }
+
+    private string? FindFault(string file)
+    {
+        if (file.Trim().Length == 0 || file.Contains('\0', StringComparison.Ordinal))
+            return "a file name must not be empty or contain NUL characters";
+        if (!_includeStack.Contains(Path.GetFullPath(file)) && _includeStack.Count <= MaxIncludeDepth)
+            return null;
+
+        // Stop reading, because files that include each other by a wildcard would otherwise be read in every possible order.
+        _bytesRead = MaxLength + 1;
+        return _includeStack.Count > MaxIncludeDepth
+            ? $"the chain of includes is longer than {MaxIncludeDepth} files"
+            : $"include \"{file}\" is circular: {string.Join(" -> ", _includeStack.Append(file).Select(Path.GetFileName))}";
+    }
+
+    /// <summary>Invalid UTF-8 is not an error here, because it is harmless in a comment.</summary>
+    private string? Read(string full, string source)
+    {
+        var isMain = _includeStack.Count == 0;
         try
         {
-            content = Read(full);
+            var bytes = InputFile.ReadBytes(full, MaxLength - _bytesRead, allowsPipe: isMain);
+            _bytesRead += bytes.Length;
+            return FileText.DecodeUnicode(bytes);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (InputFileException error)
         {
-            var reason = e switch
+            var reason = error.Reason;
+            if (error.Fault == InputFault.TooLarge)
             {
-                FileNotFoundException or DirectoryNotFoundException => "there is no such file",
-                _ when Directory.Exists(full) => "it is a directory",
-                _ => e.Message,
-            };
-            Fail(_includeStack.Count == 0 ? $"cannot read the configuration: {reason}" : $"cannot include {full}: {reason}", source);
-            return;
-        }
+                _bytesRead = MaxLength + 1;
+                reason = $"the configuration with all its includes is longer than {MaxLength} characters";
+            }
 
-        _includeStack.Add(full);
-        ExpandIncludes(file, full, content);
-        _includeStack.RemoveAt(_includeStack.Count - 1);
+            Fail(isMain ? $"cannot read the configuration: {reason}" : $"cannot include {full}: {reason}", source);
+            return null;
+        }
     }
 
-    /// <summary>
-    /// Stops at the length limit, because a device file may be endless and repeated includes can grow without bound. Bytes that are not
-    /// valid Unicode are decoded as replacement characters instead of causing an error, because they may be in a comment, where they are
-    /// harmless.
-    /// </summary>
-    private string Read(string full)
+    /// <summary>A wildcard may match nothing, unless the include is required. Its folder must exist, so that a typo is noticed.</summary>
+    private string[] SelectFiles(HoconInclude include, string folder, string source)
     {
-        using var file = File.OpenRead(full);
-        using var content = new MemoryStream();
-        var buffer = new byte[4096];
-        while (file.Read(buffer) is > 0 and var count)
+        if (!include.NamesFile || include.Target.Length == 0)
         {
-            content.Write(buffer, 0, count);
-            _bytesRead += count;
-            if (_bytesRead > MaxLength)
-                throw new IOException($"the configuration with all its includes is longer than {MaxLength} characters");
+            Fail("only files can be included", source);
+            return [];
         }
 
-        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
-        var text = FileText.Decode(bytes, out var isUtf);
-        return (isUtf ? text : Encoding.UTF8.GetString(bytes)).ReplaceLineEndings("\n");
+        var path = Path.Combine(folder, include.Target);
+        try
+        {
+            var files = Wildcards.IsPattern(include.Target) ? Wildcards.FindFiles(path) : [path];
+            if (files.Length == 0 && include.IsRequired)
+                Fail($"cannot include {path}: no file matches", source);
+            return files;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            Fail($"cannot include {path}: {(error is DirectoryNotFoundException ? "there is no such folder" : error.Message)}", source);
+            return [];
+        }
     }
 
-    private void ExpandIncludes(string file, string full, string content)
+    private static ImmutableArray<string> NameLines(string file, string content)
     {
-        var done = 0;
-        foreach (var include in HoconScanner.FindIncludes(content))
-        {
-            AppendText(file, content, done, include.Start);
-            done = include.End;
-            if (done < content.Length && content[done] == ',')
-                done++;
-            var source = $"{file}:{LineAt(content, include.Start)}";
-            if (include.Include!.NamesFile && include.Include.Target.Length > 0)
-                AppendFile(Path.Combine(Path.GetDirectoryName(full)!, include.Include.Target), source);
-            else
-                Fail("only files can be included", source);
-            if (_bytesRead > MaxLength)
-                return;
-        }
-
-        AppendText(file, content, done, content.Length);
+        var shown = DisplayPath(file, Environment.CurrentDirectory);
+        return [.. Enumerable.Range(1, FileText.LineAt(content, content.Length)).Select(line => $"{shown}:{line}")];
     }
 
-    private void AppendText(string file, string content, int start, int end)
-    {
-        var (shown, line) = (DisplayPath(file, Environment.CurrentDirectory), LineAt(content, start));
-        foreach (var part in content[start..end].Split('\n'))
-        {
-            _text.Append(part).Append('\n');
-            _lines.Add($"{shown}:{line++}");
-        }
-    }
+    private static string SourceOf(HoconStatement statement, string content, ImmutableArray<string> lines) =>
+        lines[FileText.LineAt(content, statement.Start) - 1];
 
     private void Fail(string message, string source) => _errors.Add(new ConfigError("", null, message, source));
 
@@ -143,6 +150,4 @@ internal sealed class ConfigLoader
         var relative = Path.GetRelativePath(workingDirectory, Path.GetFullPath(file, workingDirectory));
         return relative.Length < file.Length && workingDirectory != "/" ? relative : file;
     }
-
-    private static int LineAt(string content, int index) => 1 + content.AsSpan(0, index).Count('\n');
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 
 namespace HaActors.Config;
@@ -20,6 +21,12 @@ internal sealed class ConfigReadContext
 
     /// <summary>The files of the revision, by the path of the copy. Null without a revision.</summary>
     public ILookup<string, CopiedFile>? Copies { get; init; }
+
+    /// <summary>True if the configuration is meant for another machine, so that a file which is not available here is no error.</summary>
+    public bool IsOffline { get; init; }
+
+    /// <summary>The files that were not checked because of <see cref="IsOffline"/>, each as <c>FILE: REASON</c>.</summary>
+    public SortedSet<string> SkippedFiles { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The default user for programs whose block sets none (<c>ha.node.script-user</c>).</summary>
     public string ScriptUser { get; set; } = "";
@@ -57,16 +64,48 @@ internal sealed class ConfigReadContext
     {
         try
         {
-            using var stream = File.OpenRead(file);
-            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(stream)), file);
+            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(InputFile.ReadBytes(file, InputFile.MaxBytes))), file);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (InputFileException)
         {
         }
     }
 
-    /// <summary>Records a file that has no fingerprint of its own, such as the key of a certificate.</summary>
-    public void RecordRead(ConfigScalar file) => _files.Add((file.Path, file.Text));
+    /// <summary>Reads the file that a value names. Returns null if the file is skipped, or after reporting an error.</summary>
+    public T? ReadFile<T>(ConfigScalar file, Func<string, T> read)
+        where T : class
+    {
+        if (TrySkip(file.Text))
+            return null;
+        try
+        {
+            var content = read(file.Text);
+            _files.Add((file.Path, file.Text));
+            return content;
+        }
+        catch (InputFileException error)
+        {
+            Fail(file, $"must be a readable file: {error.Reason}");
+            return null;
+        }
+    }
+
+    /// <summary>Adds a file to <see cref="SkippedFiles"/> and returns true if it cannot be checked on this machine.</summary>
+    public bool TrySkip(string file)
+    {
+        try
+        {
+            if (IsOffline)
+                InputFile.ReadBytes(file, maxBytes: 0);
+            return false;
+        }
+        catch (InputFileException error)
+        {
+            if (error.IsUnavailable)
+                SkippedFiles.Add(error.Message);
+            return error.IsUnavailable;
+        }
+    }
 
     /// <summary>The fingerprint recorded for a file, or empty if there is none.</summary>
     public string FingerprintOf(string? file) =>

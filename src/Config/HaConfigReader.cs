@@ -28,6 +28,9 @@ public sealed record ConfigResult(
     /// <inheritdoc cref="ConfigReadContext.Files"/>
     internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
 
+    /// <inheritdoc cref="ConfigReadContext.SkippedFiles"/>
+    internal ImmutableArray<string> SkippedFiles { get; init; } = [];
+
     /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
@@ -43,6 +46,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <summary>Returns a reader that replaces the shared keys of a file that enables <c>ha.admin.apply</c>.</summary>
     internal HaConfigReader WithOverlays(FindOverlay find) => new(interfaces, hostName) { _findOverlay = find };
+
+    /// <inheritdoc cref="ConfigReadContext.IsOffline"/>
+    internal bool IsOffline { get; init; }
 
     /// <summary>Reads a file with everything that it includes.</summary>
     /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
@@ -97,7 +103,12 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var (root, asWritten) = overlay is null
             ? (own.Root, own.Root)
             : (ConfigOverlay.Merge(overlay.Effective, own.Root), ConfigOverlay.Merge(overlay.Written, own.Root));
-        var reading = new ConfigReadContext { Folder = own.Folder, Copies = overlay?.Files.ToLookup(file => file.Copy) };
+        var reading = new ConfigReadContext
+        {
+            Folder = own.Folder,
+            Copies = overlay?.Files.ToLookup(file => file.Copy),
+            IsOffline = IsOffline,
+        };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
         var top = new Section(reading, root, ReferenceConf.Tree);
@@ -155,6 +166,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Own = own,
             Overlay = overlay,
             Files = [.. reading.Files],
+            SkippedFiles = [.. reading.SkippedFiles],
         };
     }
 }

@@ -12,7 +12,7 @@ internal sealed class HoconBlock
     /// <summary>A block of plain values is written on one line if it fits in this length.</summary>
     private const int MaxLineLength = 140;
 
-    private readonly List<Field> _fields = [];
+    private readonly OrderedDictionary<string, HoconField> _fields = [];
 
     public bool IsEmpty => _fields.Count == 0;
 
@@ -30,7 +30,7 @@ internal sealed class HoconBlock
     /// <summary>Returns the nested block with this name, creating it if necessary.</summary>
     public HoconBlock GetOrAddBlock(string key, Statement? at = null)
     {
-        if (_fields.Find(field => field.Key == key)?.Value is HoconBlock known)
+        if (Find(key)?.Value is HoconBlock known)
             return known;
         var block = new HoconBlock();
         SetField(key, block, at);
@@ -38,7 +38,7 @@ internal sealed class HoconBlock
     }
 
     /// <summary>Returns the value of a key as it will be written; empty if the key is missing or holds a list or block.</summary>
-    public string GetValue(string key) => _fields.Find(field => field.Key == key)?.Value as string ?? "";
+    public string GetValue(string key) => Find(key)?.Value as string ?? "";
 
     /// <summary>Adds an existing block under this name, unless the block is null.</summary>
     public void Add(string key, HoconBlock? block)
@@ -50,16 +50,32 @@ internal sealed class HoconBlock
     /// <summary>Copies the given keys to another block, skipping those that this block does not have.</summary>
     public void CopyTo(HoconBlock other, params string[] keys)
     {
-        foreach (var field in _fields.FindAll(field => keys.Contains(field.Key)))
+        foreach (var field in _fields.Values.Where(field => keys.Contains(field.Key)))
             other.SetField(field.Key, field.Value, field.At);
     }
 
-    public IEnumerable<string> Keys => _fields.ConvertAll(one => one.Key);
+    public IEnumerable<string> Keys => [.. _fields.Keys];
+
+    /// <summary>The path of the block that this one copies and overrides; null if it stands alone.</summary>
+    public string? BasePath { get; set; }
+
+    public HoconField? Find(string key) => _fields.GetValueOrDefault(key);
+
+    public void Comment(string key, string text) => Find(key)?.Comments.Add($"# {text}");
+
+    public void InsertBefore(string next, string key, HoconBlock block) =>
+        _fields.Insert(_fields.IndexOf(next), key, new HoconField(key, block, null));
+
+    public void Remove(string key) => _fields.Remove(key);
+
+    /// <summary>Returns all keys and list items. Conditions come after the rules that use them.</summary>
+    public IEnumerable<HoconPlace> ListPlaces() => _fields.Values.OrderBy(field => field.Key == "acls")
+        .SelectMany(field => (field.Block?.ListPlaces() ?? GetItems(field.Key)).Prepend(field));
 
     /// <summary>Returns the items of a list; empty if there is no such list.</summary>
-    public IReadOnlyList<HoconItem> GetItems(string key) => _fields.Find(field => field.Key == key)?.Value as List<HoconItem> ?? [];
+    public IReadOnlyList<HoconItem> GetItems(string key) => Find(key)?.Value as List<HoconItem> ?? [];
 
-    public bool Has(string key) => _fields.Exists(field => field.Key == key);
+    public bool Has(string key) => _fields.ContainsKey(key);
 
     /// <summary>Removes the value or list item at a path. If the key does not exist, removes the innermost enclosing block.</summary>
     /// <param name="path">The keys; the last may end with an item index.</param>
@@ -71,7 +87,7 @@ internal sealed class HoconBlock
     public (string Path, Statement? At)? Remove(ReadOnlySpan<string> path, string? named)
     {
         var (key, index) = path[0].Split('[') is [var name, var number] ? (name, int.Parse(number.TrimEnd(']'))) : (path[0], -1);
-        if (_fields.Find(field => field.Key == key) is not { } found)
+        if (Find(key) is not { } found)
             return null;
         if (found.Value is HoconBlock block && path.Length > 1 && block.Remove(path[1..], named) is { } inner)
             return ($"{key}.{inner.Path}", inner.At ?? found.At);
@@ -86,7 +102,7 @@ internal sealed class HoconBlock
             return ($"{key}[{index}]", removed.At ?? found.At);
         }
 
-        _fields.Remove(found);
+        _fields.Remove(key);
         return (key, found.At);
     }
 
@@ -97,21 +113,18 @@ internal sealed class HoconBlock
         return text.ToString();
     }
 
-    private void SetField(string key, object value, Statement? at)
-    {
-        var known = _fields.FindIndex(field => field.Key == key);
-        if (known < 0)
-            _fields.Add(new Field(key, value, at));
-        else
-            _fields[known] = new Field(key, value, at);
-    }
+    private void SetField(string key, object value, Statement? at) => _fields[key] = new HoconField(key, value, at);
 
     private void Write(StringBuilder text, int depth)
     {
         var indent = new string(' ', depth * 2);
-        foreach (var (key, value, _) in _fields)
+        foreach (var (key, field) in _fields)
         {
+            var value = field.Value;
+            text.AppendJoin("", field.Comments.Select(comment => $"{indent}{comment}\n"));
             text.Append(indent).Append(IsBare(key) ? key : HoconText.Quote(key));
+            if (field.Block?.BasePath is { } basePath)
+                text.Append($" = ${{{basePath}}}");
             switch (value)
             {
                 case HoconBlock block when block.TryFormatInline() is { } line && indent.Length + key.Length + line.Length < MaxLineLength:
@@ -122,33 +135,45 @@ internal sealed class HoconBlock
                     block.Write(text, depth + 1);
                     text.Append(indent).Append("}\n");
                     break;
-                case List<HoconItem> items when indent.Length + key.Length + items.Sum(item => item.ToString().Length + 2) > MaxLineLength:
-                    text.Append(" = [\n").AppendJoin("", items.Select(item => $"{indent}  {item}\n")).Append(indent).Append("]\n");
+                case List<HoconItem> items when items.Exists(item => item.Comments.Count > 0) || (key.EndsWith("rules") && items.Count > 2)
+                    || indent.Length + key.Length + items.Sum(item => item.ToString().Length + 2) > MaxLineLength:
+                    var lines = items.SelectMany(item => item.Comments.Append($"{item}"));
+                    text.Append(" = [\n").AppendJoin("", lines.Select(each => $"{indent}  {each}\n")).Append(indent).Append("]\n");
                     break;
                 default:
-                    text.Append(" = ").Append(FormatValue(value)).Append('\n');
+                    text.Append(" = ").Append(field.Text).Append('\n');
                     break;
             }
         }
     }
 
-    /// <summary>Returns null if the block contains another block.</summary>
-    private string? TryFormatInline() =>
-        _fields.Exists(field => field.Value is HoconBlock) ? null
-        : IsEmpty ? "{ }"
-        : "{ " + string.Join(", ", _fields.Select(field => $"{field.Key} = {FormatValue(field.Value)}")) + " }";
-
-    private static string FormatValue(object value) =>
-        value is List<HoconItem> items ? "[" + string.Join(", ", items) + "]" : (string)value;
+    /// <summary>Returns null if the block contains another block or a comment.</summary>
+    private string? TryFormatInline()
+    {
+        if (ListPlaces().Any(place => place is HoconField { Block: not null } or { Comments.Count: > 0 }))
+            return null;
+        return IsEmpty ? "{ }" : $"{{ {string.Join(", ", _fields.Values.Select(field => $"{field.Key} = {field.Text}"))} }}";
+    }
 
     private static bool IsBare(string value) => value.Length > 0 && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+}
 
-    /// <param name="Value">A formatted string, a list of items, or a block.</param>
-    private sealed record Field(string Key, object Value, Statement? At);
+/// <summary>A key or a list item of the output, with its input line and the comment lines above it.</summary>
+internal abstract record HoconPlace(Statement? At)
+{
+    public List<string> Comments { get; } = [];
+}
+
+/// <param name="Value">A formatted string, a list of items, or a block.</param>
+internal sealed record HoconField(string Key, object Value, Statement? At) : HoconPlace(At)
+{
+    public HoconBlock? Block => Value as HoconBlock;
+
+    public string Text => Value is List<HoconItem> items ? $"[{string.Join(", ", items)}]" : $"{Value}";
 }
 
 /// <summary>A list item and its input line. The line is null if the item has the same input line as its list.</summary>
-internal sealed record HoconItem(string Value, Statement? At)
+internal sealed record HoconItem(string Value, Statement? At) : HoconPlace(At)
 {
     /// <summary>True if the value equals the word or contains it.</summary>
     public bool Mentions(string? word) => Value == word || Value.Split(' ').Contains(word);

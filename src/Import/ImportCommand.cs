@@ -17,6 +17,8 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
 /// </summary>
 internal static class ImportCommand
 {
+    private const string Guides = "/usr/share/doc/haactors/docs/migrate";
+
     /// <returns>Whether the import succeeded.</returns>
     public static bool Run(ImportOptions options, TextWriter output, TextWriter errors, Interfaces? interfaces = null)
     {
@@ -41,10 +43,12 @@ internal static class ImportCommand
         }
 
         ImportSanitizer.RemoveInvalidSettings(root, warnings);
+        SharedSettings.Extract(ha);
+        warnings.Comments.WriteTo(root);
         output.WriteLine("# Written by haactors import. Add ha.node (name, interface, address) for each node, and ha.cluster.seeds.");
         output.Write(root);
         warnings.Write(errors);
-        errors.WriteLine(warnings.Summary);
+        errors.WriteLine($"{warnings.Summary} For the differences that apply to every file, see {Guides}");
         return !options.IsStrict || warnings.Count(WarningGrade.ChangesBehaviour) == 0;
     }
 }

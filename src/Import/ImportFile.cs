@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 
 namespace HaActors.Import;
 
@@ -7,13 +7,15 @@ namespace HaActors.Import;
 internal static class ImportFile
 {
     private const int MaxFileSize = 4 * 1024 * 1024;
+    private const int MaxDepth = 100;
 
     /// <summary>Reads the configuration files of one imported program, such as HAProxy.</summary>
     /// <param name="pattern">Selects the files of a folder, which are read in name order; null if folders are not accepted.</param>
     /// <exception cref="IOException">An input is missing, or all of them hold only comments.</exception>
     public static ImmutableArray<(string File, string Text)> ReadAll(ImmutableArray<string> paths, string? pattern = null)
     {
-        ImmutableArray<(string File, string Text)> files = [.. paths.SelectMany(Expand).Select(file => (file, Read(file)))];
+        ImmutableArray<(string File, string Text)> files =
+            [.. paths.SelectMany(Expand).Select(file => (file, InputFile.ReadText(file, MaxFileSize, allowsPipe: true)))];
         return files.SelectMany(file => file.Text.Split('\r', '\n')).Any(line => line.Trim() is [not ('#' or '!'), ..])
             ? files
             : throw new IOException($"{string.Join(", ", paths)}: the input is empty, so there is nothing to import");
@@ -23,11 +25,14 @@ internal static class ImportFile
             : File.Exists(path) ? [path] : throw new IOException($"{path}: no such file");
     }
 
-    /// <exception cref="IOException">The file is missing or too large.</exception>
-    public static string Read(string file)
+    /// <summary>Limits the recursion of a parser.</summary>
+    /// <exception cref="IOException">The input is nested too deeply.</exception>
+    public static void CheckDepth(int depth, Statement at)
     {
-        if (new FileInfo(file).Length > MaxFileSize)
-            throw new IOException($"{file}: the file is larger than {MaxFileSize} bytes");
-        return FileText.Decode(File.ReadAllBytes(file), out _);
+        if (depth > MaxDepth)
+            throw new IOException($"{at.File}:{at.Line}: the input is nested deeper than {MaxDepth} levels");
     }
+
+    /// <exception cref="IOException">The file is missing or too large.</exception>
+    public static string Read(string file) => InputFile.ReadText(file, MaxFileSize);
 }

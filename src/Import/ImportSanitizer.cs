@@ -31,14 +31,15 @@ internal static class ImportSanitizer
         // Repeat until the configuration is valid, because removing a setting can invalidate others that depend on it.
         while (FindErrors(root) is { Length: > 0 } errors)
         {
-            var removed = new List<string>();
+            var removed = new HashSet<string>();
             var weakened = new List<(string Kind, string Name)>();
             foreach (var error in errors)
             {
                 // Another error in a block that is already removed would remove the block's parent.
-                if (removed.Exists(block => $"{error.Path}.".StartsWith($"{block}.", StringComparison.Ordinal)))
+                var keys = error.Path.Split('.');
+                if (Enumerable.Range(1, keys.Length).Any(length => removed.Contains(string.Join('.', keys[..length]))))
                     continue;
-                if (root.Remove(error.Path.Split('.'), error.Value) is not var (path, at))
+                if (root.Remove(keys, error.Value) is not var (path, at))
                     continue;
                 removed.Add(path);
                 var text = error.Path == path ? "not imported." : $"{path} is not imported.";

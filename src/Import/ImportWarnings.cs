@@ -19,15 +19,20 @@ internal enum WarningGrade
 internal sealed class ImportWarnings
 {
     public const string BuiltInSubject = "built-in difference";
+    private const int MaxOtherLines = 5;
 
     private readonly HashSet<(string File, int Line, WarningGrade Grade, string Text)> _all = [];
-    private readonly HashSet<string> _builtIn = [];
+    private readonly HashSet<string> _reportedOnce = [];
+
+    /// <summary>The comments of the input. Like warnings, they are collected by line while the input is parsed.</summary>
+    public SourceComments Comments { get; } = new();
 
     public string Summary =>
         $"Summary: changes behaviour {Count(WarningGrade.ChangesBehaviour)}, needs action {Count(WarningGrade.NeedsAction)}, "
         + $"cosmetic {Count(WarningGrade.Cosmetic)}.";
 
-    public int Count(WarningGrade grade) => _all.Count(warning => warning.Grade == grade);
+    public int Count(WarningGrade grade) =>
+        _all.Where(warning => warning.Grade == grade).DistinctBy(warning => (warning.File, warning.Text)).Count();
 
     public void AddChanged(Statement line, string text) => AddChanged(line.Consume(), $"{line}", text);
 
@@ -41,15 +46,15 @@ internal sealed class ImportWarnings
 
     public void AddCosmetic(Statement at, string subject, string text) => Add(WarningGrade.Cosmetic, at, subject, text);
 
-    /// <summary>
-    /// Reports a built-in difference between HaActors and the original program, which no particular setting in the input causes. Each
-    /// difference is reported once, at the first line that it affects. The operator can only acknowledge it, so it does not fail a strict
-    /// import.
-    /// </summary>
-    public void AddDifference(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction)
+    /// <summary>Reports that an imported setting has another effect than in the original program.</summary>
+    public void AddDifference(Statement at, string text, WarningGrade grade = WarningGrade.NeedsAction) =>
+        AddOnce(at, BuiltInSubject, text, grade);
+
+    /// <summary>Reports a text only at the first line that it concerns.</summary>
+    public void AddOnce(Statement at, string subject, string text, WarningGrade grade = WarningGrade.NeedsAction)
     {
-        if (_builtIn.Add(text))
-            Add(grade, at, BuiltInSubject, text);
+        if (_reportedOnce.Add(text))
+            Add(grade, at, subject, text);
     }
 
     public void Add(WarningGrade grade, Statement at, string subject, string text) =>
@@ -62,8 +67,13 @@ internal sealed class ImportWarnings
     {
         var sorted = _all.OrderBy(w => w.Grade).ThenByDescending(w => w.Text.StartsWith(BuiltInSubject, StringComparison.Ordinal))
             .ThenBy(w => w.File, StringComparer.Ordinal).ThenBy(w => w.Line).ThenBy(w => w.Text, StringComparer.Ordinal);
-        foreach (var (file, line, grade, text) in sorted)
-            errors.WriteLine($"{file}:{line}: [{LabelOf(grade)}] {text}");
+        foreach (var same in sorted.GroupBy(warning => (warning.File, warning.Grade, warning.Text), warning => warning.Line))
+        {
+            var (file, grade, text) = same.Key;
+            var others = same.Count() > 1 ? $" Also at line {string.Join(", ", same.Skip(1).Take(MaxOtherLines))}" : "";
+            var more = same.Count() - 1 > MaxOtherLines ? $" and {same.Count() - 1 - MaxOtherLines} more" : "";
+            errors.WriteLine($"{file}:{same.First()}: [{LabelOf(grade)}] {text}{others}{more}");
+        }
     }
 
     private static string LabelOf(WarningGrade grade) => grade switch

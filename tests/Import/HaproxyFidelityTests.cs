@@ -146,7 +146,6 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-request set-method PUT\nhttp-request deny if METH_PUT")]
     [InlineData("http-request deny if { cook_cnt(a) gt 2 }")]
     [InlineData("http-request deny if { env(IMPORT_TEST_NONE) -m str on }")]
-    [InlineData("http-request deny if { hdr(x-a) café }")]
     [InlineData("mode tcp\ndefault_backend none\ntcp-request content reject if { ssl_fc_alpn h2 }")]
     [InlineData("http-response deny if { status 500 }")]
     [InlineData("tcp-response content lua.inspect")]

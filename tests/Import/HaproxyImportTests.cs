@@ -196,7 +196,7 @@ public sealed class HaproxyImportTests
     }
 
     [Fact]
-    public void Frontend_with_plain_and_tls_binds_is_split_in_two_and_ssl_fc_conditions_are_resolved_for_each()
+    public void Frontend_with_plain_and_tls_binds_is_split_in_two_that_share_their_rules()
     {
         var import = ImportRun.Of(haproxy: """
             frontend www
@@ -214,10 +214,10 @@ public sealed class HaproxyImportTests
             """);
 
         var plain =
-            import.Text[import.Text.IndexOf("www {", StringComparison.Ordinal)..import.Text.IndexOf("www-tls {", StringComparison.Ordinal)];
-        var tls = import.Text[import.Text.IndexOf("www-tls {", StringComparison.Ordinal)..];
-        Assert.Contains("rules = [\"redirect scheme https code 301\"]", plain);
-        Assert.Contains("rules = [\"set-header X-Forwarded-Proto https\"]", tls);
+            import.Text[import.Text.IndexOf("www {", StringComparison.Ordinal)..import.Text.IndexOf("www-tls =", StringComparison.Ordinal)];
+        var tls = import.Text[import.Text.IndexOf("www-tls =", StringComparison.Ordinal)..];
+        Assert.Contains("[\"redirect scheme https code 301 if not ssl-fc\", \"set-header X-Forwarded-Proto https if ssl-fc\"]", plain);
+        Assert.DoesNotContain("rules", tls);
         Assert.Contains("certificates = [\"/nowhere/site.pem\"], alpn = [\"h2\", \"http/1.1\"]", tls);
         Assert.Contains("type = http, method = GET, uri = \"/health\", expect-status = \"200\"", import.Text);
         Assert.Empty(import.Warnings);

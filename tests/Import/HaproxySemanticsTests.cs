@@ -222,7 +222,7 @@ public sealed class HaproxySemanticsTests
         Assert.Empty(import.Warnings);
         var frontends = import.Text[
             import.Text.IndexOf("www {", StringComparison.Ordinal)..import.Text.IndexOf("backends {", StringComparison.Ordinal)];
-        var starts = new[] { "www {", "www-proxy {", "www-tls {", "www-tls-client-ca {" }.Select(name =>
+        var starts = new[] { "www {", "www-proxy =", "www-tls =", "www-tls-client-ca =" }.Select(name =>
             frontends.IndexOf(name, StringComparison.Ordinal))
             .Append(frontends.Length)
             .ToArray();
@@ -343,7 +343,7 @@ public sealed class HaproxySemanticsTests
         import.AssertValid();
 
         Assert.Contains($"\"src -f {file}\"", import.Text);
-        Assert.Contains("\"src 10.0.0.0/8 192.0.2.1 192.0.2.2\"", import.Text);
+        Assert.Contains($"[\"src -f {file}\", \"src 192.0.2.2\"]", import.Text);
     }
 
     [Fact]

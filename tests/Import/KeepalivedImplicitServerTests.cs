@@ -63,7 +63,6 @@ public sealed class KeepalivedImplicitServerTests
     [InlineData("defaults to UDP", "", "protocol TCP")]
     [InlineData("source hash", "lb_algo sh", "")]
     [InlineData("approximated", "lb_algo twos", "")]
-    [InlineData("NAT uses nftables", "", "lb_kind DR")]
     [InlineData("when the node stops", "omega", "")]
     [InlineData("sorry server stay open", "sorry_server 10.0.10.5 80", "sorry_server 10.0.10.5 80\nsorry_server_inhibit")]
     public void Difference_is_reported_only_if_it_applies(string text, string affected, string unaffected)

@@ -99,9 +99,8 @@ public sealed class KeepalivedImportTests
     {
         var import = ImportRun.Of(keepalived: Instance);
 
-        Assert.Equal(
-            $"keepalived.conf:10: [needs action] state MASTER: imported as home = {Environment.MachineName}. "
-            + "Check that this is the ha.node.name of this machine.", Assert.Single(import.Warnings));
+        Assert.Empty(import.Warnings);
+        Assert.Equal(Environment.MachineName, import.AssertValid().Vips[0].Home);
         Assert.True(import.AssertValid().Placement.ReturnHome);
     }
 
@@ -113,7 +112,7 @@ public sealed class KeepalivedImportTests
         Assert.Single(import.AssertValid().Vips);
         Assert.Contains(
             "keepalived.conf:9: [needs action] vrrp_instance VI.1: the opening brace is missing and was assumed.", import.Warnings);
-        Assert.Equal(2, import.Warnings.Length);
+        Assert.Single(import.Warnings);
     }
 
     [Fact]
@@ -228,7 +227,7 @@ public sealed class KeepalivedImportTests
         var import = ImportRun.Of(keepalived: owner.Insert(0, "global_defs {\n router_id mail-1\n}\n"));
 
         Assert.True(import.AssertValid().Vips is [{ AddressOwner: false, Home: "mail-1" }]);
-        Assert.Contains("imported as home = mail-1", Assert.Single(import.Warnings));
+        Assert.Empty(import.Warnings);
     }
 
     [Theory]

@@ -71,7 +71,11 @@ public sealed partial class KeywordCoverageTests
     // These are translated, but repeat what the small file already says or only modify a setting that it lacks.
     private static readonly Dictionary<string, string[]> Redundant = new()
     {
-        ["proxy"] = ["option httplog", "option tcplog", "tcp-check connect", "tcp-request inspect-delay 7", "unique-id-header 7"],
+        ["proxy"] =
+        [
+            "option httplog", "option tcplog", "tcp-check connect", "tcp-request inspect-delay 7", "unique-id-header 7",
+            "compression offload",
+        ],
         ["bind"] = ["ssl", "no-strict-sni", "tls-tickets", "v4v6", "v6only"],
         ["server"] =
         [

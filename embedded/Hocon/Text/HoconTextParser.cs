@@ -107,7 +107,7 @@ internal sealed class HoconTextParser
             value = new ConcatenationTerm([before, new ArrayTerm([value], value.Position)], _cursor.Source, position);
         }
 
-        owner.GetOrAdd(keys[^1]).Assign(value);
+        owner.GetOrAdd(keys[^1]).Assign(AppendTerm.TryCreate(value, _path) ?? value);
         _path.RemoveRange(_path.Count - keys.Count, keys.Count);
     }
 

@@ -28,10 +28,34 @@ internal sealed class SubstitutionTerm(
 }
 
 /// <summary>Values written side by side: texts join, lists append, objects merge.</summary>
-internal sealed class ConcatenationTerm(IReadOnlyList<Term> parts, string? source, TextCursor.Place position) : Term(position)
+internal class ConcatenationTerm(List<Term> parts, string? source, TextCursor.Place position) : Term(position)
 {
-    public IReadOnlyList<Term> Parts { get; } = parts;
+    public List<Term> Parts { get; } = parts;
+
     public string? Source { get; } = source;
+}
+
+/// <summary>
+/// The previous value of a key, followed by list items that do not refer to that key. Consecutive ones are joined, because each would
+/// otherwise cost a level of recursion and a copy of the list.
+/// </summary>
+internal sealed class AppendTerm(ConcatenationTerm written) : ConcatenationTerm(written.Parts, written.Source, written.Position)
+{
+    public static AppendTerm? TryCreate(Term value, List<string> path) =>
+        value is ConcatenationTerm { Parts: [SubstitutionTerm first, .., ArrayTerm] } written
+        && (first.Path.SequenceEqual(path) || first.Prefix.Concat(first.Path).SequenceEqual(path))
+        && !written.Parts.Skip(1).Any(part => MayReferTo(part, path[^1]))
+            ? new AppendTerm(written)
+            : null;
+
+    private static bool MayReferTo(Term term, string key) => term switch
+    {
+        TextTerm => false,
+        SubstitutionTerm substitution => substitution.Path[^1] == key,
+        ArrayTerm array => array.Items.Any(item => MayReferTo(item, key)),
+        ConcatenationTerm concatenation => concatenation.Parts.Any(part => MayReferTo(part, key)),
+        _ => true,
+    };
 }
 
 internal sealed class ObjectTerm(TextCursor.Place position) : Term(position)
@@ -70,6 +94,20 @@ internal sealed class FieldTerm(string key)
 
     public void Assign(Term value)
     {
+        if (value is AppendTerm appended && Layers is [.., AppendTerm earlier])
+        {
+            earlier.Parts.AddRange(appended.Parts.Skip(1));
+            return;
+        }
+
+        // "b = ${a} { list += x }" becomes two layers, so that the block sees the values of a. The empty object keeps the type check.
+        if (value is ConcatenationTerm { Parts: [.. var head, ObjectTerm { Fields.Count: > 0 } block] } joined)
+        {
+            Layers.Add(new ConcatenationTerm([.. head, new ObjectTerm(block.Position)], joined.Source, joined.Position));
+            Layers.Add(block);
+            return;
+        }
+
         if (value is ObjectTerm added && Layers.Count > 0 && Layers[^1] is ObjectTerm present)
         {
             foreach (var field in added.Fields)

@@ -35,7 +35,7 @@ internal static class ApplyReader
 
     public static void Validate(HostSettings settings, ConfigReadContext reading)
     {
-        if (settings is { Admin.Apply: not null, Cluster.IsUnauthenticated: true })
+        if (settings is { Admin.Apply: not null, Cluster.IsUnauthenticated: true } && !reading.IsOffline)
         {
             reading.Fail(
                 reading.EffectiveValue("ha.admin.apply.enabled")!,

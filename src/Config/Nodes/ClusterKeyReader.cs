@@ -1,5 +1,5 @@
 using HaActors.Config.Credentials;
-using HaActors.Config.Values;
+using HaActors.Net.Files;
 
 namespace HaActors.Config.Nodes;
 
@@ -9,6 +9,7 @@ namespace HaActors.Config.Nodes;
 internal static class ClusterKeyReader
 {
     private const string DefaultFileName = "cluster.key";
+    private const int MaxFileSize = 4096;
 
     /// <param name="hasTls">
     /// Whether the nodes have CA-issued certificates. The default key file is then ignored, and an explicit key is an error.
@@ -26,7 +27,7 @@ internal static class ClusterKeyReader
         var file = written is { Text.Length: > 0 } ? written.Text : Path.Combine(reading.Folder, DefaultFileName);
         if (written is null || (written.Text.Length == 0 && (hasTls || reading.Folder.Length == 0 || !File.Exists(file))))
             return null;
-        if (PemFile.ReadText(reading, written with { Text = file }) is not { } text)
+        if (reading.ReadFile(written with { Text = file }, name => InputFile.ReadText(name, MaxFileSize)) is not { } text)
             return null;
         var key = ClusterKey.Parse(file, text);
         if (key is null)

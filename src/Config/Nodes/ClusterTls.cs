@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Credentials;
+using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config.Nodes;
@@ -20,14 +21,13 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
 
     /// <summary>Loads the certificate with its private key.</summary>
     /// <exception cref="CryptographicException">The key does not match the certificate.</exception>
-    public X509Certificate2 Load() => X509Certificate2.CreateFromPemFile(Certificate, Key);
+    public X509Certificate2 Load() => X509Certificate2.CreateFromPem(PemText.Read(Certificate), PemText.Read(Key));
 
     /// <summary>Creates this node's identity and the validation for peer certificates.</summary>
     /// <exception cref="CryptographicException">The key does not match the certificate.</exception>
     internal PeerIdentity CreateIdentity()
     {
-        var caCertificates = new X509Certificate2Collection();
-        caCertificates.ImportFromPemFile(Authorities);
+        var caCertificates = PemText.ReadCertificates(Authorities);
         return new PeerIdentity(Load(), (presented, address) => Validate(presented, caCertificates, Authorities)
             ?? (VerifyAddress && (address is null || !presented.MatchesHostname(address.ToString()))
                 ? $"must list {address} as an IP subjectAltName when verify-address = true"
@@ -80,7 +80,7 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
     /// <summary>Whether the certificate contains the address, as <see cref="VerifyAddress"/> requires.</summary>
     public bool MatchesAddress(IPAddress address)
     {
-        using var certificate = X509CertificateLoader.LoadCertificateFromFile(Certificate);
+        using var certificate = X509Certificate2.CreateFromPem(PemText.Read(Certificate));
         return certificate.MatchesHostname(address.ToString());
     }
 

@@ -24,7 +24,7 @@ internal static class ClusterTlsReader
 
         if (files is not [{ Text.Length: > 0 } certificate, { Text.Length: > 0 } key, { Text.Length: > 0 } ca])
             return null;
-        var tls = new ClusterTls(certificate.Text, key.Text, ca.Text, verifyAddress);
+        var tls = new ClusterTls(certificate.Text, key.Text, ca.Text, verifyAddress && !section.Reading.IsOffline);
         ValidateFiles(section.Reading, tls, certificate, key, ca);
         return tls;
     }
@@ -37,6 +37,8 @@ internal static class ClusterTlsReader
         var keyText = PemFile.ReadText(reading, key);
         if (keyText is not null && PemFile.ValidateKey(keyText) is { } keyError)
             reading.Fail(key, keyError);
+        else if (chain is not null && PemFile.ValidateManagedKeyType(chain[0].GetKeyAlgorithm()) is { } typeError)
+            reading.Fail(certificate, typeError);
         else if (keyText is not null && chain is not null && !tls.KeyMatchesCertificate())
             reading.Fail(key, $"must be the private key of the first certificate in {certificate.Text}");
         if (chain is not null && caCertificates is not null && ClusterTls.Validate(chain[0], caCertificates, ca.Text) is { } trustError)

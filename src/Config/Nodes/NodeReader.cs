@@ -51,7 +51,7 @@ internal static class NodeReader
         var scalar = section.GetScalar("address");
         if (scalar is null or { Text.Length: 0 })
         {
-            return interfaceName is not null && Names.IsInterfaceName(interfaceName.Text)
+            return interfaceName is not null && Names.IsInterfaceName(interfaceName.Text) && !section.Reading.IsOffline
                 ? FindInterfaceAddress(section, interfaceName, interfaces, vipAddresses)
                 : IPAddress.None;
         }

@@ -29,6 +29,8 @@ internal static class StatusPageReader
             : null;
         var key = CertificateFiles.ReadKey(section, chain is null ? 0 : 1);
         var certificate = chain is null ? null : CertificateFiles.Load(section.Reading, chain, key, isPartOfConfiguration: false);
+        if (certificate is not null && PemFile.ValidateManagedKeyType(certificate.KeyAlgorithm) is { } typeError)
+            section.Reading.Fail(chain!, typeError);
         var hosts = section.GetList("hosts");
         foreach (var host in hosts.Where(host => host.Text != "*" && !Names.IsHostName(host.Text)))
             section.Reading.Fail(host, "must be a host name without a port, or \"*\"");

@@ -27,7 +27,7 @@ internal sealed partial class AclReader
             };
             if (lines.IsEmpty)
                 section.Reading.Fail(value, "must be a condition, or a list of conditions of which one must match");
-            var parts = lines.Select(ParseAcl).OfType<HttpCondition>().ToImmutableArray();
+            var parts = lines.Select(WithoutSkippedFiles).Select(ParseAcl).OfType<HttpCondition>().ToImmutableArray();
             _acls[name] = parts.Length == 1 ? parts[0] : new HttpCondition.Any(parts);
         }
     }
@@ -36,7 +36,7 @@ internal sealed partial class AclReader
     /// <param name="at">The value that errors are reported against.</param>
     /// <returns>Null after an error.</returns>
     public HttpCondition? ParseCondition(string expression, ConfigScalar at) =>
-        Parse(at, onFile => ConditionExpression.Parse(expression, _acls, onFile));
+        Parse(at, onFile => ConditionExpression.Parse(WithoutSkippedFiles(at with { Text = expression }).Text, _acls, onFile));
 
     /// <summary>
     /// Runs a parser on a line and reports any error. Records the files that the parser reads, so that a reload detects changes to them.
@@ -51,10 +51,21 @@ internal sealed partial class AclReader
             return parse(file => _section.Reading.RecordFile(line.Path, file));
         });
 
+    /// <summary>In an offline check, replaces each unavailable file by an empty one, so that the rest of the line is validated.</summary>
+    public ConfigScalar WithoutSkippedFiles(ConfigScalar line) => _section.Reading.IsOffline
+        ? line with { Text = FilePattern().Replace(line.Text, file => IsSkipped(file.Value) ? "/dev/null" : file.Value) }
+        : line;
+
+    private bool IsSkipped(string word) => _section.Reading.TrySkip(word.Trim('"', '\''));
+
     private HttpCondition? ParseAcl(ConfigScalar line) =>
         Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));
 
     // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
     [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]
     private static partial Regex MapFilePattern();
+
+    // Finds the files of lists, responses, basic-auth and maps.
+    [GeneratedRegex("""(?<=\s(?:-f|file)\s+|^basic.auth\s+(?=\S*/))(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|str))?\()[^,()]+""")]
+    private static partial Regex FilePattern();
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config.Values;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Rules;
 
@@ -35,22 +36,16 @@ internal sealed record ActionSyntax(string[] Words, RuleKind Kind, IReadOnlyDict
     public static string ValidatePrintable(string text) =>
         text.Any(c => c is < ' ' or '\x7f' or > '\xff') ? throw new FormatException("a header may contain only printable Latin-1") : text;
 
-    /// <summary>
-    /// Reads a file up to a size limit. The limit is enforced while reading, because the path may be an endless device file.
-    /// </summary>
     /// <exception cref="FormatException">The file is unreadable or too large.</exception>
     public static ImmutableArray<byte> ReadFile(string file, int maxMegabytes)
     {
         try
         {
-            using var stream = File.OpenRead(file);
-            var bytes = GC.AllocateUninitializedArray<byte>((maxMegabytes << 20) + 1);
-            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            return length < bytes.Length ? [.. bytes.AsSpan(0, length)] : throw new FormatException($"{file}: exceeds {maxMegabytes} MB");
+            return [.. InputFile.ReadBytes(file, maxMegabytes << 20)];
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (InputFileException error)
         {
-            throw new FormatException($"{file}: must be a readable file: {error.Message}", error);
+            throw new FormatException($"{file}: must be a readable file: {error.Reason}", error);
         }
     }
 }

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Rules;
 
@@ -15,11 +17,16 @@ internal sealed class ConditionSyntax
         ["beg"] = HttpMatch.Begin,
         ["end"] = HttpMatch.End,
         ["sub"] = HttpMatch.Contains,
+        ["dir"] = HttpMatch.Directory,
+        ["dom"] = HttpMatch.Domain,
         ["reg"] = HttpMatch.Regex,
         ["found"] = HttpMatch.Present,
     };
 
     private readonly string _converters;
+
+    // The file and line of the first values. The inline values follow them.
+    private readonly List<(string File, int Line)> _origins = [];
     private HttpMatch? _match;
 
     /// <param name="onFile">Called with each list file.</param>
@@ -93,22 +100,62 @@ internal sealed class ConditionSyntax
             _ => new HttpCondition.Any([.. Values.Select(Range)]),
         };
 
-        int Number(string text) => RuleTokenizer.ParseNumber(text, min, max);
+        int Number(string text)
+        {
+            try
+            {
+                return RuleTokenizer.ParseNumber(text, min, max);
+            }
+            catch (FormatException) when (HasFile)
+            {
+                throw Reject(text, $"must be a number, {min}-{max}");
+            }
+        }
 
         HttpCondition Range(string text) => text.Split('-', ':') is { Length: <= 2 } ends
             ? within(Number(ends[0]), Number(ends[^1]))
             : throw new FormatException($"{text}: must be a number or FIRST-LAST");
     }
 
+    /// <summary>Reads networks. Host bits are accepted in files, which other programs write, but are a likely typo in a rule.</summary>
+    public IEnumerable<IPNetwork> ParseNetworks()
+    {
+        foreach (var line in Values.Take(_origins.Count))
+        {
+            if (!NetworkListReader.TryParseLine(line, out var network))
+                throw Reject(line, NetworkListReader.LineMessage);
+            if (network is not null)
+                yield return network.Value;
+        }
+
+        foreach (var text in Values.Skip(_origins.Count))
+        {
+            yield return Networks.Parse(text)
+                ?? throw Reject(text, "must be an address, or a network without host bits such as 10.0.0.0/8");
+        }
+    }
+
+    /// <summary>Creates the error for an invalid value, with its file and line if it comes from a list.</summary>
+    public FormatException Reject(string value, string rule) => Values.IndexOf(value) is >= 0 and var index && index < _origins.Count
+        ? new FormatException($"{_origins[index].File}:{_origins[index].Line}: {value}: {rule}")
+        : new FormatException($"{value}: {rule}");
+
     private HttpCondition.Text? CreateComparison(HttpSubject subject, HttpMatch match, bool ignoreCase)
     {
         if (Values.IsEmpty != (match == HttpMatch.Present))
             return null;
-        var isUtf8 = subject is HttpSubject.QueryParameter or HttpSubject.User && match != HttpMatch.Regex;
-        if (!isUtf8 && Values.FirstOrDefault(value => value.Any(c => c > 0xFF)) is { } wide)
-            throw new FormatException($"{wide}: must contain only Latin-1 characters, because it is compared byte by byte");
         foreach (var value in match == HttpMatch.Regex ? Values : [])
-            Patterns.Compile(value, IgnoresCase);
+        {
+            try
+            {
+                Patterns.Compile(value, IgnoresCase);
+            }
+            catch (Exception error) when (HasFile && error is ArgumentException or NotSupportedException)
+            {
+                throw Reject(value, error.Message);
+            }
+        }
+
         return new HttpCondition.Text(subject, Argument ?? "", match, Values, ignoreCase || IgnoresCase) { Converters = _converters };
     }
 
@@ -131,10 +178,15 @@ internal sealed class ConditionSyntax
                 var file = words.Dequeue();
                 HasFile = true;
                 onFile(file);
-                values.AddRange(ListFile.Read(file).Select(line => isMap ? line.Split([' ', '\t'], 2)[0] : line));
+                foreach (var line in ListFile.Read(file))
+                {
+                    values.Add(isMap ? line.Text.Split([' ', '\t'], 2)[0] : line.Text);
+                    _origins.Add((file, line.Number));
+                }
             }
         }
 
-        return [.. values, .. words];
+        values.AddRange(words);
+        return _match == HttpMatch.Regex ? values.ConvertAll(PosixClasses.Expand) : values;
     }
 }

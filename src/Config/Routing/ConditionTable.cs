@@ -1,17 +1,15 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Syntax;
 
 namespace HaActors.Config.Routing;
 
 /// <summary>
-/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, reg and found. RANGE is a number,
-/// FIRST-LAST, or a comparison operator (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
+/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, dir, dom, reg and found. RANGE is a
+/// number, FIRST-LAST, or a comparison (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
 /// </summary>
 internal static class ConditionTable
 {
@@ -113,7 +111,7 @@ internal static class ConditionTable
             "src NETWORK...",
             "Tests whether the client's address is in one of the networks.",
             "src 10.0.0.0/8 2001:db8::/32",
-            call => call is { Argument: null, Values: [_, ..] } ? new HttpCondition.Source([.. call.Values.Select(ParseNetwork)]) : null),
+            call => call is { Argument: null, Values: [_, ..] } ? new HttpCondition.Source([.. call.ParseNetworks()]) : null),
         new(
             "src-rate(TABLE,PERIOD) gt NUMBER",
             "Compares the requests or connections of the client that track-src has counted on this node.",
@@ -256,7 +254,7 @@ internal static class ConditionTable
         var names = test.Values.ToLookup(value => value.StartsWith("*.", StringComparison.Ordinal));
         ImmutableArray<string> domains = [.. names[true].Select(value => value[1..])];
         if (names[false].Concat(domains).FirstOrDefault(value => value.AsSpan().ContainsAny("*/,")) is { } invalid)
-            throw new FormatException($"{invalid}: must be a host name or *.DOMAIN; separate several names by spaces");
+            throw call.Reject(invalid, "must be a host name or *.DOMAIN; separate several names by spaces");
         return domains.IsEmpty
             ? test
             : new HttpCondition.Any([test with { Values = [.. names[false]] }, test with { Match = HttpMatch.End, Values = domains }]);
@@ -282,9 +280,6 @@ internal static class ConditionTable
                 ? share
                 : throw new FormatException($"{text}: must be a number, 0-100");
     }
-
-    private static IPNetwork ParseNetwork(string text) =>
-        Networks.Parse(text) ?? throw new FormatException($"{text}: must be an address, or a network without host bits such as 10.0.0.0/8");
 
     /// <param name="Parse">Returns null if the arguments do not match the condition's syntax.</param>
     internal sealed record Entry(string Syntax, string Description, string Example, Func<ConditionSyntax, HttpCondition?> Parse)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 using HaActors.Net.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
@@ -34,28 +36,17 @@ internal static class ErrorPages
 
     private static ImmutableArray<byte>? Load(Section section, ConfigScalar file, int status)
     {
-        try
-        {
-            var bytes = new byte[MaxFileSize + 1];
-            using var stream = File.OpenRead(file.Text);
-            var length = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (length > MaxFileSize)
-            {
-                section.Reading.Fail(file, $"must be at most {MaxFileSize} bytes");
-                return null;
-            }
+        if (section.Reading.ReadFile(file, name => InputFile.ReadBytes(name, MaxFileSize)) is not { } bytes)
+            return section.Reading.IsOffline ? ImmutableArray<byte>.Empty : null;
 
-            section.Reading.RecordFile(file.Path, file.Text);
-            if (ErrorResponses.TryFromFile(status, bytes.AsSpan(0, length)) is { } page)
-                return [.. page];
-            section.Reading.Fail(file, "starts with HTTP/, so it must be one complete response: a status line, headers, an empty line, "
-                + "and a body that matches Content-Length");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            section.Reading.Fail(file, $"must be a readable file: {e.Message}");
-        }
-
+        section.Reading.RecordFile(file.Path, file.Text);
+        // A body is sent as it is, but a status line must be recognized in any encoding.
+        if (!bytes.AsSpan().StartsWith("HTTP/"u8) && FileText.Decode(bytes).TrimStart() is ['H', 'T', 'T', 'P', '/', ..] text)
+            bytes = bytes.AsSpan().IndexOf("HTTP/"u8) is > 0 and var start ? bytes[start..] : Encoding.UTF8.GetBytes(text);
+        if (ErrorResponses.TryFromFile(status, bytes) is { } page)
+            return [.. page];
+        section.Reading.Fail(file, "starts with HTTP/, so it must be one complete response: a status line, headers, an empty line, "
+            + "and a body that matches Content-Length");
         return null;
     }
 }

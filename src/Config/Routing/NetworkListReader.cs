@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Limits;
 
@@ -11,6 +12,9 @@ internal static class NetworkListReader
 {
     /// <summary>Describes the input that <see cref="Networks.Parse"/> accepts.</summary>
     public const string SyntaxMessage = "must be an address or a network such as 10.0.0.0/8, with no host bits set";
+
+    /// <summary>Describes the input that <see cref="TryParseLine"/> accepts.</summary>
+    public const string LineMessage = "must be an address or a network such as 10.0.0.0/8, without leading zeros";
 
     // Limits the errors reported per file, so that specifying the wrong file does not produce one error per line.
     private const int MaxErrorsPerFile = 10;
@@ -38,28 +42,25 @@ internal static class NetworkListReader
         return networks.ToImmutable();
     }
 
+    /// <summary>Parses a line of a file. Published lists often name the owner of a network after '#' or ';'.</summary>
+    /// <returns>False if the line is invalid. A comment is valid, and has no network.</returns>
+    public static bool TryParseLine(string line, out IPNetwork? network)
+    {
+        var text = line.Split(['#', ';'], 2)[0].Trim();
+        network = Networks.ParseListEntry(text);
+        return network is not null || text.Length == 0;
+    }
+
     private static void ReadFile(ConfigReadContext reading, ConfigScalar file, ImmutableArray<IPNetwork>.Builder networks)
     {
-        try
+        reading.RecordFile(file.Path, file.Text);
+        var errors = 0;
+        foreach (var line in reading.ReadFile(file, name => InputFile.ReadLines(name)) ?? [])
         {
-            reading.RecordFile(file.Path, file.Text);
-            var (number, errors) = (0, 0);
-            foreach (var line in File.ReadLines(file.Text))
-            {
-                number++;
-                // Strip comments. Published network lists often add the network's owner after a '#' or ';'.
-                var text = line.Split(['#', ';'], 2)[0].Trim();
-                if (text.Length == 0)
-                    continue;
-                if (Networks.Parse(text) is { } network)
-                    networks.Add(network);
-                else if (++errors <= MaxErrorsPerFile)
-                    reading.Fail(file.Path, text, SyntaxMessage, $"{file.Text}:{number}");
-            }
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            reading.Fail(file, $"must be a readable file: {error.Message}");
+            if (!TryParseLine(line.Text, out var network) && ++errors <= MaxErrorsPerFile)
+                reading.Fail(file.Path, line.Text, LineMessage, $"{file.Text}:{line.Number}");
+            if (network is not null)
+                networks.Add(network.Value);
         }
     }
 }

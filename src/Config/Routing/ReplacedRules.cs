@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using HaActors.Config.Syntax;
 
@@ -7,35 +6,50 @@ namespace HaActors.Config.Routing;
 
 /// <summary>
 /// Finds rules that are written but not in effect, because a later <c>rules</c> replaces an earlier list or the default list. Losing an
-/// authentication rule is an error. Losing another rule is a warning, because the override may be intended.
+/// authentication rule is an error. Losing another rule is a warning, because the override may be intended. So is losing items of any
+/// other list to a second file.
 /// </summary>
 internal static partial class ReplacedRules
 {
-    /// <summary>
-    /// Returns one warning for each <c>rules</c> assignment that loses rules because a later assignment of the same key replaces it.
-    /// </summary>
-    public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root) =>
-        from statement in text.Statements()
-        where statement.Key.Path is ["ha", .., "rules" or "connection-rules" or "response-rules"]
-        group statement by string.Join('.', statement.Key.Path) into assignments
-        from earlier in assignments.SkipLast(1)
-        let dropped =
-            ParseRules(text.Text[earlier.Key.End..earlier.Key.ValueEnd], root).Except(TextsOf(FindByPath(root, earlier.Key.Path))).Count()
-        where dropped > 0
-        select $"{assignments.Key}: a later assignment drops {dropped} of the rules at {text.Lines[earlier.Line]}; "
-            + "to keep them, append with +=";
+    private const int MaxShownItems = 10;
+
+    /// <summary>Returns one warning for each assignment that loses list items to a later assignment of the same key.</summary>
+    public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root)
+    {
+        var variables = ParseVariables(text);
+        foreach (var same in text.Assignments.Where(each => each.Path[0] == "ha").GroupBy(each => each.DottedPath))
+        {
+            if (same.Skip(1).LastOrDefault(each => !each.Extends) is not { } last || last.ValueText.EndsWith('{'))
+                continue;
+            var final = root.Find(last.Path);
+            var isRules = last.Path[^1] is "rules" or "connection-rules" or "response-rules";
+            // A single value counts as a list of one.
+            var isList = final is ConfigList || last.Path is [.., "bind" or "addresses"] and not [_, "admin", ..] or [.., "acls", _]
+                || InheritedLists.FindDefault(root, [.. last.Path]) is ConfigList || same.Any(each => each.ValueText.StartsWith('['));
+            var kept = TextsOf(final).ToHashSet();
+            foreach (var earlier in same.TakeWhile(each => each != last).Where(each => isRules || (isList && each.File != last.File)))
+            {
+                var dropped = ParseItems(earlier, variables).Where(item => !kept.Contains(item)).ToArray();
+                if (dropped.Length == 0)
+                    continue;
+                var items = isRules ? $"{dropped.Length} of the rules" : $"{Describe(same.Key, dropped)} from the list";
+                yield return $"{same.Key}: a later assignment drops {items} at {earlier.Source}; "
+                    + $"to keep them, append with += at {last.Source}";
+            }
+        }
+    }
 
     /// <summary>Returns one error for each block that loses an authentication rule.</summary>
     public static IEnumerable<ConfigError> FindErrors(ConfigText text, ConfigObject root)
     {
-        if (!AuthKeywordPattern().IsMatch(text.Text))
+        if (!text.Files.Any(file => AuthKeywordPattern().IsMatch(file.Text)))
             yield break;
-        foreach (var (key, line) in text.Statements())
+
+        var variables = ParseVariables(text);
+        foreach (var key in text.Assignments.Where(each => each.Path is ["ha", .., "rules"]))
         {
-            if (key.Path is not ["ha", .., "rules"])
-                continue;
-            var value = text.Text[key.End..key.ValueEnd];
-            var written = ParseRules(value, root).Where(rule => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 })
+            var written = ParseItems(key, variables)
+                .Where(rule => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 })
                 .ToArray();
             foreach (var block in written.Length == 0 ? [] : AffectedBlocks(root, key.Path))
             {
@@ -45,7 +59,7 @@ internal static partial class ReplacedRules
                 yield return new ConfigError(
                     $"{block.Path}.rules",
                     null,
-                    $"replaces the rules at {text.Lines[line]} and would drop their authentication rule; "
+                    $"replaces the rules at {key.Source} and would drop their authentication rule; "
                     + "append with +=, repeat that rule here, or remove it there",
                     (rules ?? block).Source);
             }
@@ -59,29 +73,34 @@ internal static partial class ReplacedRules
     private static IEnumerable<ConfigObject> AffectedBlocks(ConfigObject root, ImmutableArray<string> path)
     {
         var entries = path[1] is "frontend-defaults" or "backend-defaults"
-            ? FindByPath(root, ["ha", path[1].Replace("-defaults", "s")])
+            ? root.Find(["ha", path[1].Replace("-defaults", "s")])
             : null;
         return ((entries as ConfigObject)?.Fields ?? []).Select(entry => entry.Value)
-            .Where(entry => FindByPath(entry, ["rules"]) is not null)
-            .Append(FindByPath(root, path[..^1]))
+            .Where(entry => (entry as ConfigObject)?.Find("rules") is not null)
+            .Append(root.Find(path[..^1]))
             .OfType<ConfigObject>();
     }
 
-    /// <summary>Parses one assignment alone, with its substitutions replaced by their final values.</summary>
-    private static IEnumerable<string> ParseRules(string value, ConfigObject root)
-    {
-        var resolved = SubstitutionPattern().Replace(value, match => !match.Groups["path"].Success ? match.Value
-            : FindByPath(root, match.Groups["path"].Value.Split('.')) switch
-            {
-                ConfigScalar scalar => JsonValue.Create(scalar.Text).ToJsonString(),
-                ConfigList list => $"[{string.Join(',', TextsOf(list).Select(text => JsonValue.Create(text).ToJsonString()))}]",
-                _ => match.Value,
-            });
-        return TextsOf(ConfigTree.Parse(new ConfigText($"rules {resolved}", [""], []), [])?.Find("rules"));
-    }
+    // Only names and addresses are shown. Other lists, such as the arguments of a program, may contain secrets.
+    private static string Describe(string path, string[] items) =>
+        items.Length <= MaxShownItems && path.Split('.')[^1] is "names" or "bind" or "addresses" or "seeds" or "certificates" or "banned"
+            ? string.Join(", ", items)
+            : $"{items.Length} of the items";
 
-    private static ConfigValue? FindByPath(ConfigValue? start, IEnumerable<string> path) =>
-        path.Aggregate(start, (value, name) => (value as ConfigObject)?.Find(name));
+    private static Lazy<ConfigObject?> ParseVariables(ConfigText text) => new(() => ConfigTree.ParseWithVariables(text, []));
+
+    /// <summary>Parses one assignment alone, with its substitutions replaced by their final values.</summary>
+    private static IEnumerable<string> ParseItems(Assignment assignment, Lazy<ConfigObject?> variables)
+    {
+        var resolved = Substitutions.Replace(assignment.ValueText, path =>
+            (variables.Value?.Find(assignment.Prefix.Concat(path)) ?? variables.Value?.Find(path)) switch
+            {
+                ConfigScalar scalar => HoconText.Quote(scalar.Text),
+                ConfigList list => $"[{string.Join(',', TextsOf(list).Select(HoconText.Quote))}]",
+                _ => null,
+            });
+        return TextsOf(ConfigTree.ParseWithVariables(new ConfigText($"items = {resolved}", [""], []), [])?.Find("items"));
+    }
 
     private static IEnumerable<string> TextsOf(ConfigValue? value) => value switch
     {
@@ -92,8 +111,4 @@ internal static partial class ReplacedRules
 
     [GeneratedRegex(@"(?:basic|forward)[-_]auth\b")]
     private static partial Regex AuthKeywordPattern();
-
-    // Matches HOCON substitutions. Comments and quoted strings are matched too, but only so that their content is skipped.
-    [GeneratedRegex(""""(?:#|//).*|"""(?s:.*?)"""|"(?:\\.|[^"\\])*"|\$\{\??(?<path>[^}]*)\}"""")]
-    private static partial Regex SubstitutionPattern();
 }

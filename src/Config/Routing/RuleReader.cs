@@ -11,7 +11,10 @@ namespace HaActors.Config.Routing;
 internal static class RuleReader
 {
     public static ImmutableArray<HttpRule> Read(Section section, string key, AclReader acls, RuleKind kind) =>
-        [.. section.GetList(key).Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>()];
+    [
+        .. section.GetList(key).Select(acls.WithoutSkippedFiles)
+            .Select(line => acls.Parse(line, onFile => Parse(section, line, acls, kind, onFile))).OfType<HttpRule>(),
+    ];
 
     /// <summary>Checks that a condition is available at a stage.</summary>
     /// <exception cref="FormatException">The condition is not available at this stage.</exception>

@@ -1,6 +1,6 @@
-using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
+using HaActors.Net.Proxy.Matching;
 
 namespace HaActors.Config.Routing;
 
@@ -16,13 +16,12 @@ internal static class UserListReader
     /// <exception cref="FormatException">The file is unreadable or invalid.</exception>
     public static Dictionary<string, string> AddFile(Dictionary<string, string> hashes, string file, Action<string> onFile)
     {
-        var lines =
-            FileText.Decode(ActionSyntax.ReadFile(file, maxMegabytes: 4).AsSpan(), out _).Split('\n', StringSplitOptions.TrimEntries);
+        var lines = ListFile.Read(file, maxBytes: 4 << 20);
         onFile(file);
-        foreach (var (index, line) in lines.Index())
+        foreach (var line in lines)
         {
-            if (line is [not '#', ..] && AddUser(hashes, line) is { } error)
-                throw new FormatException($"line {index + 1} of {file}: {error}");
+            if (AddUser(hashes, line.Text) is { } error)
+                throw new FormatException($"line {line.Number} of {file}: {error}");
         }
 
         return hashes;
@@ -40,7 +39,7 @@ internal static class UserListReader
                 reading.Fail(user, error);
         }
 
-        if (hasFile && section.GetScalar("file") is { } file)
+        if (hasFile && section.GetScalar("file") is { } file && !reading.TrySkip(file.Text))
             RuleErrors.ParseOrReport(reading, file, () => AddFile(hashes, file.Text, read => reading.RecordFile(file.Path, read)));
         section.RejectUnknownKeys();
         return new UserList(hashes);

@@ -2,37 +2,66 @@ using System.Collections.Immutable;
 
 namespace HaActors.Config.Syntax;
 
-/// <summary>A configuration as one text, every include expanded in place, with the origin of each of its lines.</summary>
+/// <summary>The text of one configuration file, with the origin of each line and the files that it includes.</summary>
 internal sealed class ConfigText(string text, ImmutableArray<string> lines, ImmutableArray<ConfigError> errors)
 {
     private HoconScanner? _scanned;
+    private List<Assignment>? _assignments;
 
     public string Text => text;
 
     /// <summary>File and line number of each line of <see cref="Text"/>.</summary>
     public ImmutableArray<string> Lines => lines;
 
-    /// <summary>Includes that could not be expanded. If there are any, the text must not be used.</summary>
+    /// <summary>The files that could not be read. If there are any, the text must not be used.</summary>
     public ImmutableArray<ConfigError> Errors => errors;
 
-    /// <inheritdoc cref="HoconScanner.NestsTooDeep"/>
-    public bool NestsTooDeep => Scanned.NestsTooDeep;
+    /// <summary>Empty if the text is not from a file.</summary>
+    internal string FullPath { get; init; } = "";
 
-    /// <inheritdoc cref="HoconScanner.FirstReserved"/>
-    public int? FirstReserved => Scanned.FirstReserved;
+    /// <summary>The files that each include statement selects, by the position of the statement.</summary>
+    internal Dictionary<int, ConfigText[]> Includes { get; init; } = [];
 
-    private HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);
+    internal HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);
 
-    /// <summary>The keys of the text in their order, each with the index of its line.</summary>
-    public IEnumerable<(HoconStatement Key, int Line)> Statements()
+    /// <summary>This file and all files that it includes, directly or not.</summary>
+    internal IEnumerable<ConfigText> Files => Includes.Values.SelectMany(files => files).SelectMany(file => file.Files).Prepend(this);
+
+    /// <summary>The keys of all <see cref="Files"/>, in the order in which they take effect.</summary>
+    internal IReadOnlyList<Assignment> Assignments => _assignments ??= [.. ListAssignments([])];
+
+    private IEnumerable<Assignment> ListAssignments(ImmutableArray<string> prefix)
     {
-        var line = 0;
-        var at = 0;
-        foreach (var key in Scanned.Statements)
+        int line = 0, at = 0;
+        foreach (var statement in Scanned.Statements)
         {
-            line += text.AsSpan(at, key.Start - at).Count('\n');
-            at = key.Start;
-            yield return (key, Math.Min(line, lines.Length - 1));
+            line += text.AsSpan(at, statement.Start - at).Count('\n');
+            at = statement.Start;
+            var path = prefix.AddRange(statement.Path);
+            if (statement.Include is null)
+                yield return new Assignment(path, statement, this, lines[Math.Min(line, lines.Length - 1)]);
+            foreach (var included in Includes.GetValueOrDefault(statement.Start, []).SelectMany(file => file.ListAssignments(path)))
+                yield return included;
         }
     }
+}
+
+/// <summary>One statement that sets a key.</summary>
+/// <param name="Path">The full path, including the block in which the file is included.</param>
+/// <param name="Source">File and line.</param>
+internal sealed record Assignment(ImmutableArray<string> Path, HoconStatement Statement, ConfigText File, string Source)
+{
+    public string DottedPath => string.Join('.', Path);
+
+    /// <summary>The path of the block in which the file is included.</summary>
+    public ImmutableArray<string> Prefix => Path[..^Statement.Path.Length];
+
+    public string KeyText => File.Text[Statement.Start..Statement.End];
+
+    /// <summary>The value as written. A block ends after its opening brace.</summary>
+    public string ValueText => File.Text[Statement.ValueStart..Statement.ValueEnd];
+
+    /// <summary>True if the value contains the previous value of the key, through <c>+=</c> or a substitution.</summary>
+    public bool Extends =>
+        Statement.Appends || Substitutions.FindPaths(ValueText).Any(path => path.SequenceEqual(Path) || path.SequenceEqual(Statement.Path));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Common;
+using HaActors.Net.Files;
 using Hocon;
 
 namespace HaActors.Config.Syntax;
@@ -17,6 +18,9 @@ internal sealed record ConfigList(string Path, string Source, ImmutableArray<Con
 internal sealed record ConfigObject(string Path, string Source, ImmutableArray<KeyValuePair<string, ConfigValue>> Fields)
     : ConfigValue(Path, Source)
 {
+    public ConfigValue? Find(IEnumerable<string> path) =>
+        path.Aggregate((ConfigValue?)this, (value, key) => (value as ConfigObject)?.Find(key));
+
     public ConfigValue? Find(string key)
     {
         foreach (var field in Fields)
@@ -35,31 +39,50 @@ internal static class ConfigTree
     /// <summary>Returns null after adding syntax errors and unknown environment variables to <paramref name="errors"/>.</summary>
     public static ConfigObject? Parse(ConfigText text, ICollection<ConfigError> errors)
     {
-        if (text.NestsTooDeep)
+        if (ParseWithVariables(text, errors) is not { } root)
+            return null;
+        if (root.Fields.All(field => IsSetting(field.Key)))
+            return root;
+
+        // Any other top-level key is a variable. One that nothing refers to stays in the tree, and is reported as an unknown key.
+        var used = text.Files.SelectMany(file => Substitutions.FindPaths(file.Text)).Select(path => path[0]).ToHashSet();
+        return root with { Fields = root.Fields.RemoveAll(field => !IsSetting(field.Key) && used.Contains(field.Key)) };
+
+        static bool IsSetting(string key) => key is "ha" or "akka";
+    }
+
+    /// <summary>Like <see cref="Parse"/>, but keeps the top-level variables.</summary>
+    public static ConfigObject? ParseWithVariables(ConfigText text, ICollection<ConfigError> errors)
+    {
+        if (text.Files.FirstOrDefault(file => file.Scanned.NestsTooDeep) is { } deep)
         {
-            errors.Add(new ConfigError("", null, $"invalid HOCON: nested deeper than {HoconScanner.MaxDepth} levels", text.Lines[0]));
+            errors.Add(new ConfigError("", null, $"invalid HOCON: nested deeper than {HoconScanner.MaxDepth} levels", deep.Lines[0]));
             return null;
         }
 
+        var input = new ParserInput(text, pastesIncludes: !StandIns.IsEmbedded("Hocon.Configuration"));
         try
         {
-            // An empty text is an empty configuration, but the parser refuses it.
-            var root = HoconConfigurationFactory.ParseString(string.IsNullOrWhiteSpace(text.Text) ? "{}" : text.Text).Root;
-            if (text.FirstReserved is { } at)
+            var root = HoconConfigurationFactory.ParseString(input.ReadMain(), (_, name) => Task.FromResult(input.ReadInclude(name))).Root;
+            foreach (var file in text.Files)
             {
-                errors.Add(
-                    SyntaxError(text, 1 + text.Text.AsSpan(0, at).Count('\n'), $"a value with '{text.Text[at]}' must be in double quotes"));
+                if (file.Scanned.FirstReserved is not { } at)
+                    continue;
+                errors.Add(SyntaxError(file, FileText.LineAt(file.Text, at), $"a value with '{file.Text[at]}' must be in double quotes"));
                 return null;
             }
 
             var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", KeyOrigin.From(text));
-            return errors.Count == 0 ? tree : null;
+            if (errors.Count > 0)
+                return null;
+            return input.HasPlaceholders ? (ConfigObject)InheritedLists.Expand(tree, tree) : tree;
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
         {
             // Strips the path and line number that Hocon 2.0.4 appends to its message. The path contains the value if '=' was forgotten,
             // and the line number ignores includes.
-            errors.Add(SyntaxError(text, (e as HoconParserException)?.LineNumber ?? 0, e.Message.Split(" At path '")[0]));
+            var (file, message) = input.Locate(e.Message.Split(" At path '")[0]);
+            errors.Add(SyntaxError(file, (e as HoconParserException)?.LineNumber ?? 0, message));
             return null;
         }
         catch (Exception e) when (e is not OutOfMemoryException && !StandIns.IsEmbedded("Hocon.Configuration"))
@@ -83,6 +106,8 @@ internal static class ConfigTree
     private sealed class KeyOrigin
     {
         private Dictionary<string, KeyOrigin>? _children;
+        private List<string>? _appends;
+        private string? _assignedAt;
 
         public string? Source { get; private set; }
 
@@ -90,18 +115,32 @@ internal static class ConfigTree
         public static KeyOrigin From(ConfigText text)
         {
             var root = new KeyOrigin();
-            foreach (var (statement, line) in text.Statements())
+            foreach (var statement in text.Assignments)
             {
                 var origin = root;
                 foreach (var key in statement.Path)
                 {
                     origin = origin.FindChild(key) ?? ((origin._children ??= [])[key] = new KeyOrigin());
-                    origin.Source = text.Lines[line];
+                    origin.Source = statement.Source;
                 }
+
+                if (statement.Statement.Appends)
+                {
+                    (origin._appends ??= []).Add(statement.Source);
+                    continue;
+                }
+
+                origin._appends = null;
+                origin._assignedAt = statement.Source;
             }
 
             return root;
         }
+
+        /// <summary>Returns the origin of a list item. The last items may each come from their own <c>+=</c>.</summary>
+        public KeyOrigin FindItem(int fromEnd) => _appends is null
+            ? this
+            : new KeyOrigin { Source = fromEnd <= _appends.Count ? _appends[^fromEnd] : _assignedAt ?? Source };
 
         public KeyOrigin? FindChild(string key) => _children?.GetValueOrDefault(key);
     }
@@ -120,8 +159,8 @@ internal static class ConfigTree
                         .Where(f => !IsNull(f.Value.Value))
                         .Select(f => KeyValuePair.Create(f.Key, Build(f.Value.Value, JoinPath(path, f.Key), origin?.FindChild(f.Key)))),
                 ]),
-                HoconType.Array => new ConfigList(path, source,
-                    [.. value.GetArray().Select((item, i) => Build(item, $"{path}[{i}]", origin))]),
+                HoconType.Array when value.GetArray() is var items => new ConfigList(path, source,
+                    [.. items.Select((item, i) => Build(item, $"{path}[{i}]", origin?.FindItem(items.Count - i)))]),
                 HoconType.Empty => new ConfigScalar(path, source, ""),
                 _ => new ConfigScalar(path, source, ValidateEncoding(value.GetString() ?? "", path, source)),
             };
@@ -132,7 +171,7 @@ internal static class ConfigTree
         /// </summary>
         private string ValidateEncoding(string text, string path, string source)
         {
-            if (text.Contains(TypoHints.Unreadable))
+            if (text.Contains(FileText.Unreadable))
                 errors.Add(new ConfigError(path, null, "contains invalid UTF-8: save the file as UTF-8", source));
             return text;
         }

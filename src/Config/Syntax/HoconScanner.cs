@@ -15,16 +15,21 @@ internal sealed record HoconStatement(ImmutableArray<string> Path, int Start, in
 {
     /// <summary>For a key: the index after its value, or after the opening brace of its block.</summary>
     public int ValueEnd { get; init; }
+
+    public int ValueStart { get; init; }
+
+    /// <summary>True if the key is followed by <c>+=</c>.</summary>
+    public bool Appends { get; init; }
 }
 
 /// <summary>
 /// The target of an include statement. The HOCON forms <c>"x"</c> and <c>file("x")</c> name a file; the other forms do not.
 /// </summary>
-internal sealed record HoconInclude(string Target, bool NamesFile);
+internal sealed record HoconInclude(string Target, bool NamesFile, bool IsRequired);
 
 /// <summary>
 /// Locates the keys and includes of a HOCON text and leaves syntax errors to the parser. It exists because the parser reports neither the
-/// file nor the line of a value, and lets an included file override the including one regardless of the include's position.
+/// file nor the line of a value.
 /// </summary>
 internal sealed class HoconScanner
 {
@@ -114,10 +119,10 @@ internal sealed class HoconScanner
             return false;
         var start = _position;
         _position += Include.Length;
-        var wrapper = "";
-        while (_position < _text.Length && Current is not ('"' or '\n' or '=' or ':' or '{'))
-            wrapper += _text[_position++];
-        if (Current != '"' || wrapper.Trim().Any(c => !char.IsAsciiLetter(c) && c != '('))
+        while (_position < _text.Length && (char.IsAsciiLetter(Current) || Current is '(' or ' ' or '\t'))
+            _position++;
+        var wrapper = string.Concat(_text[(start + Include.Length).._position].Split(' ', '\t'));
+        if (Current != '"')
         {
             _position = start;
             return false;
@@ -127,7 +132,8 @@ internal sealed class HoconScanner
         while (Current is ')' or ' ')
             _position++;
         var namesFile = wrapper.Replace("required(", "").Trim() is "" or "file(";
-        _found.Add(new HoconStatement(_objects.Peek(), start, _position, new HoconInclude(target, namesFile)));
+        var include = new HoconInclude(target, namesFile, wrapper.StartsWith("required(", StringComparison.Ordinal));
+        _found.Add(new HoconStatement(_objects.Peek(), start, _position, include));
         return true;
     }
 
@@ -137,14 +143,14 @@ internal sealed class HoconScanner
         var path = _objects.Peek();
         _word.Clear();
         var isPlain = true;
-        while (_position < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ','))
+        while (_position < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ',' or '#') && !IsAt("+=") && !IsAt("//"))
         {
-            isPlain &= Current is not ('.' or '+');
+            isPlain &= Current != '.';
             if (Current == '"')
                 _word.Append(ScanQuotedString());
             else if (Current == '.')
                 EndWord();
-            else if (Current is ' ' or '\t' or '+')
+            else if (char.IsWhiteSpace(Current))
                 _position++;
             else
                 _word.Append(_text[_position++]);
@@ -152,10 +158,19 @@ internal sealed class HoconScanner
 
         var end = _position;
         path = path.Add(_word.ToString());
+        SkipBlankLines();
+        var appends = IsAt("+=") && Advance();
         if (Current is '=' or ':')
             _position++;
-        isPlain &= ScanValue(path);
-        _found.Add(new HoconStatement(path, start, end, null, isPlain) { ValueEnd = Math.Min(_position, _text.Length) });
+        SkipBlankLines();
+        var valueStart = _position;
+        isPlain &= ScanValue(path) && !appends;
+        _found.Add(new HoconStatement(path, start, end, null, isPlain)
+        {
+            ValueStart = valueStart,
+            ValueEnd = Math.Min(_position, _text.Length),
+            Appends = appends,
+        });
 
         void EndWord()
         {
@@ -221,6 +236,18 @@ internal sealed class HoconScanner
         var content = _text[start..Math.Min(_position, _text.Length)];
         _position = Math.Min(_position + fence.Length, _text.Length);
         return content;
+    }
+
+    private bool IsAt(string expected) => string.CompareOrdinal(_text, _position, expected, 0, expected.Length) == 0;
+
+    private void SkipBlankLines()
+    {
+        SkipComment();
+        while (_position < _text.Length && char.IsWhiteSpace(Current))
+        {
+            _position++;
+            SkipComment();
+        }
     }
 
     private bool SkipComment()

@@ -7,28 +7,15 @@ namespace HaActors.Config.Syntax;
 /// </summary>
 internal static class RepeatedKeys
 {
-    public static IEnumerable<ConfigError> Find(ConfigText text)
-    {
-        var first = new Dictionary<(string File, string Path), int>();
-        foreach (var (key, line) in text.Statements().Where(
-            statement => statement.Key is { IsPlain: true, Path: ["ha", "vips" or "frontends" or "backends" or "track", _, ..] }))
-        {
-            var source = text.Lines[line];
-            var fileAndPath = (FileOf(source), string.Join('.', key.Path));
-            if (first.TryAdd(fileAndPath, line))
-                continue;
-            // A file that is included twice repeats its keys at the same source line, which is not an error.
-            var before = text.Lines[first[fileAndPath]];
-            if (first[fileAndPath] == line || before != source)
-            {
-                yield return new ConfigError(fileAndPath.Item2, null,
-                    $"is given twice, first at {before}; blocks with the same name are merged, "
-                    + "so keep one value, or append to a list with +=",
-                    source);
-            }
-        }
-    }
-
-    /// <summary>Extracts the file from FILE:LINE. Text without a file counts as one file.</summary>
-    private static string FileOf(string source) => source.LastIndexOf(':') is >= 0 and var colon ? source[..colon] : "";
+    public static IEnumerable<ConfigError> Find(ConfigText text) =>
+        from assignment in text.Assignments
+        where assignment is { Statement.IsPlain: true, Path: ["ha", "vips" or "frontends" or "backends" or "track", _, ..] }
+        group assignment by (assignment.File, assignment.DottedPath) into same
+        from repeated in same.Skip(1)
+        select new ConfigError(
+            repeated.DottedPath,
+            null,
+            $"is given twice, first at {same.First().Source}; blocks with the same name are merged, "
+                + "so keep one value, or append to a list with +=",
+            repeated.Source);
 }

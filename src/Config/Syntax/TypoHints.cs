@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using HaActors.Net.Files;
 
 namespace HaActors.Config.Syntax;
 
@@ -9,9 +10,6 @@ internal static partial class TypoHints
 {
     private const string Typographic = "“”„‟‘’‚";
 
-    /// <summary>The Unicode replacement character, which stands for bytes that were not valid UTF-8.</summary>
-    public const char Unreadable = '\uFFFD';
-
     private const string TypographicQuotesHint = "; typographic quotes are not valid: use \"";
 
     /// <summary>Returns a hint for a line that is not valid HOCON, or empty if there is none.</summary>
@@ -19,7 +17,7 @@ internal static partial class TypoHints
     {
         var text = CommentPattern().Replace(line, "$1");
         return text.AsSpan().IndexOfAny(Typographic) >= 0 ? TypographicQuotesHint
-            : text.Contains(Unreadable) ? "; it contains invalid UTF-8: save the file as UTF-8"
+            : text.Contains(FileText.Unreadable) ? "; it contains invalid UTF-8: save the file as UTF-8"
             : SingleQuotedPattern().IsMatch(text) ? "; single quotes are not valid: use \""
             : SemicolonPattern().IsMatch(text) ? "; a semicolon is not a separator: use a comma"
             : SecondKeyOnLinePattern().Match(text) is { Success: true } next ? $"; a comma is missing before {next.Groups["key"].Value}"

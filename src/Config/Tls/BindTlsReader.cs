@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
@@ -22,7 +21,7 @@ internal static class BindTlsReader
         var key = CertificateFiles.ReadKey(section, files.Length);
         var acme = AcmeReader.Read(section.GetSection("acme"));
         // The default ALPN list applies only in mode http. In mode tcp, the operator must list the protocols that the servers support.
-        var protocols = !http && ReferenceConf.IsDefault(section.Find("alpn")) ? [] : ReadAlpnProtocols(section);
+        var protocols = ReadAlpnProtocols(section, usesBuiltInDefaults: http);
         var minimum = section.GetChoice("min-version", Versions);
         var auth = ClientAuthReader.ReadDefault(section);
         var settings = new TlsBindSettings([], protocols, minimum, auth.CaFile, auth.IsRequired)
@@ -47,15 +46,15 @@ internal static class BindTlsReader
 
         var certificates = files.Select(file => CertificateFiles.Load(section.Reading, file, key))
             .OfType<TlsCertificate>().ToImmutableArray();
-        if (certificates.Length < files.Length)
+        if (certificates.Length < files.Length && !section.Reading.IsOffline)
             return null;
         return settings with { Certificates = acme is null ? certificates : certificates.Add(CertificateFactory.CreatePlaceholder(acme)) };
     }
 
     /// <summary>Reads <c>alpn</c>, in order of preference.</summary>
-    public static ImmutableArray<string> ReadAlpnProtocols(Section section)
+    public static ImmutableArray<string> ReadAlpnProtocols(Section section, bool usesBuiltInDefaults = true)
     {
-        var protocols = section.GetList("alpn");
+        var protocols = section.GetList("alpn").RemoveAll(protocol => !usesBuiltInDefaults && ReferenceConf.IsDefault(protocol));
         foreach (var protocol in protocols.Where(protocol =>
             protocol.Text.Length is 0 or > MaxProtocolLength || !Ascii.IsValid(protocol.Text)))
         {
@@ -64,7 +63,4 @@ internal static class BindTlsReader
 
         return [.. protocols.Select(protocol => protocol.Text)];
     }
-
-    /// <summary>Hashes file content to detect changes.</summary>
-    public static string FingerprintOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 }

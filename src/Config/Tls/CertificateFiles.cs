@@ -31,7 +31,10 @@ internal static class CertificateFiles
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            reading.Fail(file, $"must be a readable folder: {error.Message}");
+            if (reading.IsOffline)
+                reading.SkippedFiles.Add($"{file.Text}: {error.Message}");
+            else
+                reading.Fail(file, $"must be a readable folder: {error.Message}");
             return [];
         }
     }
@@ -43,9 +46,9 @@ internal static class CertificateFiles
     {
         if (PemFile.ReadCertificates(reading, file) is not { } chain || PemFile.ReadText(reading, file) is not { } text)
             return null;
-        if (text.AsSpan().Count("-----BEGIN CERTIFICATE-----") > text.AsSpan().Count("-----END CERTIFICATE-----"))
-            return Fail(file, $"is truncated after certificate {chain.Count}");
         key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : FindAdjacentKeyFile(file);
+        if (key is null && reading.TrySkip($"{file.Text}.key"))
+            return null;
         if (key is null)
         {
             return Fail(file,
@@ -64,9 +67,12 @@ internal static class CertificateFiles
                 reading.RecordFingerprint(file.Path, certificate.Fingerprint, file.Text, DistinctName(file.Text));
             return certificate;
         }
-        catch (CryptographicException)
+        catch (CryptographicException fault)
         {
-            return Fail(key, "the private key does not match the first certificate");
+            var owner = chain.ToList().FindIndex(certificate => CertificateFactory.IsKeyOf(certificate, keyText));
+            return owner > 0
+                ? Fail(file, $"the private key belongs to certificate {owner + 1}; move that certificate to the start of the file")
+                : Fail(key, fault.Message);
         }
 
         TlsCertificate? Fail(ConfigScalar value, string rule)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
+using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy.Tls;
 
@@ -9,7 +10,6 @@ namespace HaActors.Config.Tls;
 /// <summary>Reads how a frontend authenticates TLS clients: the <c>client-*</c> keys of its <c>tls</c> block.</summary>
 internal static class ClientAuthReader
 {
-    private const long MaxCrlFileSize = 64 * 1024 * 1024;
     private const string MissingCaRule = "must be set here or in tls, unless client-verify = none";
 
     // HAProxy's values for `verify` on a bind line.
@@ -65,9 +65,9 @@ internal static class ClientAuthReader
     {
         if (section.GetScalar(key) is not { Text.Length: > 0 } file)
             return null;
-        if (!File.Exists(file.Text) || SizeOf(file.Text) is 0 or > MaxCrlFileSize)
-            section.Reading.Fail(file, $"must be an existing file of revocation lists, at most {MaxCrlFileSize >> 20} MB");
-        else if (TlsValidation.CheckRevocationLists(file.Text) is { } reason)
+        if (section.Reading.ReadFile(file, name => InputFile.ReadBytes(name, InputFile.MaxBytes)) is null)
+            return file.Text;
+        if (TlsValidation.CheckRevocationLists(file.Text) is { } reason)
             section.Reading.Fail(file, $"must contain revocation lists in PEM or DER format: {reason}");
         else
             section.Reading.RecordFile(file.Path, file.Text);
@@ -77,11 +77,6 @@ internal static class ClientAuthReader
     /// <summary>Whether a text is a host name or <c>*.DOMAIN</c>.</summary>
     public static bool IsServerName(string text) => Names.IsHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text);
 
-    private static long SizeOf(string file) =>
-        (File.ResolveLinkTarget(file, returnFinalTarget: true) as FileInfo ?? new FileInfo(file)) is { Exists: true } target
-            ? target.Length
-            : 0;
-
     private static ClientAuthSettings CreateSettings(VerifyMode verify, string? ca, string? crl) =>
         verify == VerifyMode.None ? new(null, IsRequired: false) : new(ca, verify == VerifyMode.Required, crl);
 
@@ -89,7 +84,7 @@ internal static class ClientAuthReader
     {
         var ca = section.GetScalar("client-ca") is { Text.Length: > 0 } file ? file : null;
         if (ca is not null && PemFile.ReadCertificates(section.Reading, ca) is not null)
-            section.Reading.RecordFingerprint(ca.Path, BindTlsReader.FingerprintOf(PemFile.ReadText(section.Reading, ca) ?? ""), ca.Text);
+            section.Reading.RecordFile(ca.Path, ca.Text);
         return (ca?.Text, ReadCrlFile(section, "client-crl"));
     }
 

@@ -33,8 +33,7 @@ internal static class ServerTlsReader
     private static string ReadFingerprint(Section section)
     {
         var file = section.GetScalar("ca-file")!;
-        var fingerprint = BindTlsReader.FingerprintOf(PemFile.ReadText(section.Reading, file) ?? "");
-        section.Reading.RecordFingerprint(file.Path, fingerprint, file.Text);
-        return fingerprint;
+        section.Reading.RecordFile(file.Path, file.Text);
+        return section.Reading.FingerprintOf(file.Text);
     }
 }

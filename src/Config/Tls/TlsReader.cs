@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using HaActors.Config.Values;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Config.Tls;
@@ -9,9 +8,6 @@ namespace HaActors.Config.Tls;
 internal static partial class TlsReader
 {
     private static readonly TimeSpan MaxExpiryWarning = TimeSpan.FromDays(365);
-
-    // The limit is several times the size of the public CA bundle. It is needed because the path may be an endless device file.
-    private const int MaxFileSize = 1024 * 1024;
 
     // HAProxy's values for `verify` on a server line.
     private static readonly Dictionary<string, bool> Verify = new() { ["required"] = true, ["none"] = false };
@@ -35,21 +31,7 @@ internal static partial class TlsReader
     {
         if (section.GetScalar("ca-file") is not { Text.Length: > 0 } file)
             return null;
-        try
-        {
-            var caCertificates = new X509Certificate2Collection();
-            var text = new char[MaxFileSize];
-            using var reader = File.OpenText(file.Text);
-            section.Reading.RecordRead(file);
-            caCertificates.ImportFromPem(text.AsSpan(0, reader.ReadBlock(text)));
-            if (caCertificates.Count == 0)
-                section.Reading.Fail(file, "must contain at least one certificate in PEM format");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
-        {
-            section.Reading.Fail(file, $"must be a readable file of certificates in PEM format: {e.Message}");
-        }
-
+        PemFile.ReadCertificates(section.Reading, file);
         return file.Text;
     }
 

@@ -17,7 +17,9 @@ internal sealed class ProviderValidator(ConfigValidationContext context)
             return;
 
         var (node, path) = (context.Services.Node.Name, $"ha.providers.{provider.Name}");
-        if (provider.Server.Length == 0 && context.IsValid($"{path}.type") && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node)))
+        // The name is empty in an offline check of a file that leaves it to the host name.
+        var mayOwn = node.Length > 0 && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node));
+        if (provider.Server.Length == 0 && context.IsValid($"{path}.type") && mayOwn)
             Fail(vip, "provider", provider.Name, $"needs {path}.servers.{node}, the provider's identifier of this node");
         if (vip.Spread != VipSpread.None || vip.AddressOwner || vip.VirtualMac is not null)
             Fail(vip, "provider", provider.Name, "must be empty when spread, address-owner or virtual-mac is enabled");

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using HaActors.Net.Proxy.Matching;
 
 namespace HaActors.Config.Values;
 
@@ -14,7 +15,7 @@ internal static class CheckPatterns
     {
         try
         {
-            return new Regex(text, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
+            return Patterns.Compile(text, ignoreCase: false);
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException)
         {

@@ -1,16 +1,13 @@
-using System.Buffers;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 
 namespace HaActors.Config.Values;
 
 /// <summary>Reads and validates PEM files of certificates and keys (RFC 7468).</summary>
 internal static class PemFile
 {
-    // The limit guards against endless device files. A real certificate chain with its key is only a few kB.
-    private const int MaxFileSize = 1024 * 1024;
-
     /// <summary>Returns the certificates in a file, which must contain at least one. Returns null after reporting an error.</summary>
     public static X509Certificate2Collection? ReadCertificates(ConfigReadContext reading, ConfigScalar file)
     {
@@ -22,7 +19,8 @@ internal static class PemFile
             found.ImportFromPem(text);
             if (found.Count > 0)
                 return found;
-            reading.Fail(file, "must contain a certificate in PEM format");
+            var other = PemEncoding.TryFind(text, out var block) ? $", but it has a {text[block.Label]} block" : "";
+            reading.Fail(file, $"must contain a certificate in PEM format{other}");
         }
         catch (CryptographicException e)
         {
@@ -35,8 +33,6 @@ internal static class PemFile
     /// <summary>Returns why the text is not a usable private key, or null if it is one.</summary>
     public static string? ValidateKey(string text)
     {
-        if (!PemEncoding.TryFind(text, out _))
-            return "must contain a private key in PEM format";
         if (text.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal)
             || text.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
         {
@@ -46,29 +42,12 @@ internal static class PemFile
         return text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? null : "must contain a private key in PEM format";
     }
 
-    /// <summary>The text of a file; null after an error.</summary>
-    public static string? ReadText(ConfigReadContext reading, ConfigScalar file)
-    {
-        // Use a pooled buffer: a site may have thousands of files, and each new buffer of this size would go to the large object heap.
-        var text = ArrayPool<char>.Shared.Rent(MaxFileSize);
-        var length = MaxFileSize;
-        try
-        {
-            using var reader = File.OpenText(file.Text);
-            reading.RecordRead(file);
-            length = reader.ReadBlock(text, 0, MaxFileSize);
-            return new string(text, 0, length);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            reading.Fail(file, $"must be a readable file: {e.Message}");
-            return null;
-        }
-        finally
-        {
-            // Erase the buffer before returning it to the pool, because it may hold a private key.
-            text.AsSpan(0, length).Clear();
-            ArrayPool<char>.Shared.Return(text);
-        }
-    }
+    /// <summary>Returns the content of a file as strict PEM, or null if it cannot be read.</summary>
+    public static string? ReadText(ConfigReadContext reading, ConfigScalar file) => reading.ReadFile(file, name => PemText.Read(name));
+
+    /// <summary>Returns why .NET's TLS, which serves the status pages and the cluster port, cannot use a key type; null if it can.</summary>
+    public static string? ValidateManagedKeyType(string algorithm) =>
+        algorithm is "1.2.840.113549.1.1.1" or "1.2.840.10045.2.1"      // rsaEncryption, id-ecPublicKey
+            ? null
+            : "must have an RSA or ECDSA key; other types, such as Ed25519, work only in frontends and backends";
 }

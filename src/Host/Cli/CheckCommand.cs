@@ -3,12 +3,20 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Host.Cli;
 
 /// <summary><c>haactors check</c>: validates a configuration without applying it.</summary>
 internal static class CheckCommand
 {
+    private static readonly string[] MachineChecks =
+    [
+        "the host name, the interfaces, and whether addresses are in their subnets",
+        "programs, accounts, file permissions, log targets, provider tokens and the firewall",
+        "cluster authentication, stored revisions, and the expiry of site certificates",
+    ];
+
     /// <param name="interfaces">
     /// The interfaces of the target machine. Checks that need an interface that is not listed here are skipped, and run when the node
     /// starts.
@@ -18,9 +26,7 @@ internal static class CheckCommand
     {
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
-        foreach (var error in result.Errors)
-            errors.WriteLine(error);
-        if (result.Settings is not { } settings)
+        if (Validate(result, errors) is not { } settings)
             return ExitStatus.BadConfiguration;
         if (result.Overlay is not null)
         {
@@ -38,6 +44,34 @@ internal static class CheckCommand
             errors.WriteLine($"note: {note}");
         }
 
+        return ReportSuccess(file, settings, output);
+    }
+
+    /// <summary>Validates a configuration for another machine, and lists the checks that only that machine can make.</summary>
+    public static int RunOffline(string file, TextWriter output, TextWriter errors)
+    {
+        var result = new HaConfigReader(Interfaces.None, hostName: "") { IsOffline = true }.ReadFile(file, revision: 1);
+        foreach (var skipped in MachineChecks.Concat(result.SkippedFiles))
+            errors.WriteLine($"skipped: {skipped}");
+        if (Validate(result, errors) is not { } settings)
+            return ExitStatus.BadConfiguration;
+        foreach (var note in result.Warnings)
+            errors.WriteLine($"note: {note}");
+        return ReportSuccess(file, settings, output);
+    }
+
+    /// <summary>Returns null after writing the errors of the configuration, or of the TLS contexts that a node builds from it.</summary>
+    private static HostSettings? Validate(ConfigResult result, TextWriter errors)
+    {
+        var messages = result.Settings is null
+            ? result.Errors.Select(error => $"{error}").ToList()
+            : TlsValidation.BuildContexts(result.Settings.Services).Where(error => !result.SkippedFiles.Any(error.EndsWith)).ToList();
+        messages.ForEach(errors.WriteLine);
+        return messages.Count == 0 ? result.Settings : null;
+    }
+
+    private static int ReportSuccess(string file, HostSettings settings, TextWriter output)
+    {
         output.WriteLine(
             $"{file} is good: {FormatCount(settings.Services.Vips.Length, "VIP")}, "
             + $"{FormatCount(settings.Services.Frontends.Length, "frontend")}, "

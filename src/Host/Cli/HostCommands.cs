@@ -58,11 +58,7 @@ internal static class HostCommands
         root.Add(CreateCommand("node", "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it "
             + "gracefully; a second signal stops it immediately.",
             file => NodeCommand.Run(ConfigSource.FromFile(file), errors)));
-        var state = CommonOptions.CreateState();
-        var check = CreateCommand("check", "Validates a configuration and reports all errors.",
-            (file, parsed) => CheckCommand.Run(file, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state)));
-        check.Add(state);
-        root.Add(check);
+        root.Add(CreateCheckCommand(output, errors));
         root.Add(ExplainCommand.Create(output, errors));
         root.Add(CreateClusterKeyCommand(output, errors));
         var stop = new Argument<string[]>("COMMAND")
@@ -91,6 +87,30 @@ internal static class HostCommands
         root.Add(pbmCommands);
         root.Options.OfType<VersionOption>().Single().Action = version.Action;
         return root;
+    }
+
+    private static Command CreateCheckCommand(TextWriter output, TextWriter errors)
+    {
+        var state = CommonOptions.CreateState();
+        var offline = new Option<bool>("--offline")
+        {
+            Description = "Check a file for another machine. Skips and lists what depends on the machine, such as missing certificates.",
+        };
+        var file = new Argument<string?>("FILE") { Description = "The same as --config FILE.", Arity = ArgumentArity.ZeroOrOne };
+        var check = CreateCommand("check", "Validates a configuration and reports all errors.", (config, parsed) => parsed.GetValue(offline)
+            ? CheckCommand.RunOffline(parsed.GetValue(file) ?? config, output, errors)
+            : CheckCommand.Run(parsed.GetValue(file) ?? config, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state)));
+        check.Add(state);
+        check.Add(offline);
+        check.Add(file);
+        check.Validators.Add(parsed =>
+        {
+            if (parsed.GetValue(file) is ['-', ..] option)
+                parsed.AddError($"Unrecognized command or argument '{option}'.");
+            else if (parsed.GetValue(file) is not null && parsed.GetResult("--config") is { Tokens.Count: > 0 })
+                parsed.AddError("Give the file either by position or with --config.");
+        });
+        return check;
     }
 
     private static Command CreateClusterKeyCommand(TextWriter output, TextWriter errors)

@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
@@ -31,7 +31,7 @@ internal static class ExpiredRevocationLists
     {
         try
         {
-            return [.. SplitCrls(File.ReadAllBytes(file)).Select(ParseNextUpdateTime)];
+            return [.. SplitCrls(PemText.Read(file, InputFile.MaxBytes)).Select(ParseNextUpdateTime)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or AsnContentException)
         {
@@ -40,17 +40,16 @@ internal static class ExpiredRevocationLists
         }
     }
 
-    private static List<byte[]> SplitCrls(byte[] content)
+    private static List<byte[]> SplitCrls(ReadOnlySpan<char> text)
     {
         var lists = new List<byte[]>();
-        var text = Encoding.Latin1.GetString(content).AsSpan();
         for (; PemEncoding.TryFind(text, out var pem); text = text[pem.Location.End..])
         {
             if (text[pem.Label] is "X509 CRL")
                 lists.Add(Convert.FromBase64String(text[pem.Base64Data].ToString()));
         }
 
-        return lists.Count > 0 ? lists : [content];
+        return lists;
     }
 
     // RFC 5280 section 5.1: the only times at the top level of TBSCertList are thisUpdate and the optional nextUpdate.

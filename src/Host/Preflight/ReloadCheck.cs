@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Logging;
+using HaActors.Net.Proxy.Tls;
 
 namespace HaActors.Host.Preflight;
 
@@ -23,6 +24,10 @@ internal static class ReloadCheck
                 ? $"ha.vips.{vip.Name}: adding the first VIP on interface {vip.Interface} requires a restart"
                 : $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
         }
+
+        var changesTls = changes.Paths.Any(path => path.Contains(".tls.", StringComparison.Ordinal));
+        foreach (var message in changesTls ? TlsValidation.BuildContexts(after.Services) : [])
+            yield return message;
 
         if (SessionLogs.ValidateFileChange(before, after) is { } logFailure)
             yield return logFailure;

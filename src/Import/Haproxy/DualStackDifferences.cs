@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Import.Haproxy.Syntax;
 
@@ -10,21 +9,16 @@ namespace HaActors.Import.Haproxy;
 /// </summary>
 internal static partial class DualStackDifferences
 {
-    public static void Report(HaproxySection frontend, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
+    public static void Report(HaproxySection frontend, ProxyRoutes routes, ImportWarnings warnings)
     {
         foreach (var bind in frontend.Binds.Where(line => !line.Words.Contains("v6only") && WildcardPattern().IsMatch(line[1])))
         {
-            var route = all.Where(other => other == frontend || (other.IsBackend && frontend.MayUse(other.Name)));
+            var route = routes.BackendsOf(frontend).Prepend(frontend);
             var forwardsHttp = route.Any(section => section.IsHttp && section.HasServers && section.GeneratedFrom is null);
             if (route.Any(section => section.Lines.Any(line => SendsAddress(line, forwardsHttp))))
             {
                 warnings.AddChanged(bind, $"bind {bind[1]}", "IPv4 addresses appear as a.b.c.d, not as ::ffff:a.b.c.d, in X-Forwarded-For, "
-                    + "other headers and the PROXY protocol. IPv4 networks after forwardfor except apply to them. "
-                    + "Check the servers' address lists.");
-            }
-            else
-            {
-                warnings.AddDifference(bind, "IPv4 clients are logged as a.b.c.d, not as ::ffff:a.b.c.d.", WarningGrade.Cosmetic);
+                    + "other headers and the PROXY protocol. Check the servers' address lists.");
             }
         }
     }

@@ -32,17 +32,24 @@ internal static class HaproxyAudit
         ImmutableArray<HaproxySection> sections, ImmutableArray<HaproxySection> served, ImportWarnings warnings)
     {
         var audit = new KeywordAudit(HaproxyKeywords.Notes, warnings);
+        var servedHeads = served.Select(section => section.Head).ToHashSet();
         foreach (var section in sections)
         {
             audit.ReportUnconsumed(section.Head, HaproxyKeywords.TopLevel, "head");
 
             // If a whole section was reported as not imported, its lines need no warnings of their own.
-            var lines = served.Any(other => other.Head == section.Head) ? section.Lines : section.OwnLines;
+            var lines = servedHeads.Contains(section.Head) ? section.Lines : section.OwnLines;
             foreach (var line in section.Head.IsConsumed(0) ? lines : [])
             {
                 // WAIT_END is imported as always true. In HAProxy it becomes true only after inspect-delay.
                 if (line.Keyword is "acl" or "tcp-request" && line.Words.Any(word => word.TrimStart('!') is "WAIT_END" or "wait_end"))
                     warnings.AddChanged(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.");
+                if (line.Words is ["option", "dontlognull"] && section is { IsFrontend: true, IsHttp: false }
+                    && section.FindLast("log") is not null)
+                {
+                    warnings.AddCosmetic(line, "not imported: in mode tcp, connections without data are logged too.");
+                }
+
                 if (line.IsConsumed(0) || !IsIgnored(line, section))
                     audit.ReportUnconsumed(line, section.Head.Keyword, line.Keyword);
                 else if (line.Keyword is "http-request" or "redirect" or "stats" && section.OwnLines.Contains(line))

@@ -11,7 +11,8 @@ internal static class HaproxyImport
     public static void Read(IEnumerable<(string File, string Text)> files, HoconBlock ha, ImportWarnings warnings)
     {
         var parsed = HaproxySection.Split(HaproxyParser.Read(files, warnings), warnings);
-        ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, parsed, warnings))];
+        var routes = new ProxyRoutes(parsed);
+        ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, routes, warnings))];
         var global = new HaproxyGlobals(ha, warnings);
         foreach (var section in sections.Where(section => section.Head.Keyword == "global"))
             global.Read(section, sections);
@@ -20,7 +21,7 @@ internal static class HaproxyImport
         var file = new HaproxyFile(served, ha, global, warnings);
         new ProxyChains(served, file).WriteFrontends(ha);
 
-        var ports = ClientPorts.FindByBackend(sections);
+        var ports = ClientPorts.FindByBackend(sections, routes);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
         {
             new BackendImport(section, file)
@@ -36,7 +37,7 @@ internal static class HaproxyImport
             unused.ConsumeOwnLines();
         }
 
-        HaproxyDifferences.Report(served, ha, warnings);
+        HaproxyDifferences.Report(served, warnings);
         file.NamePlaceholders.Report(file);
         ResolverImport.ConsumeUnused(sections, file);
         HaproxyAudit.ReportUnimported(
@@ -47,7 +48,7 @@ internal static class HaproxyImport
     /// Switches a TCP frontend to mode http if all its backends are in mode http, because HAProxy then treats its traffic as HTTP (HAProxy
     /// manual, mode).
     /// </summary>
-    private static HaproxySection ResolveMode(HaproxySection section, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
+    private static HaproxySection ResolveMode(HaproxySection section, ProxyRoutes routes, ImportWarnings warnings)
     {
         if (!section.IsFrontend && !section.IsBackend)
             return section;
@@ -56,11 +57,11 @@ internal static class HaproxyImport
         section.Consume("disabled", values: 0);
 
         // Mark the acl lines as handled: each ACL is translated, or reported as unsupported, together with the rules that use it.
-        foreach (var acl in section.Lines.Where(line => line.Keyword == "acl"))
+        foreach (var acl in section.LinesOf("acl"))
             acl.Consume();
         if (!section.IsFrontend || section.IsHttp)
             return section;
-        var backends = all.Where(other => other.IsBackend && section.MayUse(other.Name)).ToLookup(backend => backend.IsHttp);
+        var backends = routes.BackendsOf(section).ToLookup(backend => backend.IsHttp);
         if (backends[true].Any() && !backends[false].Any())
         {
             if (section.Lines.FirstOrDefault(IsHttpRule) is { } rule)
@@ -69,7 +70,7 @@ internal static class HaproxyImport
                     + "but applies them because the backends are in mode http. Remove the rules if they are not intended.");
             }
 
-            foreach (var route in section.Lines.Where(line => line.Keyword == "use_backend"))
+            foreach (var route in section.LinesOf("use_backend"))
             {
                 warnings.AddChanged(route, $"use_backend {route[1]}", "this route is now evaluated for each HTTP request. In mode tcp, "
                     + "HAProxy may choose before the request arrives, when HTTP conditions are false. Check that it is intended.");
@@ -97,7 +98,7 @@ internal static class ClientPorts
     /// <summary>
     /// Maps each backend to the port that its clients connect to. Backends that are reached through several ports are omitted.
     /// </summary>
-    public static Dictionary<string, string> FindByBackend(ImmutableArray<HaproxySection> sections)
+    public static Dictionary<string, string> FindByBackend(ImmutableArray<HaproxySection> sections, ProxyRoutes routes)
     {
         var ports = new Dictionary<string, HashSet<string>>();
         foreach (var section in sections.Where(section => section.IsFrontend))
@@ -105,8 +106,7 @@ internal static class ClientPorts
             // With accept-proxy, the port comes from the PROXY header and is not known.
             var bound = section.Binds.SelectMany(line => line.Words.Contains("accept-proxy") ? [""] : line[1].Split(','))
                 .Select(text => text[(text.LastIndexOf(':') + 1)..]).ToArray();
-            foreach (var backend in sections.Where(other => other.IsBackend && (other == section || section.MayUse(other.Name)))
-                .Select(other => other.Name))
+            foreach (var backend in routes.BackendsOf(section).Append(section).Where(other => other.IsBackend).Select(other => other.Name))
             {
                 if (!ports.TryGetValue(backend, out var known))
                     ports[backend] = known = [];

@@ -31,6 +31,7 @@ internal static class HaproxyKeywords
         NoEffect(Proxy, "option http-keep-alive, http-reuse safe, hash-type consistent, enabled", "The default."),
         NoEffect(Proxy, "option contstats|log-health-checks", "Counters are always current, and changes of health are always logged."),
         NoEffect(Proxy, "option splice-*|tcp-smart-*|http-use-htx, bind-process ...", "Tunes HAProxy's own I/O."),
+        NoEffect(Proxy, "option dontlognull", "HTTP connections without a request are never logged. HaproxyAudit reports mode tcp."),
         NoEffect(Proxy, "filter compression, http-check|tcp-check comment *", "A declaration or a comment."),
         NoEffect(Proxy, "stats hide-version|show-legends|show-modules, stats refresh|realm|show-node|show-desc ...",
             "Styles HAProxy's statistics page, which the status pages replace."),

@@ -19,6 +19,7 @@ internal sealed partial class HighFrequencyMonitorParser
     private readonly string _file;
     private readonly ImportWarnings _warnings;
     private int _position;
+    private int _depth;
 
     private HighFrequencyMonitorParser(string file, ImportWarnings warnings)
     {
@@ -77,7 +78,9 @@ internal sealed partial class HighFrequencyMonitorParser
         if (IsAtSymbol("{"))
         {
             _position++;
+            ImportFile.CheckDepth(++_depth, at);
             var inner = ParseFields();
+            _depth--;
             _position++;
             return new ConfigField(at, at.Keyword, [], inner);
         }
@@ -119,8 +122,10 @@ internal sealed partial class HighFrequencyMonitorParser
             }
             else if (c == '#')
             {
+                var start = i + 1;
                 while (i + 1 < text.Length && text[i + 1] != '\n')
                     i++;
+                _warnings.Comments.Add(_file, line, text[start..(i + 1)]);
             }
             else if (BlockCommentPattern().Match(text, i) is { Success: true } comment)
             {
@@ -157,6 +162,8 @@ internal sealed partial class HighFrequencyMonitorParser
                 }
 
                 i--;
+                if (_tokens.Count == 0 || _tokens[^1].Line < line)
+                    _warnings.Comments.AddStatement(new Statement(_file, line, [word.ToString()]), startsSection: false);
                 _tokens.Add((line, word.ToString(), false));
             }
         }

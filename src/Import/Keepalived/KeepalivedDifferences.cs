@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Import.Keepalived;
 
 /// <summary>
-/// Reports repeated definitions in a keepalived file, and the cases that affect the file in which HaActors always behaves differently from
-/// keepalived.
+/// Reports repeated definitions in a keepalived file, and the settings that have another effect than in keepalived. Differences that no
+/// setting causes are only in docs/migrate/keepalived.md.
 /// </summary>
 internal static class KeepalivedDifferences
 {
@@ -58,8 +58,6 @@ internal static class KeepalivedDifferences
     {
         foreach (var (line, inner) in blocks.Where(block => block.Head.IsConsumed(0) && !block.IsSkipped))
         {
-            foreach (var text in DifferencesOf(line.Keyword))
-                warnings.AddDifference(line, text);
             if (line.Words.Length > 1 && line.IsConsumed(1) && IsDuration(line.Keyword) && line[1].Any(char.IsAsciiLetter))
                 warnings.AddChanged(line, $"{line}", "keepalived does not support units here. Write a number of seconds.");
             if (line.Keyword.Split('_')[0] == "notify")
@@ -70,43 +68,6 @@ internal static class KeepalivedDifferences
                 ReportCommandLine(line, warnings);
             Report(inner, warnings);
         }
-    }
-
-    /// <summary>Reports the differences that affect the VIP of an instance.</summary>
-    public static void ReportVip(HoconBlock vip, Statement at, bool hasIPv4, ImportWarnings warnings)
-    {
-        warnings.AddDifference(at, "adverts carry priorities from the cluster, not from the file, so a node can outrank a router with a "
-            + "higher priority in its file. A VIP that is deleted from its interface is restored without an election or notify programs.");
-        warnings.AddDifference(at, "nodes fail over after a network outage of about 50 ms, whatever advert_int is. A VIP expires if its "
-            + "node stalls for 1 s, and routes with that VIP as src are not restored. A starting node needs seconds longer to take a VIP.");
-        if (hasIPv4)
-        {
-            warnings.AddDifference(at, "an IPv4 VIP is a /32 with scope host: it has no subnet route, is not the default source address, "
-                + "and faults if the node loses its own address. ip addr, hostname -I and ifconfig (SIOCGIFADDR) return it first. "
-                + "Check programs that read them.");
-        }
-
-        warnings.AddDifference(at, "a stopping owner first advertises priority 1 for up to 1 s. Gratuitous ARP is sent as both request "
-            + "and reply. IPv4 adverts have the DF flag and IP ID 0.", WarningGrade.Cosmetic);
-        if (!vip.Has("garp-lower-prio-repeat"))
-        {
-            warnings.AddDifference(
-                at, "a lower-priority advert causes one announcement, not five. See garp-lower-prio-repeat.", WarningGrade.Cosmetic);
-        }
-
-        if (!vip.Has("preempt"))
-        {
-            warnings.AddDifference(at, "failback needs TCP port 4053 between the nodes. It can come sooner or later than in keepalived, "
-                + "and over a minute later after repeated failures. See preempt-delay and placement.flap-threshold.");
-        }
-        else
-        {
-            warnings.AddDifference(at, "with nopreempt, the first node that is ready keeps the VIP, whatever its priority or failed "
-                + "weighted tracks. Start times vary by seconds. Start the preferred node first, or use tracks of weight 0.");
-        }
-
-        if (vip.Has("preempt") && vip.Has("requires"))
-            warnings.AddDifference(at, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
     }
 
     /// <summary>Reports defaults that keepalived applies only to the blocks after them.</summary>
@@ -122,27 +83,11 @@ internal static class KeepalivedDifferences
     private static bool IsDuration(string keyword) => keyword is "interval" or "timeout" or "advert_int" or "preempt_delay" or "delay_loop"
         or "delay_before_retry" or "connect_timeout" or "misc_timeout" or "persistence_timeout";
 
-    private static string[] DifferencesOf(string keyword) => keyword switch
-    {
-        "HTTP_GET" or "SSL_GET" =>
-        [
-            "HTTP checks use HTTP/1.1, and their timeout covers the whole check instead of each step.",
-            "HTTP checks do not send User-Agent: KeepAliveClient, and the default Host can differ. Set headers or host if necessary.",
-        ],
-        "SMTP_CHECK" => ["the timeout of an SMTP check covers the whole check instead of each step."],
-        "script" or "misc_path" =>
-        [
-            "a check fails if its program is missing or cannot be executed. keepalived disables such a check. Install it on every node.",
-        ],
-        _ => [],
-    };
-
     /// <summary>keepalived 2 takes one word or quoted string as the command line, and runs it without a shell (notify.c).</summary>
     private static void ReportCommandLine(Statement line, ImportWarnings warnings)
     {
-        warnings.AddDifference(line, "scripts need a #! line, get only PATH and HA_* variables, and get SIGINT at their timeout. "
-            + "They inherit the node's umask instead of 0177. After a planned move, they can still see the VIP on lo until drain-timeout.");
-        warnings.AddDifference(line, "background processes are killed when their program exits. Start them with systemctl or setsid.");
+        if (ReplacedPrograms.LacksInterpreter(line[1]))
+            warnings.AddDifference(line, $"{line[1].Split(' ')[0]} needs a #! line. Add one.", WarningGrade.ChangesBehaviour);
         if (line.Keyword is "script" or "misc_path" && line.Words.Length > 2 && line.IsConsumed(2))
         {
             warnings.AddChanged(
@@ -158,10 +103,6 @@ internal static class KeepalivedDifferences
 
     private static void ReportProgram(Statement line, ImportWarnings warnings)
     {
-        warnings.AddDifference(
-            line, "notify programs run one at a time and are stopped after notify-timeout. Raise it if a program needs more time.");
-        if (line.Keyword == "notify")
-            warnings.AddDifference(line, "notify programs receive the priority that the cluster assigns, not the one in the file.");
         if (ReplacedPrograms.FindMentioned(line[1]) is { } program)
             warnings.AddNeedsAction(line, $"the program appears to control {program}, which HaActors replaces. Update or remove it.");
     }

@@ -89,9 +89,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
         if (_scriptUser is not null || block.Has("script-user"))
             return;
         block.SetQuoted("script-user", DefaultScriptUser, at);
-        warnings.AddDifference(
-            at, $"programs keep keepalived's default account, {DefaultScriptUser}. "
-                + $"Remove script-user for programs that need no privileges.");
     }
 
     public void Read(KeepalivedBlock block, HoconBlock ha)

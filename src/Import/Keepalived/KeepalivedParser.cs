@@ -34,7 +34,7 @@ internal sealed class KeepalivedParser
         var blocks = ImmutableArray.CreateBuilder<KeepalivedBlock>();
         while (reader._position < reader._tokens.Count)
         {
-            blocks.AddRange(reader.ParseBlocks());
+            blocks.AddRange(reader.ParseBlocks(depth: 0));
             if (reader._position < reader._tokens.Count)
                 warnings.AddNeedsAction(reader._tokens[reader._position++], "this brace closes no block. Check the structure of the file.");
         }
@@ -43,7 +43,7 @@ internal sealed class KeepalivedParser
     }
 
     /// <summary>Parses statements up to a closing brace or the end of the file.</summary>
-    private ImmutableArray<KeepalivedBlock> ParseBlocks()
+    private ImmutableArray<KeepalivedBlock> ParseBlocks(int depth)
     {
         var blocks = ImmutableArray.CreateBuilder<KeepalivedBlock>();
         for (; _position < _tokens.Count && _tokens[_position].Keyword != "}";)
@@ -65,7 +65,8 @@ internal sealed class KeepalivedParser
                 continue;
             }
 
-            var contents = UnquotedNotifyArguments.Remove(ParseBlocks(), _warnings);
+            ImportFile.CheckDepth(depth, head);
+            var contents = UnquotedNotifyArguments.Remove(ParseBlocks(depth + 1), _warnings);
             blocks.Add(new KeepalivedBlock(head, KeepalivedDifferences.WithoutIgnoredRepetitions(head, contents, _warnings)));
             if (_position < _tokens.Count)
                 _position++;
@@ -111,6 +112,10 @@ internal sealed class KeepalivedParser
                     _warnings.AddNeedsAction(new Statement(file, number, [c.ToString()]), $"{(words.Count > 0 ? words[0] : word)}",
                         $"{c} starts a comment, as it does in keepalived. To keep the rest, quote the value on all machines.");
                 }
+                else
+                {
+                    _warnings.Comments.Add(file, number, line[(i + 1)..]);
+                }
 
                 break;
             }
@@ -125,6 +130,7 @@ internal sealed class KeepalivedParser
                 if (c is '{' or '}')
                 {
                     Flush();
+                    _warnings.Comments.EndBlock();
                     _tokens.Add(new Statement(file, number, [c.ToString()]));
                 }
             }
@@ -150,8 +156,11 @@ internal sealed class KeepalivedParser
         {
             if (words.Any(Typography.HasCurlyQuotes))
                 _warnings.AddChanged(new Statement(file, number, [words[0]]), Typography.QuoteProblem);
-            if (words.Count > 0)
-                _tokens.Add(new Statement(file, number, words.ToImmutable()) { Sequence = _tokens.Count });
+            if (words.Count == 0)
+                return;
+            _tokens.Add(new Statement(file, number, words.ToImmutable()) { Sequence = _tokens.Count });
+            _warnings.Comments.AddStatement(
+                _tokens[^1], startsSection: words[0] is "global_defs" or "vrrp_script" or "vrrp_instance" or "virtual_server");
             words.Clear();
         }
     }

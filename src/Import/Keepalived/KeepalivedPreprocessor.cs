@@ -76,7 +76,7 @@ internal sealed partial class KeepalivedPreprocessor
     private void Process(KeepalivedLine line, int depth)
     {
         var text = line.Text.TrimStart();
-        if (text.Length == 0 || text[0] is '#' or '!' || _lines.Count >= MaxLines)
+        if (text.Length == 0 || _lines.Count >= MaxLines)
             return;
         if (depth > MaxDepth)
         {
@@ -84,7 +84,11 @@ internal sealed partial class KeepalivedPreprocessor
             return;
         }
 
-        if (text[0] == '@' && ConditionPattern().Match(text) is { Success: true } condition)
+        if (text[0] is '#' or '!')
+        {
+            AddLine(line with { Text = text });
+        }
+        else if (text[0] == '@' && ConditionPattern().Match(text) is { Success: true } condition)
         {
             var isNegated = condition.Groups["not"].Success;
             var id = condition.Groups["id"].Value;
@@ -92,7 +96,7 @@ internal sealed partial class KeepalivedPreprocessor
                 Ids.Add(id);
             var rest = line with { Text = text[condition.Length..] };
             if (id == Id != isNegated)
-                Process(rest, depth);
+                Process(rest, depth + 1);
             else
                 OtherMachineLines.Add(rest);
         }
@@ -124,12 +128,17 @@ internal sealed partial class KeepalivedPreprocessor
         }
         else
         {
-            _lines.Add(line);
-            if (_lines.Count == MaxLines)
-            {
-                _warnings.AddChanged(
-                    ToStatement(line), "size limit", $"the input has more than {MaxLines:N0} lines. The rest is not imported.");
-            }
+            AddLine(line);
+        }
+    }
+
+    private void AddLine(KeepalivedLine line)
+    {
+        _lines.Add(line);
+        if (_lines.Count == MaxLines)
+        {
+            _warnings.AddChanged(
+                ToStatement(line), "size limit", $"the input has more than {MaxLines:N0} lines. The rest is not imported.");
         }
     }
 

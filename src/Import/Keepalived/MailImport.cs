@@ -47,9 +47,8 @@ internal sealed class MailImport(KeepalivedGlobals global, ImportWarnings warnin
             warnings.AddNeedsAction(server, "mail goes to the local sendmail. Configure it to relay to this server.");
         if (!global.HasSmtpServer)
             warnings.AddDifference(at, "mail is sent although the file has no smtp_server, without which keepalived sends none.");
-        warnings.AddDifference(at, "mail goes to /usr/sbin/sendmail instead of an SMTP port, and has a different subject and body. "
-            + "A VIP also sends mail when its node stops. "
-            + "Use a sendmail that queues mail, because the programs of the next state change wait for it.");
+        if (global.MailServer is null)
+            warnings.AddDifference(at, "mail goes to /usr/sbin/sendmail instead of an SMTP port. Install one that queues mail.");
         _hasWarned = true;
         // Escape percent signs for printf.
         var from = global.MailFrom.Length > 0 ? $"From: {global.MailFrom.Replace("%", "%%")}\\n" : "";

@@ -50,12 +50,11 @@ internal static class PreferredNodeImport
         else if (isMaster)
         {
             vip.SetQuoted("home", GetLocalNodeName(global));
-            warnings.AddNeedsAction(at, $"{at}",
-                $"imported as home = {GetLocalNodeName(global)}. Check that this is the ha.node.name of this machine.");
+            vip.Comment("home", "The ha.node.name of the machine that the keepalived file is from.");
         }
         else
         {
-            warnings.AddNeedsAction(at, $"{at}", "set home to the name of the node that had the highest priority.");
+            vip.Comment("id", "To prefer the machine that had the highest priority, set home to its ha.node.name.");
         }
 
         ha.GetOrAddBlock("placement").Set("return-home", "true");

@@ -74,4 +74,17 @@ internal static partial class ReplacedPrograms
 
     [GeneratedRegex(@"\b(?:start|stop|restart|reload)\b|\b(?:killall|pkill|kill)\b(?!.*\s(?:-s\s*|-)0\b)")]
     private static partial Regex ControlPattern();
+
+    /// <summary>True if the command's program is a text file on this machine that does not name its interpreter.</summary>
+    public static bool LacksInterpreter(string command)
+    {
+        try
+        {
+            return command.StartsWith('/') && ImportFile.Read(command.Split(' ')[0]) is not ['#', '!', ..];
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 }

@@ -180,12 +180,6 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
             warnings.AddDifference(at, "a track weight above 40 always moves the VIP, whatever the gap between the priorities was.");
         }
 
-        if (size != 0)
-        {
-            warnings.AddDifference(at, "a failed weighted track moves the VIP to keepalived only while the cluster has one node. "
-                + "With three or more machines, migrate the rest soon after the second.");
-        }
-
         if (size != 0 || isFile)
             track.Set("weight", $"{size * Math.Sign(weight.Weight)}");
         if (weight.Reverse)

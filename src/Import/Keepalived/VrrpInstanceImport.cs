@@ -57,7 +57,12 @@ internal sealed class VrrpInstanceImport(
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail, subnets.Routes);
-        KeepalivedDifferences.ReportVip(vip, instance.Head, addresses.Any(address => !address.Value.Contains(':')), warnings);
+        if (vip.Has("preempt") && vip.Has("requires"))
+        {
+            warnings.AddDifference(
+                instance.Head, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
+        }
+
         group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {

@@ -24,7 +24,6 @@ internal static class VrrpPeers
 
         if (own.Length == 0)
             warnings.AddNeedsAction(peers.Head, "add this node's own address to unicast-peers, because all nodes share the list.");
-        warnings.AddDifference(peers.Head, "unicast adverts are accepted only from unicast-peers. List the source address of each router.");
         vip.SetList(
             "unicast-peers",
             own.Length == 0 || others.Any(peer => peer.Value == own) ? others : others.Insert(0, new HoconItem(own, peers.Head)));

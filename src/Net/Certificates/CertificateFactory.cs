@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using HaActors.Net.Model.Tls;
+using HaActors.Net.Native.Tls;
 
 namespace HaActors.Net.Certificates;
 
@@ -14,7 +15,9 @@ public static class CertificateFactory
     {
         try
         {
-            using var leaf = X509Certificate2.CreateFromPem(pem.Chain, pem.Key);
+            using var leaf = X509Certificate2.CreateFromPem(pem.Chain);
+            if (OpenSsl.CheckKey(pem) is { } reason)
+                throw new CryptographicException(reason);
             var fingerprint = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(pem.Chain + pem.Key)));
             return new TlsCertificate(chainFile, keyFile, NamesOf(leaf), fingerprint)
             {
@@ -29,6 +32,9 @@ public static class CertificateFactory
             throw new CryptographicException(error.Message, error);
         }
     }
+
+    public static bool IsKeyOf(X509Certificate2 certificate, string keyPem) =>
+        OpenSsl.CheckKey(new PemPair(certificate.ExportCertificatePem(), keyPem)) is null;
 
     /// <summary>The subject alternative names in lower case, or the subject if there are none (RFC 9525).</summary>
     public static ImmutableArray<string> NamesOf(X509Certificate2 certificate) =>

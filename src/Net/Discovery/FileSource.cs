@@ -1,4 +1,4 @@
-using System.Text;
+using HaActors.Net.Files;
 
 namespace HaActors.Net.Discovery;
 
@@ -41,12 +41,10 @@ internal sealed class FileSource(string path) : ServerSource
         var paths = Directory.Exists(path) ? Directory.GetFiles(path, "*.servers", Listing) : [path];
         foreach (var file in paths.Order(StringComparer.Ordinal))
         {
-            using var handle = File.OpenHandle(file, share: FileShare.ReadWrite);
-            var length = RandomAccess.GetLength(handle);
-            if ((bytes += length) > MaxBytes)
+            var text = InputFile.ReadText(file, MaxBytes);
+            if ((bytes += text.Length) > MaxBytes)
                 throw new IOException($"larger than {MaxBytes >> 20} MB");
-            var content = new byte[length];
-            files.Add((Path.GetFileName(file), Encoding.UTF8.GetString(content, 0, RandomAccess.Read(handle, content, 0))));
+            files.Add((Path.GetFileName(file), text));
         }
 
         return files;
@@ -57,7 +55,7 @@ internal sealed class FileSource(string path) : ServerSource
         var servers = new OrderedDictionary<string, ServerEntry>();
         foreach (var (name, text) in files)
         {
-            foreach (var (index, line) in text.TrimStart('\uFEFF').Split('\n').Select(line => line.Split('#')[0].Trim()).Index())
+            foreach (var (index, line) in text.Split('\n').Select(line => line.Split('#')[0].Trim()).Index())
             {
                 try
                 {

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Files;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health;
@@ -103,7 +104,7 @@ internal sealed class TlsClient
         var caCertificates = new X509Certificate2Collection();
         try
         {
-            caCertificates.ImportFromPemFile(_tls.CaFile);
+            caCertificates.ImportFromPem(PemText.Read(_tls.CaFile));
         }
         catch (Exception error)
             when (error is IOException or UnauthorizedAccessException or System.Security.Cryptography.CryptographicException)

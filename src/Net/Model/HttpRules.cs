@@ -186,6 +186,12 @@ public enum HttpMatch
 
     /// <summary>The field exists.</summary>
     Present,
+
+    /// <summary>The value appears between the delimiters <c>/</c> and <c>?</c>, or the ends of the text.</summary>
+    Directory,
+
+    /// <summary>Like <see cref="Directory"/>, and <c>.</c> and <c>:</c> are delimiters too.</summary>
+    Domain,
 }
 
 /// <summary>

@@ -1,3 +1,4 @@
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
@@ -13,20 +14,16 @@ public static class TokenFile
     {
         try
         {
-            // A named pipe has no length, and opening it would block for ever.
-            var file = File.ResolveLinkTarget(provider.TokenFile, returnFinalTarget: true) ?? new FileInfo(provider.TokenFile);
-            using var reader = file is FileInfo { Exists: true, Length: 0 } ? StreamReader.Null : File.OpenText(provider.TokenFile);
-            var buffer = new char[MaxLength];
-            var text = new string(buffer, 0, reader.ReadBlock(buffer)).Trim();
+            var text = InputFile.ReadText(provider.TokenFile, MaxLength).Trim();
             var isLogin = provider.Type == ProviderType.HetznerDedicated;
-            var isValid = reader.EndOfStream && text.Length > 0 && !text.Any(char.IsControl)
+            var isValid = text.Length > 0 && !text.Any(char.IsControl)
                 && (isLogin ? text.Contains(':') : text.All(c => c is > ' ' and <= '~'));
             fault = isValid ? "" : $"must contain one line with {(isLogin ? "USER:PASSWORD" : "the API token")}";
             return isValid ? new Password(text) : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (InputFileException e)
         {
-            fault = e is FileNotFoundException or DirectoryNotFoundException ? "does not exist" : "cannot be read";
+            fault = e.Fault == InputFault.Missing ? "does not exist" : $"cannot be read: {e.Reason}";
             return null;
         }
     }

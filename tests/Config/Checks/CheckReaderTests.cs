@@ -336,8 +336,8 @@ public sealed class CheckReaderTests
     [InlineData("type = tls, sni = \"a b\"", "sni", "must be a host name")]
     [InlineData("type = tls, verify = maybe", "verify", "must be one of: required, none")]
     [InlineData("type = tls, expiry-warning = 400d", "expiry-warning", "must be a duration with a unit, 0s-365d")]
-    [InlineData("type = tls, ca-file = \"/nonexistent.pem\"", "ca-file", "must be a readable file of certificates in PEM form")]
-    [InlineData("type = tls, ca-file = \"/dev/null\"", "ca-file", "must contain at least one certificate in PEM format")]
+    [InlineData("type = tls, ca-file = \"/nonexistent.pem\"", "ca-file", "must be a readable file: there is no such file")]
+    [InlineData("type = tls, ca-file = \"/dev/null\"", "ca-file", "must contain a certificate in PEM format")]
     public void Rejects_invalid_check_settings(string check, string key, string rule)
     {
         var error = TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}ha.backends.app.check {{ {check} }}");

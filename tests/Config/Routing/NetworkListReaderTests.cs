@@ -25,11 +25,11 @@ public sealed class NetworkListReaderTests : IDisposable
     [Fact]
     public void Invalid_line_is_reported_with_file_name_line_number_and_expected_syntax()
     {
-        var file = _files.Write("banned.lst", "192.0.2.0/24\n192.0.2.1/24\n");
+        var file = _files.Write("banned.lst", "192.0.2.0/24\n192.0.2.1/33\n");
 
         var error = TestConfig.ReadSingleError($"{TestConfig.Node}{TestConfig.App}ha.clients.banned = [\"{file}\"]");
 
-        Assert.Equal(($"{file}:2", "192.0.2.1/24", NetworkListReader.SyntaxMessage), (error.Source, error.Value, error.Rule));
+        Assert.Equal(($"{file}:2", "192.0.2.1/33", NetworkListReader.LineMessage), (error.Source, error.Value, error.Rule));
     }
 
     [Fact]

@@ -155,7 +155,7 @@ public sealed class BindTlsReaderTests : IDisposable
     [InlineData("client-ca = CA, client-auth { a.names = [a.test], b.names = [A.test] }", "client-auth.b.names[0]", "is listed twice")]
     [InlineData("client-ca = CA, client-auth.a { names = [a.test], strict-sni = true }", "client-auth.a.strict-sni", "unknown key")]
     [InlineData("client-ca = CA, client-crl = CA", "client-crl", "must contain revocation lists")]
-    [InlineData("client-ca = CA, client-crl = /dev/zero", "client-crl", "must be an existing file")]
+    [InlineData("client-ca = CA, client-crl = /dev/zero", "client-crl", "must be a readable file: it exceeds 64 MB")]
     [InlineData("client-crl = CRL", "client-crl", "needs client-ca")]
     public void Incomplete_client_authentication_is_refused(string keys, string path, string rule)
     {

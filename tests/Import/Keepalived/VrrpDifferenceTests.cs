@@ -2,29 +2,18 @@ namespace HaActors.Import.Tests.Keepalived;
 
 public sealed class VrrpDifferenceTests
 {
-    private const string Script = "vrrp_script s {\nscript /bin/true\nweight -60\n}\n";
+    // The script is a text file without a #! line.
+    private const string Script = "vrrp_script s {\nscript /etc/passwd\nweight -60\n}\n";
     private const string HaproxyCheck = "vrrp_script h { script \"killall -0 haproxy\" }\n";
 
     [Theory]
     [InlineData("#! line", "track_script { s }", "")]
     [InlineData("#! line", "track_script { s }", "track_script { h }")]
     [InlineData("#! line", "track_script { s }", "track_script { s }\npriority 255")]
-    [InlineData("#! line", "notify /bin/true", "notify /bin/true\nvirtual_router_id 0")]
+    [InlineData("#! line", "notify /etc/passwd", "notify /bin/true")]
     [InlineData("above 40", "track_script { s }", "")]
-    [InlineData("umask", "notify /bin/true", "")]
-    [InlineData("sooner or later", "", "nopreempt")]
-    [InlineData("first node that is ready", "nopreempt", "")]
-    [InlineData("seconds longer", "", "virtual_router_id 0")]
-    [InlineData("port 4053", "", "nopreempt")]
-    [InlineData("flap-threshold", "", "nopreempt")]
-    [InlineData("network outage", "", "virtual_router_id 0")]
-    [InlineData("stalls for 1 s", "", "virtual_router_id 0")]
-    [InlineData("advertises priority 1", "", "virtual_router_id 0")]
     [InlineData("keepalived at 254", "priority 255", "priority 254")]
     [InlineData("keepalived at 254", "state MASTER", "state MASTER\npriority 100")]
-    [InlineData("SIOCGIFADDR", "", "virtual_ipaddress { 2001:db8::9 }")]
-    [InlineData("loses its own address", "", "virtual_ipaddress { 2001:db8::9 }")]
-    [InlineData("scope host", "", "virtual_ipaddress { 2001:db8::9 }")]
     [InlineData("BACKUP before MASTER", "state MASTER\nnotify /bin/true", "state MASTER\npriority 100\nnotify /bin/true")]
     [InlineData("when requires fails", "nopreempt\ntrack_script { h }", "track_script { h }")]
     public void Difference_is_reported_only_if_it_affects_the_output(string text, string affected, string unaffected)

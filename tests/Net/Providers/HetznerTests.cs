@@ -112,7 +112,7 @@ public sealed class HetznerTests : IDisposable
         await mkfifo.WaitForExitAsync();
 
         var query = Task.Run(() => cloud.QueryAsync(Address, default)).WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.Contains("must contain one line", await FailureOf(query));
+        Assert.Contains("is a pipe", await FailureOf(query));
     }
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Admin.Web;
@@ -41,12 +42,11 @@ internal sealed class PageCertificate(TlsCertificate files)
 
     private SslServerAuthenticationOptions Load()
     {
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(files.ChainFile);
+        var chain = PemText.ReadCertificates(files.ChainFile);
         return new SslServerAuthenticationOptions
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(
-                X509Certificate2.CreateFromPemFile(files.ChainFile, files.KeyFile), chain, offline: true),
+                X509Certificate2.CreateFromPem(PemText.Read(files.ChainFile), PemText.Read(files.KeyFile)), chain, offline: true),
         };
     }
 }

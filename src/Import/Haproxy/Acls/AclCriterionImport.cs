@@ -53,14 +53,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var sourceText = ImportSecrets.Hide(words, ..);
         if (at.HasParseError || words.IsEmpty || Sample.Parse(words[0]) is not { } sample)
             return new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = "the ACL cannot be parsed" };
+        ImportFile.CheckDepth(sample.Converters.Length, at);
         var patterns = AclPatterns.Read(words.AsSpan()[1..]);
-        if (!patterns.UnreadableFiles.IsEmpty)
-        {
-            return new Formula.Unknown(sourceText, IdentifiesClient: true)
-            {
-                Reason = $"{string.Join(" and ", patterns.UnreadableFiles)} cannot be read on this machine",
-            };
-        }
+        if (patterns.Files.FirstOrDefault(file => facts.Lists.TryRead(file.Name) is null) is { } unreadable)
+            return new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = $"{unreadable.Name} cannot be read on this machine" };
 
         var (fetch, kind) = SplitMatchSuffix(sample.Fetch);
         sample = sample with { Fetch = fetch };
@@ -70,7 +66,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             ?? kind
                 ?? (fetch.Name is "src" or "dst" or "hdr_ip"
                     ? "ip"
-                    : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.All.IsEmpty ? "bool" : "str");
+                    : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.IsEmpty ? "bool" : "str");
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch));
         if (!facts.IsHttp && fetch.Name == "req.proto_http")
         {
@@ -98,26 +94,31 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
         if (facts.InspectsContent && fetch.Name is "req.payload" or "payload")
         {
-            return PayloadImport.TryTranslate(sample, patterns.Match, patterns.All) is { } payload
+            facts.Lists.ReportCopies(patterns, at, "payload tests cannot read files");
+            return PayloadImport.TryTranslate(sample, patterns.Match, facts.Lists.Copy(patterns)) is { } payload
                 ? Formula.AclTest.Create(name, [payload], at)
                 : unknown;
         }
 
-        if (facts.InspectsContent && sample is { Fetch.Name: "req.ssl_ver", Converters: [] })
+        if (facts.InspectsContent && sample is { Fetch.Name: "req.ssl_ver", Converters: [] } && patterns.Files.IsEmpty)
             return SslVersionImport.TryTranslate(patterns, at) ?? unknown;
 
         // A connection without TLS has no TLS samples, so no test of them matches.
         if (facts.HasTlsSibling && fetch.Name.Split('_') is ["ssl", "fc" or "c", _, ..] && facts.GetConstant(fetch, backend) is null)
             return Formula.False;
-        var all =
-            match == "reg" ? [.. patterns.All.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })] : patterns.All;
-        if (sample is { Fetch.Name: "src", Converters: [] } && match == "ip" && !words.Contains("-n")
-            && ResolveHostNames(ref all, at) is { } unresolved)
+        if (sample.Converters is [.. var before, { Arguments: [var keys] } map] && ListImport.IsMap(map) && match == "found"
+            && facts.Lists.TryRead(keys) is not null)
         {
-            return unknown with { Reason = $"{unresolved} cannot be resolved on this machine. Replace the name by its address" };
+            sample = sample with { Converters = [.. before] };
+            match = MatchMethodOfMap(map.Name);
+            patterns = new AclPatterns(match, [], [new AclFile(keys, IgnoresCase: false, IsMap: true)]);
         }
 
-        var formula = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, ByFile(lines), at)) ?? unknown;
+        string? whyCopied = null;
+        var usesFiles = !patterns.Files.IsEmpty || sample.Converters.Any(ListImport.IsMap);
+        var formula = usesFiles && facts.Lists.TryKeepFiles(sample, match, patterns, facts.IsHttp, out whyCopied) is { } kept
+            ? Formula.AclTest.Create(name, kept, at)
+            : TranslateValues();
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }
             || header.Equals("host", StringComparison.OrdinalIgnoreCase))
         {
@@ -131,11 +132,22 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 "", [new AclLine($"{(SampleLocation.IsListHeader(header) ? "f" : "")}hdr-cnt({header})", false, ["1"])], at);
         return Formula.And(formula, Formula.Or(isSingle, unknown with { Reason = "not supported for requests that repeat the header" }));
 
-        // If the values are exactly those of a file, refer to the file instead of listing them.
-        ImmutableArray<AclLine> ByFile(ImmutableArray<AclLine> lines) =>
-            lines is [var line] && patterns.File is { } file && line.Values.SequenceEqual(patterns.Values)
-                ? [line with { Values = ["-f", file] }]
-                : lines;
+        Formula TranslateValues()
+        {
+            var all = facts.Lists.Copy(patterns);
+            if (match == "reg")
+                all = [.. all.Select(pattern => pattern with { Text = PosixClasses.Expand(pattern.Text) })];
+            if (sample is { Fetch.Name: "src", Converters: [] } && match == "ip" && !words.Contains("-n")
+                && ResolveHostNames(ref all, at) is { } unresolved)
+            {
+                return unknown with { Reason = $"{unresolved} cannot be resolved on this machine. Replace the name by its address" };
+            }
+
+            var translated = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, lines, at));
+            if (translated is not null)
+                facts.Lists.ReportCopies(patterns, at, whyCopied);
+            return translated ?? unknown;
+        }
     }
 
     /// <summary>Replaces host names by their addresses. Returns the first pattern that cannot be resolved, or null on success.</summary>
@@ -229,20 +241,6 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
         if (converters is [.. var before, { Name: "not" }])
             return TryTranslate(sample with { Converters = [.. before] }, match, patterns, test) is { } inner ? Formula.Not(inner) : null;
-        if (converters is [{ Name: var map } call]
-            && map.StartsWith("map", StringComparison.Ordinal)
-            && match == "found"
-            && call.Arguments.Length == 1
-            && PatternFile.TryReadLines(call[0]) is { } entries)
-        {
-            ImmutableArray<string> keys = [.. entries.Select(entry => entry.Split([' ', '\t'], 2)[0])];
-            return TryTranslate(
-                sample with { Converters = [] }, MatchMethodOfMap(map), [.. keys.Select(key => new AclPattern(key, IgnoresCase: false))],
-                lines => test(
-                    lines is [var line] && call[0].StartsWith('/') && line.Values.SequenceEqual(keys)
-                        ? [line with { Values = ["-M", "-f", call[0]] }]
-                        : lines));
-        }
 
         ImmutableArray<string> values = [.. patterns.Select(pattern => pattern.Text)];
         if (facts.Rates.ToAclCriterion(fetch, backend.Length > 0 ? backend : facts.Name, facts.IsHttp) is { } rate)

@@ -1,17 +1,14 @@
 using System.Collections.Immutable;
+using HaActors.Net.Files;
 
 namespace HaActors.Import.Haproxy.Acls;
 
 /// <summary>The part of an ACL after the criterion: flags, and patterns of which one must match (HAProxy manual, section 7.1).</summary>
 /// <param name="Match">The match method after <c>-m</c>; null for the criterion's default.</param>
-/// <param name="UnreadableFiles">Pattern files that cannot be read on this machine.</param>
-internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<string> UnreadableFiles)
+/// <param name="All">The patterns on the line itself.</param>
+internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<AclFile> Files)
 {
-    /// <summary>
-    /// The file that is the only source of the patterns, and that a reload should read again. Null if there is no such file, or if the file
-    /// is an HAProxy map.
-    /// </summary>
-    public string? File { get; private init; }
+    public bool IsEmpty => All.IsEmpty && Files.IsEmpty;
 
     public ImmutableArray<string> Values => [.. All.Select(pattern => pattern.Text)];
 
@@ -20,9 +17,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
     {
         string? match = null;
         var (ignoresCase, isMap, at) = (false, false, 0);
-        var all = ImmutableArray.CreateBuilder<AclPattern>();
-        var missing = ImmutableArray.CreateBuilder<string>();
-        var files = new List<string>();
+        var files = new List<AclFile>();
         for (; at < words.Length && words[at] is ['-', _] or "--"; at++)
         {
             var value = at + 1 < words.Length ? words[at + 1] : "";
@@ -42,11 +37,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
                     at++;
                     break;
                 case "-f":
-                    files.Add(value);
-                    if (PatternFile.TryReadLines(value) is { } lines)
-                        all.AddRange(lines.Select(line => new AclPattern(isMap ? line.Split([' ', '\t'], 2)[0] : line, ignoresCase)));
-                    else
-                        missing.Add(value);
+                    files.Add(new AclFile(value, ignoresCase, isMap));
                     at++;
                     break;
                 case "-n":
@@ -62,18 +53,16 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
         // The index may be past the end, because the last flag may lack its value.
         return Rest(at < words.Length ? words[at..] : []);
 
-        AclPatterns Rest(ReadOnlySpan<string> rest)
-        {
-            var file = files is [['/', ..] only] && rest.IsEmpty && !isMap ? only : null;
-            foreach (var text in rest)
-                all.Add(new AclPattern(text, ignoresCase));
-            return new AclPatterns(match, all.ToImmutable(), missing.ToImmutable()) { File = file };
-        }
+        AclPatterns Rest(ReadOnlySpan<string> rest) =>
+            new(match, [.. rest.ToArray().Select(text => new AclPattern(text, ignoresCase))], [.. files]);
     }
 }
 
 /// <summary>A value that a sample is compared with.</summary>
 internal readonly record struct AclPattern(string Text, bool IgnoresCase);
+
+/// <summary>A file of patterns, with the flags that precede its <c>-f</c>.</summary>
+internal sealed record AclFile(string Name, bool IgnoresCase, bool IsMap);
 
 /// <summary>Reads pattern and map files: one entry per line, skipping empty lines and comments.</summary>
 internal static class PatternFile
@@ -83,16 +72,9 @@ internal static class PatternFile
     {
         try
         {
-            return
-            [
-                .. ImportFile.Read(file)
-                    .ReplaceLineEndings("\n")
-                    .Split('\n')
-                    .Where(line => line.Trim().Length > 0 && line[0] != '#')
-                    .Select(line => line.Trim()),
-            ];
+            return [.. InputFile.ReadLines(file).Select(line => line.Text)];
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        catch (InputFileException)
         {
             return null;
         }

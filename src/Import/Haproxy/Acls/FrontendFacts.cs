@@ -19,7 +19,7 @@ internal sealed record FrontendFacts(
     string Name, bool IsHttp, bool? IsTls, ImmutableArray<string> Ports, ImmutableArray<string> Addresses, bool HasCertificate,
     Func<string, string?> BackendName, Func<string> ClosedBackend, IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists,
     ImportedVariables Variables, RateImport Rates, HashSet<string> StaleSamples, Func<string, IEnumerable<string>, string> WriteUserlist,
-    HostNameResolver HostNames)
+    HostNameResolver HostNames, ListImport Lists)
 {
     /// <summary>True for the plain binds of a section whose TLS binds become another frontend.</summary>
     public bool HasTlsSibling { get; init; }

@@ -7,11 +7,11 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <param name="Criterion">For example <c>path-beg</c> or <c>hdr(host)</c>.</param>
 internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray<string> Values)
 {
-    private static readonly string[] MatchSuffixes = ["-beg", "-end", "-sub", "-reg"];
+    private static readonly string[] MatchSuffixes = ["-beg", "-end", "-sub", "-reg", "-dir", "-dom"];
 
     /// <summary>The match method; empty for an exact match.</summary>
     public string MatchSuffix =>
-        MatchSuffixes.FirstOrDefault(kind => Criterion.Split('(')[0].EndsWith(kind, StringComparison.Ordinal)) ?? "";
+        MatchSuffixes.FirstOrDefault(kind => Criterion.Split('(', ',')[0].EndsWith(kind, StringComparison.Ordinal)) ?? "";
 
     /// <summary>The part of the request that is tested, such as <c>path</c> or <c>hdr(name)</c>.</summary>
     public string Subject => MatchSuffix.Length == 0 ? Criterion : Criterion.Replace(MatchSuffix, "");
@@ -23,7 +23,7 @@ internal sealed record AclLine(string Criterion, bool IgnoreCase, ImmutableArray
     public bool ReadsContent => ReadsFirstRequest || Criterion.Split('(')[0] is "payload" or "req-http";
 
     /// <summary>True if the line makes a frontend in mode tcp wait for the client's first data.</summary>
-    public bool WaitsForData => ReadsContent || Subject is "sni" or "alpn" or "ssl-hello" or "req-content";
+    public bool WaitsForData => ReadsContent || Subject.Split(',')[0] is "sni" or "alpn" or "ssl-hello" or "req-content";
 
     public override string ToString() =>
         string.Join(' ', [Criterion, .. IgnoreCase ? ["-i"] : ImmutableArray<string>.Empty, .. Values.Select(RuleText.Quote)]);

@@ -15,7 +15,11 @@ internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
            select NameOf(word),
     ];
 
-    private readonly string[] _words = [.. sections.SelectMany(section => section.Lines).SelectMany(line => line.Words)];
+    private readonly HashSet<string> _changes =
+    [
+        .. sections.SelectMany(section => section.Lines).SelectMany(line => line.Words)
+            .Where(word => word.Split('(')[0] is "add-acl" or "del-acl" or "set-map" or "del-map" || word.Contains(",set-var(")),
+    ];
 
     // Scripts and filters may set any variable.
     private readonly bool _hasScripts = sections.SelectMany(section => section.Lines).Any(line =>
@@ -26,7 +30,7 @@ internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
 
     /// <summary>True if a rule modifies the pattern file or map at run time.</summary>
     public bool IsModified(string file) =>
-        _words.Intersect([$"add-acl({file})", $"del-acl({file})", $"set-map({file})", $"del-map({file})"]).Any();
+        _changes.Overlaps([$"add-acl({file})", $"del-acl({file})", $"set-map({file})", $"del-map({file})"]);
 
     /// <summary>The name in <c>set-var(NAME)</c> or <c>set-var-fmt(NAME,CONDITION)</c>.</summary>
     public static string NameOf(string word) => word[(word.IndexOf('(') + 1)..].TrimEnd(')').Split(',')[0];
@@ -37,5 +41,5 @@ internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
     /// <summary>True if only imported rules set the variable, and it does not outlive the request.</summary>
     public bool IsAvailable(string name) =>
         !_hasScripts && _assigned.Contains(name) && !_unsupported.Contains(name) && name.Split('.')[0] is "txn" or "req" or "res"
-        && !_words.Any(word => word.Contains($",set-var({name}", StringComparison.Ordinal));
+        && !_changes.Any(word => word.Contains($",set-var({name}", StringComparison.Ordinal));
 }

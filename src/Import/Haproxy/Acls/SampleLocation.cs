@@ -28,7 +28,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
     /// </summary>
     public bool IsEncoded { get; init; }
 
-    private bool IsWhole => (Begin, CharacterClass, End, IsEncoded) == ("^", ".", "$", false);
+    public bool IsWhole => (Begin, CharacterClass, End, IsEncoded) == ("^", ".", "$", false);
 
     /// <summary>True if the header may have several comma-separated values.</summary>
     public static bool IsListHeader(string header) => ListHeaders.Contains(header.ToLowerInvariant());
@@ -84,14 +84,10 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
             }
         }
 
-        // HAProxy compares the raw bytes of a pattern, which is usually UTF-8. HaActors ACLs compare Latin-1 characters, except for literal
-        // paths and URLs.
-        return lines.All(line => line.Values.All(value => value.All(character => character <= MaxCharacter(line)))) ? lines : null;
-
-        static int MaxCharacter(AclLine line) => line is { Subject: "path" or "url", MatchSuffix: not "-reg" } ? 0xFF : 0x7F;
+        return lines;
     }
 
-    private string CriterionFor(string kind) => Subject.IndexOf('(') is > 0 and var at ? Subject.Insert(at, kind) : Subject + kind;
+    public string CriterionFor(string kind) => Subject.IndexOf('(') is > 0 and var at ? Subject.Insert(at, kind) : Subject + kind;
 
     private string? ToRegex(string match, string value) => match switch
     {

@@ -27,7 +27,7 @@ internal sealed class SectionAcls(HaproxySection section, AclCriterionImport cri
     };
 
     private readonly Dictionary<string, ImmutableArray<Statement>> _lines =
-        section.Lines.Where(line => line.Keyword == "acl")
+        section.LinesOf("acl")
             .GroupBy(line => line[1])
             .ToDictionary(group => group.Key, group => group.ToImmutableArray());
 

@@ -12,12 +12,12 @@ internal static class UserlistImport
 {
     public static ImmutableArray<ImportedUser> Read(HaproxySection list)
     {
-        var groups = list.Lines.Where(line => line.Keyword == "group")
+        var groups = list.LinesOf("group")
             .Select(line => (Name: line[1], Users: ReadOptionValue(line, "users").Split(',')))
             .ToArray();
         return
         [
-            .. list.Lines.Where(line => line.Keyword == "user").Select(line => new ImportedUser(
+            .. list.LinesOf("user").Select(line => new ImportedUser(
                 line[1],
                 ReadOptionValue(line, "insecure-password") is { Length: > 0 } password ? password : null,
                 ReadOptionValue(line, "password"),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
 
 namespace HaActors.Import.Haproxy.Rules;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
+using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Syntax;
 using HaActors.Net.Proxy.Rules;

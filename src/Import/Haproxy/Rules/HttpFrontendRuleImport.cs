@@ -86,7 +86,7 @@ internal sealed class HttpFrontendRuleImport(
     {
         var defaultBackend = ReadDefaultBackend(section);
         var choices = new UseBackendImport(acls, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
-        foreach (var (line, backend, when) in section.Lines.Where(line => line.Keyword == "use_backend").SelectMany(choices.Read).ToArray())
+        foreach (var (line, backend, when) in section.LinesOf("use_backend").SelectMany(choices.Read).ToArray())
         {
             // Without a default backend, the remaining requests get 503 anyway.
             if (backend.Length == 0 && defaultBackend is null && when == Formula.True)
@@ -116,7 +116,7 @@ internal sealed class HttpFrontendRuleImport(
 
     private void ReadUseServer(HaproxySection backend, SectionAcls acls, Formula chosen)
     {
-        foreach (var line in backend.Lines.Where(line => line.Keyword == "use-server"))
+        foreach (var line in backend.LinesOf("use-server"))
         {
             var when = acls.ParseIfOrUnless(line.Consume().WordsFrom(2), line);
             if (when.IsExact && facts.BackendName(UseServerImport.NameOf(backend, line)) is { } name)

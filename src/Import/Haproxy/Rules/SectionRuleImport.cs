@@ -85,7 +85,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         (_allowed, _canEmitAllow) = (_served, false);
 
         // Unlike http-request redirect, the redirect keyword treats its target as literal text, not as a log format.
-        foreach (var line in section.Lines.Where(line => line.Keyword == "redirect"))
+        foreach (var line in section.LinesOf("redirect"))
         {
             ImportRule(
                 line, [.. line.Words.Select((word, i) => i > 0 && line[i - 1] is "location" or "prefix" ? word.Replace("%", "%%") : word)]);

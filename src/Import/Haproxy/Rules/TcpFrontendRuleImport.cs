@@ -34,7 +34,7 @@ internal sealed class TcpFrontendRuleImport(
         var defaultBackend = HttpFrontendRuleImport.ReadDefaultBackend(section);
         var choices = new UseBackendImport(own, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
         var chosen = new List<BackendChoice>();
-        foreach (var choice in section.Lines.Where(line => line.Keyword == "use_backend").SelectMany(choices.Read).ToArray())
+        foreach (var choice in section.LinesOf("use_backend").SelectMany(choices.Read).ToArray())
         {
             if (choice.When == Formula.True)
             {
@@ -155,7 +155,7 @@ internal sealed class TcpFrontendRuleImport(
     {
         var rules = new SectionRuleImport(from, facts, backend, warnings)
         {
-            HasHttpBackend = from == section && backends.Values.Any(each => each.IsHttp && section.MayUse(each.Name)),
+            HasHttpBackend = from == section && section.FindBackends(backends).Any(each => each.IsHttp),
         };
         rules.Read();
         ClosedBy ??= rules.ClosedBy;
@@ -174,7 +174,7 @@ internal sealed class TcpFrontendRuleImport(
     /// <summary>Imports <c>use-server</c> lines that select by SNI.</summary>
     private void ReadUseServer(HaproxySection backend, SectionAcls acls, bool byName)
     {
-        foreach (var line in backend.Lines.Where(line => line.Keyword == "use-server"))
+        foreach (var line in backend.LinesOf("use-server"))
         {
             if (byName
                 && facts.BackendName(backend.Name) == Backend
@@ -207,7 +207,7 @@ internal sealed class TcpFrontendRuleImport(
     private static bool IsSupported(Formula when) =>
         when.IsExact
         && when.Acls.SelectMany(test => test.Lines)
-            .All(line => line.ReadsContent || SupportedCriteria.Contains(line.Criterion.Split('(', ' ', '-')[0]));
+            .All(line => line.ReadsContent || SupportedCriteria.Contains(line.Criterion.Split('(', ' ', '-', ',')[0]));
 
     /// <summary>Returns the host names if the condition only tests whether the SNI is one of those names; otherwise null.</summary>
     private static IEnumerable<string>? HostsOf(Formula when)

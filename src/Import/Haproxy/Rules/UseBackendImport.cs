@@ -19,6 +19,9 @@ internal sealed partial class UseBackendImport(
     string? defaultBackend,
     ImportWarnings warnings)
 {
+    // A route that reads its map has one condition for each backend, and each condition holds the whole map.
+    private const int MaxBackendsOfMap = 64;
+
     /// <summary>Returns the backend choices of a line. Their conditions have no unknown parts.</summary>
     public IEnumerable<BackendChoice> Read(Statement line)
     {
@@ -72,19 +75,21 @@ internal sealed partial class UseBackendImport(
         }
 
         var (before, after) = (name[..placeholder.Index], name[(placeholder.Index + placeholder.Length)..]);
-        if (sample.Converters is [.. var converters, { Name: var map } call] && map.StartsWith("map", StringComparison.Ordinal))
-            return ExpandMap(line, sample with { Converters = [.. converters] }, call, value => before + value + after, when, rest);
-        return
-        [
-            .. from backend in backends.Keys
-               where backends[backend].GeneratedFrom is null
-               where backend.Length > before.Length + after.Length
-                   && backend.StartsWith(before, StringComparison.Ordinal)
-                   && backend.EndsWith(after, StringComparison.Ordinal)
-               let value = backend[before.Length..^after.Length]
-               select new BackendChoice(line, backend, Formula.And(when, criteria.Read("", [$"{sample}", "-m", "str", "--", value], line))),
-            .. rest,
-        ];
+        var tests =
+            from backend in backends.Keys
+            where backends[backend].GeneratedFrom is null
+            where backend.Length > before.Length + after.Length
+                && backend.StartsWith(before, StringComparison.Ordinal)
+                && backend.EndsWith(after, StringComparison.Ordinal)
+            let value = backend[before.Length..^after.Length]
+            select new BackendChoice(line, backend, criteria.Read("", [$"{sample}", "-m", "str", "--", value], line));
+        if (sample.Converters is [.. var converters, var map] && ListImport.IsMap(map)
+            && (backends.Count > MaxBackendsOfMap || !tests.All(test => test.When.IsExact)))
+        {
+            return ExpandMap(line, sample with { Converters = [.. converters] }, map, value => before + value + after, when, rest);
+        }
+
+        return [.. tests.Select(test => test with { When = Formula.And(when, test.When) }), .. rest];
     }
 
     private IEnumerable<BackendChoice> ExpandMap(

@@ -132,7 +132,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("all-backups", "true");
         if (file.FrontendsOf(section).Append(section).Count(ClosesServerConnections) > 0)
             block.Set("http-server-close", "true");
-        if (section.FindEffective(line => line.Words is ["option", "srvtcpka" or "tcpka", ..])?.Consume(2) is { } keepAlive)
+        if (section.FindEffectiveOption("srvtcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         if (section.ConsumeOption("abortonclose") is { } abort)
             block.Set("abortonclose", "true", abort);
@@ -156,8 +156,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
 
     private bool ClosesServerConnections(HaproxySection proxy)
     {
-        var mode =
-            proxy.FindEffective(line => line.Words is ["option", "http-server-close" or "httpclose" or "http-keep-alive"])?.Consume();
+        var mode = proxy.FindEffectiveOption("http-server-close", "httpclose", "http-keep-alive")?.Consume(2);
         if (mode?[1] == "httpclose" && proxy.IsHttp)
             _warnings.AddChanged(mode, "server connections are closed after each request, but client connections stay open.");
         return proxy.IsHttp && mode?[1] is "http-server-close" or "httpclose";

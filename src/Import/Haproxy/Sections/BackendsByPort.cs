@@ -15,17 +15,26 @@ internal static class BackendsByPort
     private static readonly string[] FrontendKeywords =
         ["bind", "tcp-request", "http-request", "http-response", "http-after-response", "redirect", "use_backend", "stick-table"];
 
-    public static ImmutableArray<HaproxySection> Expand(ImmutableArray<HaproxySection> sections, ImportWarnings warnings) =>
-        sections.Where(section => section.IsBackend && section.Lines.Any(UsesClientPort))
-            .Aggregate(sections, (all, backend) => Expand(all.First(each => each.Head == backend.Head), all, warnings));
-
-    private static ImmutableArray<HaproxySection> Expand(
-        HaproxySection backend, ImmutableArray<HaproxySection> all, ImportWarnings warnings)
+    public static ImmutableArray<HaproxySection> Expand(ImmutableArray<HaproxySection> sections, ImportWarnings warnings)
     {
-        var frontends = all.Where(other => other.IsFrontend && other.MayUse(backend.Name)).ToList();
+        var routes = new ProxyRoutes(sections);
+        var all = new OrderedDictionary<Statement, HaproxySection>(sections.Select(section => KeyValuePair.Create(section.Head, section)));
+        foreach (var backend in sections.Where(section => section.IsBackend && section.Lines.Any(UsesClientPort)))
+        {
+            var frontends = routes.FrontendsOf(backend.Name).Select(each => all[each.Head]).ToList();
+            foreach (var changed in Expand(all[backend.Head], frontends, warnings))
+                all[changed.Head] = changed;
+        }
+
+        return [.. all.Values];
+    }
+
+    /// <returns>The sections that change, and the copies.</returns>
+    private static HaproxySection[] Expand(HaproxySection backend, List<HaproxySection> frontends, ImportWarnings warnings)
+    {
         var ports = frontends.SelectMany(PortsOf).Distinct().ToList();
         if (ports.Count is < 2 or > MaxPorts || ports.Contains(0) || !CanCopy(backend, frontends))
-            return all;
+            return [];
 
         warnings.AddChanged(backend.Head, backend.Title, "the servers' port depends on the client's port, so each port gets a copy of the "
             + "backend. The copies have separate health checks, connection limits and server states.");
@@ -36,7 +45,7 @@ internal static class BackendsByPort
             GeneratedFrom = backend.Name,
             ClientPort = $"{port}",
         });
-        return [.. all.Select(Route), .. copies];
+        return [.. frontends.Append(backend).Select(Route), .. copies];
 
         string NameOf(int port) => $"{backend.Name} {port}";
 

@@ -76,12 +76,6 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         var option = FindCheckOption();
         var text = check.GetValue("type") switch
         {
-            "http" or "https" when !check.Has("host") =>
-                "HTTP checks use HTTP/1.1, add User-Agent and Accept, and send the server's address as Host. "
-                + "Set check.host if the server needs a name.",
-            "http" or "https" => "HTTP checks always use HTTP/1.1, and add User-Agent, Accept and Connection: close.",
-            "smtp" when option?[2] != "EHLO" => "SMTP checks greet with EHLO first. They send HELO only after a reply of 500 or 502.",
-            "redis" => "Redis checks send QUIT after PING, and fail unless the server confirms it.",
             "mysql" when !check.Has("user") => "MySQL checks try to log in as haactors, whereas HAProxy only reads the greeting.",
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
@@ -94,7 +88,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             warnings.AddDifference(option ?? server.Line, text);
         if (_type is "http" or "https" && server.PeekOption("proto") == "h2")
             warnings.AddChanged(server.Line, "check … proto h2", "the check uses HTTP/1.1. Use type = tcp if the server has only HTTP/2.");
-        if (section.FindLast("timeout", "check") is { } line && SendsData())
+        if (section.FindLast("timeout", "check") is { } line && SendsData() && ImportDurations.TryParse(line[2], 1)?.TotalSeconds <= 1)
         {
             warnings.AddDifference(
                 line, "timeout check also covers connecting, which has its own timeout in HAProxy. "
@@ -227,13 +221,6 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
     {
         if (!server.IsChecked)
             return;
-        if (server.Has("disabled"))
-            warnings.AddDifference(server.Line, "disabled servers still receive health checks.");
-        if (server.PeekOption("on-marked-down") is not null && server.PeekOption("init-state") is null)
-        {
-            warnings.AddDifference(server.Line,
-                "with on-marked-down, a server gets no traffic before its first check. Set init-state = up for HAProxy's behaviour.");
-        }
 
         if (!CanShareCheck(servers))
         {

@@ -19,7 +19,7 @@ internal static class ForwardedImport
     {
         if (OptionOf(frontend) is not null && !DefersToBackends(frontend, file))
             WriteKeys(block);
-        return BackendsOf(frontend, file).Any(backend => RulesByFrontend(backend, file).Length > 1)
+        return frontend.FindBackends(file.Backends).Any(backend => RulesByFrontend(backend, file).Length > 1)
             ? [new ImportedRule($"set-var {FrontendVariable} {file.Names.GetUniqueName(frontend.Name)}", Formula.True, frontend.Head)]
             : [];
     }
@@ -86,16 +86,13 @@ internal static class ForwardedImport
 
     private static bool DefersToBackends(HaproxySection frontend, HaproxyFile file) =>
         file.NeedsForwardingRules.GetOrAdd(frontend.Name, _ =>
-            OptionOf(frontend) is not null && BackendsOf(frontend, file).Append(frontend).Any(NeedsRule));
+            OptionOf(frontend) is not null && frontend.FindBackends(file.Backends).Append(frontend).Any(NeedsRule));
 
     private static bool NeedsRule(HaproxySection section) => OptionOf(section) is { Words.Length: > 2 }
-        || section.Lines.Any(line => line.Keyword == "http-request" && line[2].Equals(DefaultHeader, StringComparison.OrdinalIgnoreCase));
-
-    private static IEnumerable<HaproxySection> BackendsOf(HaproxySection frontend, HaproxyFile file) =>
-        file.Backends.Values.Where(backend => frontend.MayUse(backend.Name));
+        || section.LinesOf("http-request").Any(line => line[2].Equals(DefaultHeader, StringComparison.OrdinalIgnoreCase));
 
     private static Statement? OptionOf(HaproxySection section) =>
-        section.FindEffective(line => line.Words is ["option", "forwardfor", ..])?.Consume(2);
+        section.FindEffectiveOption("forwardfor")?.Consume(2);
 
     private static void WriteKeys(HoconBlock block)
     {

@@ -24,7 +24,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             return;
         }
 
-        foreach (var line in section.Lines.Where(line => line.Keyword == "log"))
+        foreach (var line in section.LinesOf("log"))
             file.Global.ReadLog(line);
         var kinds = binds.GroupBy(bind =>
             (bind.Kind, Port: UsesDestinationPort() ? string.Join(',', bind.Endpoints.Select(PortOf).Distinct()) : ""))
@@ -32,19 +32,12 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             .ThenBy(kind => kind.Key.Kind.ClientCa is not null)
             .ThenBy(kind => kind.Key.Kind.AcceptProxy)
             .ToArray();
-        var names = new string[kinds.Length];
         for (var i = 0; i < kinds.Length; i++)
         {
-            names[i] = file.Names.GetUniqueName(
+            var name = file.Names.GetUniqueName(
                 section.Name + (i == 0 ? "" : ChooseNameSuffix(kinds[i].Key.Kind, kinds[..i].Select(kind => kind.Key.Kind), i)));
-            file.NamePlaceholders.AddFrontend(section.Name, names[i]);
-            WriteFrontend(ha, names[i], [.. kinds[i]], kinds[i].Key.Kind);
-        }
-
-        if (names.Length > 1)
-        {
-            _warnings.AddDifference(section.Head, "the binds need different settings, so they become the frontends "
-                + $"{string.Join(", ", names)}. Each has its own maxconn, limits and statistics. Update dashboards and scripts.");
+            file.NamePlaceholders.AddFrontend(section.Name, name);
+            WriteFrontend(ha, name, [.. kinds[i]], kinds[i].Key.Kind, sharesRules: kinds.Length > 1 && CanTestBindAtRunTime());
         }
 
         if (section.FindLast("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))
@@ -76,7 +69,20 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             other.IsTls == kind.IsTls && other.AcceptProxy == kind.AcceptProxy && (other.ClientCa is null) == (kind.ClientCa is null);
     }
 
-    private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindGroupKey kind)
+    /// <summary>True if all that the rules read of a bind is available to a request, so that the parts can have the same rules.</summary>
+    private bool CanTestBindAtRunTime()
+    {
+        var hasConnectionRules = section.LinesOf("tcp-request").Any(line => line[1] is "connection" or "session");
+        var tlsSamples = from line in section.Lines
+                         where line.Keyword != "log-format"
+                         from word in line.Words
+                         where word.Contains("ssl_", StringComparison.Ordinal)
+                         select (Word: word, IsEarly: hasConnectionRules && line.Keyword is "acl" or "tcp-request");
+        return section.IsHttp && tlsSamples.All(sample =>
+            !sample.IsEarly && (sample.Word is "ssl_fc" or "ssl_fc_sni" || sample.Word.StartsWith("%[ssl_fc", StringComparison.Ordinal)));
+    }
+
+    private void WriteFrontend(HoconBlock ha, string name, ImmutableArray<BindImport> binds, BindGroupKey kind, bool sharesRules)
     {
         var endpoints = BindAddresses.WithoutRepetitions([.. binds.SelectMany(bind => bind.Endpoints)]);
         // With accept-proxy, the destination comes from the upstream proxy and is not known at import time.
@@ -85,14 +91,16 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var hasCertificate = kind is { Auth: { Verify: "required", CaFile: not null }, AuthByName: "" };
         var facts = new FrontendFacts(
             section.Name, section.IsHttp, kind.IsTls, ports, addresses, hasCertificate, file.BackendName, file.AddPlaceholderBackend,
-            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist, file.HostNames)
+            file.Userlists, file.Variables, file.Rates, file.StaleSamplesOf(section), file.WriteUserlist, file.HostNames, file.Lists)
         {
             HasTlsSibling = !kind.IsTls && section.Binds.Any(line => line.Words.Contains("ssl")),
             InspectsContent = !section.IsHttp
                 && section.FindLast("tcp-request", "inspect-delay") is not null && section.FindLast("tcp-request", "content") is not null,
-            Captures = CapturedHeader.FindAll(section, file.Backends.Values),
+            Captures = CapturedHeader.FindAll(section, section.FindBackends(file.Backends)),
             Protocols = [.. binds[0].Alpn?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []],
         };
+        if (sharesRules)
+            facts = facts with { IsTls = null, Ports = [], HasTlsSibling = false };
         var block = ha.GetOrAddBlock("frontends").GetOrAddBlock(name, section.Head);
         // Keys are written in the order in which they are first set.
         block.SetList("bind", endpoints);
@@ -111,7 +119,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         if (section.FindLast("log") is null && ha.Has("log"))
             block.Set("log", "false");
         LogFormatImport.Write(block, section, _warnings);
-        if (section.FindEffective(line => line.Words is ["option", "clitcpka" or "tcpka", ..])?.Consume(2) is { } keepAlive)
+        if (section.FindEffectiveOption("clitcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
         if (backend is null && section.IsHttp)

@@ -14,6 +14,7 @@ internal sealed class HaproxyFile
     private readonly HashSet<string> _referencedBackends = [];
     private readonly HashSet<string> _sharedBackends;
     private readonly HaproxySection[] _frontends;
+    private readonly ILookup<string?, HaproxySection> _byStatsBackend;
     private HashSet<int>? _commonPages;
     private readonly Dictionary<string, IReadOnlyList<(Statement Line, string Name)>> _servers = [];
 
@@ -33,6 +34,9 @@ internal sealed class HaproxyFile
         Resolvers = sections.Where(section => section.Head.Keyword == "resolvers").ToLookup(section => section.Name);
         (Variables, Rates) = (new ImportedVariables(sections), new RateImport(sections));
         _frontends = [.. sections.Where(section => section.IsFrontend && section.IsHttp)];
+        _byStatsBackend = _frontends.ToLookup(frontend => frontend.Stats?.Backend);
+        Routes = new ProxyRoutes(sections);
+        Lists = new ListImport(warnings);
         _sharedBackends =
         [
             .. from section in sections
@@ -51,6 +55,10 @@ internal sealed class HaproxyFile
     public ImportWarnings Warnings { get; }
 
     public HostNameResolver HostNames { get; }
+
+    public ProxyRoutes Routes { get; }
+
+    public ListImport Lists { get; }
 
     public LocalSockets Sockets { get; }
 
@@ -95,7 +103,7 @@ internal sealed class HaproxyFile
 
     /// <summary>Returns the HTTP frontends that may use a backend.</summary>
     public IEnumerable<HaproxySection> FrontendsOf(HaproxySection backend) =>
-        _frontends.Where(frontend => frontend.MayUse(backend.GeneratedFrom ?? backend.Name) || frontend.Stats?.Backend == backend.Name);
+        Routes.FrontendsOf(backend.GeneratedFrom ?? backend.Name).Where(frontend => frontend.IsHttp).Union(_byStatsBackend[backend.Name]);
 
     /// <summary>Returns the <see cref="FrontendFacts.StaleSamples"/> of a frontend.</summary>
     public HashSet<string> StaleSamplesOf(HaproxySection frontend) =>
@@ -108,7 +116,7 @@ internal sealed class HaproxyFile
         [
             .. _frontends.Select(frontend => HttpSectionImport.ErrorPagesByStatus(frontend, this).Values.Select(each => each.Sequence))
                 .DefaultIfEmpty([])
-                .Aggregate((some, others) => some.Intersect(others)),
+                .Aggregate((some, others) => [.. some.Intersect(others)]),
         ];
         return _commonPages.Contains(page.Sequence);
     }
@@ -116,7 +124,7 @@ internal sealed class HaproxyFile
     /// <summary>Returns the facts that hold for a backend's connections regardless of the frontend.</summary>
     public FrontendFacts FactsOf(HaproxySection backend) => new(
         "", backend.IsHttp, null, [], [], false, BackendName, AddPlaceholderBackend, Userlists, Variables, Rates,
-        [.. FrontendsOf(backend).SelectMany(StaleSamplesOf)], WriteUserlist, HostNames);
+        [.. FrontendsOf(backend).SelectMany(StaleSamplesOf)], WriteUserlist, HostNames, Lists);
 
     /// <summary>
     /// Returns the server lines of a backend with their imported names. HAProxy rejects duplicate names since version 1.8; earlier versions

@@ -28,7 +28,7 @@ internal static partial class HttpFrontendImport
             block.Set("rules-see-changes", "true");
         // HAProxy compares the Host header including its port, so normalizing the host could change the selected backend. Path
         // normalization stays on, because it only prevents ACL bypasses and replaces normalize-uri.
-        if (file.Backends.Values.Prepend(section).Any(ReadsHost))
+        if (section.FindBackends(file.Backends).Prepend(section).Any(ReadsHost))
             block.Set("host-matching", "raw");
         if (section.Consume("monitor-uri") is { } monitor)
             block.SetQuoted("monitor-uri", monitor[1], monitor);

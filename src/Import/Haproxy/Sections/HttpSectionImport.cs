@@ -35,7 +35,7 @@ internal static class HttpSectionImport
     /// <summary><c>compression algo</c>, <c>type</c> and <c>offload</c>.</summary>
     private static IEnumerable<ImportedRule> WriteCompression(HoconBlock block, HaproxySection section, HaproxyFile file)
     {
-        var lines = section.Lines.Where(line => line.Keyword == "compression").ToArray();
+        var lines = section.LinesOf("compression").ToArray();
         if (lines.Length == 0)
             return [];
         foreach (var line in lines.Where(line => line[1] is "algo" or "algo-res" or "type" or "type-res" or "offload"))
@@ -68,7 +68,7 @@ internal static class HttpSectionImport
         }
 
         // HAProxy ignores offload in defaults (manual, compression offload), and without an algorithm.
-        var hasAlgorithm = file.Backends.Values.Where(backend => section.MayUse(backend.Name)).Concat(frontends).Append(section)
+        var hasAlgorithm = section.FindBackends(file.Backends).Concat(frontends).Append(section)
             .Any(other => CompressionValues(other, "algo") is not null);
         return lines.Intersect(section.OwnLines).Where(line => line[1] == "offload" && hasAlgorithm)
             .Take(1)
@@ -85,7 +85,7 @@ internal static class HttpSectionImport
             : null;
 
     private static string[]? CompressionValues(HaproxySection section, string setting) =>
-        section.Lines.Where(line => line.Keyword == "compression" && (line[1] == setting || line[1] == $"{setting}-res"))
+        section.LinesOf("compression").Where(line => line[1] == setting || line[1] == $"{setting}-res")
             .SelectMany(line => line.WordsFrom(2)).ToArray() is { Length: > 0 } values ? values : null;
 
     /// <summary>Converts <c>http-error</c> to the equivalent <c>errorfile</c> line; null unless it serves a static HTML page.</summary>

@@ -16,7 +16,7 @@ internal static class ResolverImport
         if (FindResolversSection(template, file) is { } section)
         {
             Consume(section, template);
-            discovery.SetList("name-servers", section.Lines.Where(line => line.Keyword == "nameserver")
+            discovery.SetList("name-servers", section.LinesOf("nameserver")
                 .Select(line => new HoconItem(line[2].Split('@')[^1], line.Consume(3))));
         }
 

@@ -55,17 +55,12 @@ internal static class RetryImport
     private static void WriteRedispatch(
         HoconBlock backend, HaproxySection section, ImmutableArray<ServerImport> servers, ImportWarnings warnings)
     {
-        var line = section.FindEffective(each => each.Words is ["option", "redispatch", ..]);
+        var line = section.FindEffectiveOption("redispatch");
         line?.Consume(line[2] is "0" or "1" or "-1" ? 3 : 2);
         var hasChoice = !BalanceImport.IsHash(section)
             && servers.Where(server => !server.Has("backup")).Sum(server => server.Line.Keyword == "server" ? 1 : 2) > 1;
         var isSticky = backend.Has("cookie") || section.FindLast("stick") is not null;
         var mode = line?[2] switch { null or "0" => "never", "1" => "each", _ => hasChoice && !isSticky ? "each" : "last" };
         backend.Set("redispatch", mode);
-        if (mode == "last" && hasChoice)
-        {
-            warnings.AddDifference(line!, "with persistence, new clients also go to another server only on the last retry, not on the "
-                + "first. Set redispatch = each to move all clients on the first retry.");
-        }
     }
 }

@@ -186,15 +186,9 @@ internal sealed class ServerImport
             host = $"[{address}]";
         if (host is "" or "*" or "0.0.0.0")
         {
-            (host, address) = ("127.0.0.1", IPAddress.Loopback);
+            host = "127.0.0.1";
             _file.Warnings.AddChanged(Line, $"server {Name} {_address}",
                 "imported as 127.0.0.1. HAProxy uses the address that the client connected to. Check that the server listens on loopback.");
-        }
-
-        if (address is null && host != "localhost")
-        {
-            _file.Warnings.AddDifference(Line, "host names of servers are resolved again at least every 30 seconds. A node also starts "
-                + "if a lookup fails or takes more than 2 seconds, and does not use that server meanwhile.");
         }
 
         // HAProxy 2.6 reads the port with atoi, which stops at a slash.

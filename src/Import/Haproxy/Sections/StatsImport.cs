@@ -23,7 +23,8 @@ internal static class StatsImport
         var serving = sections.Where(section => HasStats(section) || section.Lines.Any(IsExporter)).ToArray();
         if (serving.Length == 0)
             return sections;
-        ReportDifferences(serving, warnings);
+        if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
+            warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported. Check dashboards and alerts.");
         if (serving is [var only] && IsDedicated(only) && BindImport.Read(only.Binds.Single(), global, new(sections), warnings) is
             { ClosedBy: null, AcceptProxy: false, Endpoints: [var endpoint], Certificates: [] })
         {
@@ -56,8 +57,6 @@ internal static class StatsImport
         }
 
         pages.SetList("viewers", logins);
-        warnings.AddDifference(serving[0].Head, $"local users with a login of stats auth can read all status pages at {LocalEndpoint}. "
-            + "Change a password both in admin.http.viewers and in the rules.");
         return logins[0];
     }
 
@@ -66,23 +65,6 @@ internal static class StatsImport
         yield return at.Rewrite("http-request", "set-header", "Host", LocalEndpoint);
         if (login is not null)
             yield return at.Rewrite("http-request", "set-header", "Authorization", new PlainLogins([login]).Headers[0]);
-    }
-
-    private static void ReportDifferences(HaproxySection[] serving, ImportWarnings warnings)
-    {
-        if (Array.Find(serving, HasStats) is { } section)
-        {
-            warnings.AddDifference(section.Head, "the statistics page has another layout, and its refresh and login realm may differ. "
-                + "It supports ;csv, but not ;json or HAProxy's other options. The texts of checks and empty fields differ. "
-                + "So do the response headers, the response to POST, and the rows of sections that serve no site. "
-                + "Generated backends such as stats-NAME are listed too. Test the programs that read it.");
-        }
-
-        if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
-        {
-            warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported, at /metrics. They include generated backends "
-                + "and can be seconds old. Filters such as ?scope do not apply. Check dashboards and alerts.");
-        }
     }
 
     private static bool HasStats(HaproxySection section) => section.IsHttp && section.FindLast("stats") is not null;
@@ -115,20 +97,22 @@ internal static class StatsImport
     private static void WriteDedicated(HaproxySection section, string endpoint, HoconBlock pages, ImportWarnings warnings)
     {
         pages.SetQuoted("bind", endpoint);
-        warnings.AddDifference(
-            section.Head, "this port serves all status pages and the metrics, not only the original path. Check who can reach it. "
-                + "It has its own connection limit, timeouts and error pages, and no access log.");
         var (logins, admin) = (LoginsOf(section), section.FindLast("stats", "admin"));
         var mayAct = logins.Length > 0 && admin?.Words is [_, _, "if", "TRUE"];
         if (logins.Length > 0)
+        {
             pages.SetList(mayAct ? "auth" : "viewers", logins);
+        }
         else
-            AllowAllHosts(section, pages, warnings);
+        {
+            pages.SetList("hosts", ["*"]);
+            warnings.AddDifference(section.Head,
+                "this port serves all status pages to every client. Set admin.http.viewers, or hosts against DNS rebinding.");
+        }
+
         if (HasStats(section))
             pages.SetList("aliases", [UriOf(section)]);
-        if (mayAct)
-            warnings.AddDifference(admin!, "HAProxy's admin form is not supported. Scripts that post it must use /v1/lb/set-server.");
-        else
+        if (!mayAct)
             WarnIfAdmin(section, warnings);
         admin?.Consume();
         section.Consume("stats", "enable", 0);
@@ -139,13 +123,6 @@ internal static class StatsImport
             if (IsExporter(line) || line.Keyword is "timeout" or "maxconn" or "log" or "errorfile" || line[1] is "httplog" or "tcplog")
                 line.Consume(IsExporter(line) || section.OwnLines.Contains(line) ? int.MaxValue : 0);
         }
-    }
-
-    private static void AllowAllHosts(HaproxySection section, HoconBlock pages, ImportWarnings warnings)
-    {
-        pages.SetList("hosts", ["*"]);
-        warnings.AddDifference(section.Head,
-            "the status pages accept every host name, as in HAProxy. To prevent DNS rebinding, list your names in admin.http.hosts.");
     }
 
     /// <summary>Returns the section and the backend that serves its statistics.</summary>

@@ -20,7 +20,7 @@ internal static class TimeoutImport
         var client = GetTimeout(section, "client");
         SetTimeout(frontend, "timeout-client", client);
         if (client.Line is null)
-            warnings.AddNeedsAction(section.Head, section.Title, "no timeout client is set, so 24h applies. Choose a value.");
+            warnings.AddOnce(section.Head, section.Title, "no timeout client is set, so 24h applies. Choose a value.");
         if (!section.IsHttp)
             return;
         // HAProxy manual: timeout http-keep-alive defaults to timeout http-request, which defaults to timeout client.
@@ -41,7 +41,7 @@ internal static class TimeoutImport
             SetTimeout(backend, "timeout-tunnel", tunnel);
         SetTimeout(backend, "timeout-queue", GetExplicitTimeout(section, "queue") ?? GetTimeout(section, "connect"));
         if (GetTimeout(section, "server").Line is null)
-            warnings.AddNeedsAction(section.Head, section.Title, "no timeout server is set, so 24h applies. Choose a value.");
+            warnings.AddOnce(section.Head, section.Title, "no timeout server is set, so 24h applies. Choose a value.");
     }
 
     private static void Consume(HaproxySection section, ImportWarnings warnings, params string[] keywords)

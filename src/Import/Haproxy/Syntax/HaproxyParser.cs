@@ -25,12 +25,18 @@ internal static class HaproxyParser
         {
             (file, number, var line) = source;
             var words = HaproxyTokenizer.Split(line, Value);
+            if (words.Comment is { } comment && blocks.IsActive)
+                warnings.Comments.Add(file, number, comment);
+            else if (words.Words.IsEmpty)
+                warnings.Comments.EndParagraph();
             // A word in brackets declares a scope, which has no effect in the main configuration.
             if (words.Words.IsEmpty || words.Words[0].StartsWith('['))
                 continue;
             var statement = LegacySyntax.Modernize(new Statement(file, number, words.Words) { Sequence = statements.Count });
             var isDirective = statement.Keyword.StartsWith('.');
             var isKept = AccessControlKeywords.Contains(statement.Keyword) || HaproxySection.StartsSection(statement);
+            if (statement.Keyword is ".if" or ".elif")
+                ImportFile.CheckDepth(statement.Words.Sum(word => word.Count(c => c is '(' or '!')), statement);
             if (words.HasNoBreakSpace)
                 Typography.WarnAboutSpace(statement, warnings);
             if (statement.Keyword is ".if" or ".elif" && blocks.IsAssumed(string.Join(' ', statement.Arguments)))
@@ -50,6 +56,7 @@ internal static class HaproxyParser
             if (error is not null && !isKept)
                 continue;
             statements.Add(statement with { HasParseError = error is not null });
+            warnings.Comments.AddStatement(statement, HaproxySection.StartsSection(statement));
             section = HaproxySection.StartsSection(statement) ? statement[1].Length > 0 ? statement[1] : statement.Keyword : section;
             switch (statement.Keyword)
             {

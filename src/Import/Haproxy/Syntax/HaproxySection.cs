@@ -16,6 +16,18 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
         "ring", "log-forward", "fcgi-app", "crt-store", "traces", "log-profile", "acme", "healthcheck", "namespace_list",
     ];
 
+    private readonly ILookup<string, Statement> _byKeyword = Lines.ToLookup(line => line.Keyword);
+
+    public ImmutableArray<Statement> Lines
+    {
+        get;
+        init
+        {
+            field = value;
+            _byKeyword = value.ToLookup(line => line.Keyword);
+        }
+    } = Lines;
+
     public string Name => Head[1];
 
     /// <summary>The keyword and name, for messages.</summary>
@@ -36,7 +48,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     public bool HasServers => Lines.Any(line => line.Keyword is "server" or "server-template" && line.Words.Length > 2);
 
     /// <summary>The <c>bind</c> lines, including the address that HAProxy 1.x allows on the line that opens the section.</summary>
-    public IEnumerable<Statement> Binds => Lines.Where(line => line.Keyword == "bind")
+    public IEnumerable<Statement> Binds => LinesOf("bind")
         .Concat(!IsFrontend || Head[2] is "" or "from" ? [] : [Head.Consume(3).Rewrite("bind", Head[2])]);
 
     /// <summary>For a backend that the import generates, the name of the section that it was made from.</summary>
@@ -48,15 +60,20 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     /// <summary>The URI of the statistics and the generated backend that serves them; null if the section has none.</summary>
     public (string Uri, string Backend, Statement Line)? Stats { get; init; }
 
-    /// <summary>True if this frontend may send traffic to the backend.</summary>
-    public bool MayUse(string backend) => (FindLast("default_backend")?[1] ?? (IsBackend ? Name : null)) == backend
-        || Lines.Any(line => line.Keyword == "use_backend" && (line[1] == backend || line[1].Contains('%')));
+    /// <summary>Returns the backends that this frontend may send traffic to. A name from the request may select any of them.</summary>
+    public IEnumerable<HaproxySection> FindBackends(IReadOnlyDictionary<string, HaproxySection> all)
+    {
+        var names = LinesOf("use_backend").Select(line => line[1]).Append(FindLast("default_backend")?[1] ?? (IsBackend ? Name : ""));
+        return names.Any(name => name.Contains('%')) ? all.Values : names.Distinct().Where(all.ContainsKey).Select(name => all[name]);
+    }
+
+    public IEnumerable<Statement> LinesOf(string keyword) => _byKeyword[keyword];
 
     public static bool StartsSection(Statement line) => Kinds.Contains(line.Keyword);
 
     /// <summary>Returns the last line with the keyword and, if given, the first argument; null if there is none.</summary>
     public Statement? FindLast(string keyword, string? argument = null) =>
-        Lines.LastOrDefault(line => line.Keyword == keyword && (argument is null || line[1] == argument));
+        LinesOf(keyword).LastOrDefault(line => argument is null || line[1] == argument);
 
     /// <summary>
     /// Like <see cref="FindLast"/>, but also marks the setting as translated, both in the returned line and in the earlier lines that it
@@ -65,7 +82,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     /// <param name="values">The number of words to consume after the keyword and the argument.</param>
     public Statement? Consume(string keyword, string? argument = null, int values = 1)
     {
-        foreach (var line in Lines.Where(line => line.Keyword == keyword && (argument is null || line[1] == argument)))
+        foreach (var line in LinesOf(keyword).Where(line => argument is null || line[1] == argument))
             line.Consume((argument is null ? 1 : 2) + values);
         return FindLast(keyword, argument);
     }
@@ -84,11 +101,15 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
     /// <summary>
     /// Returns the last line that matches the predicate, and marks the earlier matching lines, which it overrides, as handled.
     /// </summary>
-    public Statement? FindEffective(Func<Statement, bool> isAlternative)
+    public Statement? FindEffective(Func<Statement, bool> isAlternative) => FindEffective(Lines.Where(isAlternative));
+
+    public Statement? FindEffectiveOption(params string[] names) => FindEffective(LinesOf("option").Where(line => names.Contains(line[1])));
+
+    private static Statement? FindEffective(IEnumerable<Statement> alternatives)
     {
-        foreach (var overridden in Lines.Where(isAlternative).SkipLast(1))
+        foreach (var overridden in alternatives.SkipLast(1))
             overridden.Consume();
-        return Lines.LastOrDefault(isAlternative);
+        return alternatives.LastOrDefault();
     }
 
     /// <summary>Splits a file into sections and merges each <c>defaults</c> section into the proxies after it.</summary>

@@ -36,6 +36,8 @@ internal sealed partial class HaproxyTokenizer
     /// <summary>The reason why the line is unusable; null if it is valid.</summary>
     public string? Error { get; private set; }
 
+    public string? Comment { get; private set; }
+
     public bool HasNoBreakSpace { get; private set; }
 
     /// <summary>The variables that have no value. HAProxy expands them to nothing.</summary>
@@ -75,6 +77,7 @@ internal sealed partial class HaproxyTokenizer
             }
             else if (quote == '\0' && c == '#')
             {
+                Comment = line[(i + 1)..];
                 break;
             }
             else if (quote == '\0' && char.IsWhiteSpace(c))

@@ -107,12 +107,6 @@ internal sealed class ForwardingImport
                 + "Add protocol TCP or protocol UDP.", WarningGrade.ChangesBehaviour);
         }
 
-        if (IsKernel && !IsDirect)
-        {
-            warnings.AddDifference(_server.Head, "NAT uses nftables instead of IPVS. The node enables IPv4 forwarding, the forward chain "
-                + "must accept the connections, and connection tracking sets the idle timeouts, regardless of lvs_timeouts.");
-        }
-
         if (!IsKernel)
         {
             warnings.AddDifference(_server.Head, "the proxy listens on the virtual server's port. A program on the node that uses this "

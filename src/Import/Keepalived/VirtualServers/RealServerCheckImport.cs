@@ -1,3 +1,5 @@
+using HaActors.Config.Values;
+
 namespace HaActors.Import.Keepalived.VirtualServers;
 
 /// <summary>
@@ -48,8 +50,6 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
         if (isInhibited)
             return;
         block.Set("on-marked-down", "shutdown-sessions");
-        warnings.AddDifference(real.Head, "connections to a failed server are closed. IPVS drops their packets until the server returns. "
-            + "Remove on-marked-down to keep them open.");
     }
 
     /// <summary>True if <c>alpha</c> applies to a real server.</summary>

@@ -19,6 +19,27 @@ internal static unsafe partial class OpenSsl
         return isLoaded ? null : ReadErrorReason();
     }
 
+    /// <summary>Compares a private key with the first certificate of a chain. Unlike .NET, OpenSSL knows Ed25519 and RSA-PSS.</summary>
+    /// <returns>Null if they match, otherwise the reason.</returns>
+    public static string? CheckKey(PemPair pem)
+    {
+        nint certificate = 0, key = 0;
+        try
+        {
+            if (!ReadThroughBio(pem.Chain, source => (certificate = PEM_read_bio_X509(source, 0, 0, "")) != 0))
+                return "the first certificate is damaged";
+            if (!ReadThroughBio(pem.Key, source => (key = PEM_read_bio_PrivateKey(source, 0, 0, "")) != 0))
+                return "the private key is damaged, or of a type that OpenSSL cannot read";
+            return X509_check_private_key(certificate, key) == 1 ? null : "the private key does not match the first certificate";
+        }
+        finally
+        {
+            X509_free(certificate);
+            EVP_PKEY_free(key);
+            ERR_clear_error();
+        }
+    }
+
     /// <summary>Replaces the certificates of one handshake with an ECDSA certificate. Both arguments are DER.</summary>
     public static bool TryReplaceCertificate(nint connection, ReadOnlySpan<byte> certificate, ReadOnlySpan<byte> key)
     {
@@ -100,6 +121,9 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Crypto)]
     private static partial void EVP_PKEY_free(nint key);
+
+    [LibraryImport(Crypto)]
+    private static partial int X509_check_private_key(nint certificate, nint key);
 
     [LibraryImport(Library)]
     private static partial int SSL_CTX_use_certificate(nint context, nint certificate);

@@ -71,15 +71,6 @@ internal static unsafe partial class OpenSsl
     [LibraryImport(Library)]
     private static partial int SSL_CTX_set_default_verify_paths(nint context);
 
-    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SSL_CTX_load_verify_locations(nint context, string file, string? folder);
-
-    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint SSL_load_client_CA_file(string file);
-
-    [LibraryImport(Library)]
-    private static partial void SSL_CTX_set_client_CA_list(nint context, nint list);
-
     [LibraryImport(Library)]
     private static partial void SSL_CTX_set_verify(nint context, int mode, nint callback);
 

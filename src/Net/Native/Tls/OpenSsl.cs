@@ -88,21 +88,6 @@ internal static unsafe partial class OpenSsl
             : null;
     }
 
-    /// <summary>Loads the trusted CAs.</summary>
-    /// <param name="file">A PEM file; null for the system's CAs.</param>
-    /// <param name="sendCaNames">Whether to send the CA names to clients in the certificate request.</param>
-    public static string? LoadTrustedCas(nint context, string? file, bool sendCaNames)
-    {
-        ERR_clear_error();
-        if (file is null)
-            return SSL_CTX_set_default_verify_paths(context) == 1 ? null : ReadErrorReason();
-        if (SSL_CTX_load_verify_locations(context, file, null) != 1)
-            return ReadErrorReason();
-        if (sendCaNames)
-            SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(file));
-        return null;
-    }
-
     public static void SetVerify(nint context, int mode) => SSL_CTX_set_verify(context, mode, 0);
 
     /// <param name="callback">

@@ -34,6 +34,34 @@ public static class Networks
             ? new IPNetwork(address, address.GetAddressBytes().Length * 8)
             : null;
 
+    /// <summary>
+    /// Parses a network in the forms of HAProxy's list files, which may have host bits or a netmask. Returns null if it is invalid, or if
+    /// it has leading zeros that some programs read as octal.
+    /// </summary>
+    public static IPNetwork? ParseListEntry(string text)
+    {
+        var parts = text.Split('/');
+        var isOctal = !text.Contains(':') && parts[0].Split('.').Any(octet => octet is ['0', ..] && octet.TrimStart('0').Length > 1);
+        if (parts.Length > 2 || isOctal || Parse(parts[0]) is not { } host)
+            return null;
+        if (parts.Length == 1)
+            return host;
+        var bytes = host.BaseAddress.GetAddressBytes();
+        var length = byte.TryParse(parts[1], out var bits) ? bits : LengthOfMask(parts[1], bytes.Length);
+        return length <= host.PrefixLength ? new IPNetwork(new IPAddress(ClearHostBits(bytes, length.Value)), length.Value) : null;
+    }
+
+    private static int? LengthOfMask(string text, int size)
+    {
+        if (Parse(text)?.BaseAddress.GetAddressBytes() is not { } mask || mask.Length != size)
+            return null;
+        var length = mask.Sum(part => byte.PopCount(part));
+        return ClearHostBits(mask, length).SequenceEqual(mask) ? length : null;
+    }
+
+    private static byte[] ClearHostBits(byte[] address, int length) =>
+        [.. address.Select((part, i) => (byte)(part & (0xFF00 >> Math.Clamp(length - (i * 8), 0, 8))))];
+
     /// <param name="length4">The prefix length to use for an IPv4 network.</param>
     internal static IPNetwork FromUInt128(UInt128 number, int length4, int length6)
     {

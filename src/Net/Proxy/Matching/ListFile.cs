@@ -1,5 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
+using HaActors.Net.Files;
 
 namespace HaActors.Net.Proxy.Matching;
 
@@ -7,16 +6,15 @@ namespace HaActors.Net.Proxy.Matching;
 public static class ListFile
 {
     /// <exception cref="FormatException">The file cannot be read.</exception>
-    public static ImmutableArray<string> Read(string file)
+    public static List<FileLine> Read(string file, int maxBytes = InputFile.MaxBytes)
     {
         try
         {
-            // Latin-1 preserves the bytes, which are compared with the raw bytes of HTTP heads.
-            return [.. File.ReadLines(file, Encoding.Latin1).Select(line => line.Trim()).Where(line => line.Length > 0 && line[0] != '#')];
+            return InputFile.ReadLines(file, maxBytes);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (InputFileException error)
         {
-            throw new FormatException($"{file}: must be a readable file: {error.Message}", error);
+            throw new FormatException($"{file}: must be a readable file: {error.Reason}", error);
         }
     }
 }

@@ -41,6 +41,7 @@ internal sealed partial class PatternParser
     private readonly string _pattern;
     private int _at;
     private int _groups;
+    private int _alternatives;
 
     private PatternParser(string pattern) => _pattern = pattern;
 
@@ -57,6 +58,10 @@ internal sealed partial class PatternParser
 
     private ImmutableArray<PatternStep> ParseAlternation()
     {
+        // Each group and each alternative is one call, so this also limits the recursion.
+        if (++_alternatives > MaxSteps / 2)
+            throw new NotSupportedException($"the regular expression is too large: it has over {MaxSteps / 2} groups and alternatives");
+
         ImmutableArray<PatternStep> first = [];
         while (_at < _pattern.Length && _pattern[_at] is not ('|' or ')'))
             first = CheckSize([.. first, .. ParseQuantifier(ParseAtom())]);

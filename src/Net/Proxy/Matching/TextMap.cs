@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using HaActors.Net.Common;
+using HaActors.Net.Files;
 
 namespace HaActors.Net.Proxy.Matching;
 
@@ -22,9 +23,16 @@ internal sealed class TextMap
         _lookup = _values.GetAlternateLookup<ReadOnlySpan<byte>>();
         foreach (var line in ListFile.Read(file))
         {
-            var pair = line.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
-            // The first of duplicate keys wins.
-            _values.TryAdd(Encoding.Latin1.GetBytes(pair[0]), pair.Length < 2 ? [] : Encoding.Latin1.GetBytes(pair[1]));
+            var pair = line.Text.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
+            var text = pair.Length < 2 ? "" : pair[1];
+            // A value is sent in the encoding of its line. The first of duplicate keys wins.
+            var value = (line.IsLegacy ? FileText.TryEncodeLegacy(text) : null) ?? Encoding.UTF8.GetBytes(text);
+            foreach (var key in Patterns.Encode(pair[0]))
+            {
+                _values.TryAdd(key, value);
+                if (key is [(byte)'/', ..] && !Ascii.IsValid(key))
+                    _values.TryAdd(Patterns.PercentEncode(key), value);
+            }
         }
 
         _maxKeyLength = _values.Keys.Select(key => key.Length).DefaultIfEmpty().Max();

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Matching;
@@ -24,6 +25,7 @@ internal sealed class TextCondition : CompiledCondition
     private readonly TextMatcher? _upperEscapes;    // set if a path value contains a percent sign
     private readonly byte[] _buffer;
     private readonly bool _hasConverters;
+    private readonly bool _hasNonAsciiValue;
 
     // True for a condition such as "path-sub ..", which is meant to detect path traversal. It must see the original dot segments, although
     // they are removed before the request is forwarded.
@@ -40,23 +42,25 @@ internal sealed class TextCondition : CompiledCondition
             _ => test.Name.ToLowerInvariant(),
         });
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
-        var encoding = _subject is HttpSubject.QueryParameter or HttpSubject.User ? Encoding.UTF8 : Encoding.Latin1;
-        _normalized = _asWritten = new TextMatcher(test, test.Values.Select(encoding.GetBytes), buffer);
+        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User
+            ? test.Values.Select(Encoding.UTF8.GetBytes)
+            : test.Values.SelectMany(Patterns.Encode);
+        _normalized = _asWritten = new TextMatcher(test, values, buffer);
+        _hasNonAsciiValue = !test.Values.All(value => Ascii.IsValid(value));
         var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
         if (test.Match != HttpMatch.Regex && !_hasConverters && (_isHost || isTarget))
         {
-            var values = test.Values
+            var normalized = values
                 .Select(value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match))
                 .ToArray();
-            if (!values.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
-                _normalized = new TextMatcher(test, values, buffer);
+            if (!normalized.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
+                _normalized = new TextMatcher(test, normalized, buffer);
         }
 
         if ((isTarget || _subject == HttpSubject.Query) && test.Values.Any(value => value.Contains('%')))
         {
-            var values = test.Values
-                .Select(value => WithEscapeCase(Encoding.Latin1.GetBytes(value), new byte[value.Length], true).ToArray());
-            _upperEscapes = new TextMatcher(test, values, buffer);
+            var upper = values.Select(value => WithEscapeCase(value, new byte[value.Length], true).ToArray());
+            _upperEscapes = new TextMatcher(test, upper, buffer);
         }
 
         var dots = test.Match == HttpMatch.Regex ? DotsInRegex : DotsInLiteral;
@@ -150,6 +154,7 @@ internal sealed class TextCondition : CompiledCondition
             return false;
         return message.Request!.NormalizesPath && query.Contains((byte)'%')
             ? MatchesInAnyEscapeCase(query) || _asWritten.Matches(_buffer.AsSpan(0, UriNormalizer.NormalizeQuery(query, _buffer)))
+                || (_hasNonAsciiValue && MatchesDecodedLetters(query))
             : _asWritten.Matches(query);
     }
 
@@ -191,11 +196,39 @@ internal sealed class TextCondition : CompiledCondition
         return buffer[..text.Length];
     }
 
+    // Clients escape letters outside ASCII. Decoding only those bytes lets regular expressions and converters see the letters, and cannot
+    // produce a separator or another escape.
+    private bool MatchesDecodedLetters(ReadOnlySpan<byte> text)
+    {
+        var length = 0;
+        for (var i = 0; i < text.Length && length < _buffer.Length; i++)
+        {
+            var code = text[i];
+            if (text[i..] is [(byte)'%', >= (byte)'8', _, ..]
+                && byte.TryParse(text.Slice(i + 1, 2), NumberStyles.AllowHexSpecifier, null, out var decoded))
+            {
+                code = decoded;
+                i += 2;
+            }
+
+            _buffer[length++] = code;
+        }
+
+        return _asWritten.Matches(_buffer.AsSpan(0, length));
+    }
+
     private bool MatchesTarget(in MessageView message)
     {
         var target = message.Normalized;
         var isPath = _subject == HttpSubject.Path;
         var sent = isPath ? message.RawPath : message.RawUrl;
+        if (_hasNonAsciiValue && message.Request!.NormalizesPath)
+        {
+            var normalized = isPath ? target.Path : target.Url;
+            if (MatchesDecodedLetters(target.Differs ? normalized : sent))
+                return true;
+        }
+
         if (!target.Differs)
             return _asWritten.Matches(sent) || (message.Request!.NormalizesPath && _normalized != _asWritten && _normalized.Matches(sent));
         return _normalized.Matches(isPath ? target.Path : target.Url)
@@ -236,9 +269,9 @@ internal sealed class TextCondition : CompiledCondition
     }
 
     // Normalizes a configured host value. Prefixes and substrings are only lowercased, so that "www." keeps its trailing dot.
-    private static byte[] NormalizeHostValue(string value, HttpMatch match)
+    private static byte[] NormalizeHostValue(byte[] value, HttpMatch match)
     {
-        var bytes = Encoding.Latin1.GetBytes(value.ToLowerInvariant());
+        var bytes = Array.ConvertAll(value, code => char.IsAsciiLetterUpper((char)code) ? (byte)(code | 0x20) : code);
         if (match is HttpMatch.Begin or HttpMatch.Contains)
             return bytes;
         var normalized = new byte[bytes.Length];
@@ -246,10 +279,9 @@ internal sealed class TextCondition : CompiledCondition
         return length == 0 ? bytes : normalized[..length];
     }
 
-    private static byte[] NormalizeTargetValue(string value, HttpMatch match)
+    private static byte[] NormalizeTargetValue(byte[] value, HttpMatch match)
     {
-        var escaped = Encoding.ASCII.GetBytes(string.Concat(
-            Encoding.UTF8.GetBytes(value).Select(code => code is > (byte)' ' and <= (byte)'~' ? $"{(char)code}" : $"%{code:X2}")));
+        var escaped = Patterns.PercentEncode(value);
         var query = escaped.AsSpan().IndexOf((byte)'?') is >= 0 and var at ? at : escaped.Length;
         var normalized = new byte[escaped.Length];
         var length = UriNormalizer.DecodePath(escaped.AsSpan(0, query), normalized);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Syntax;
@@ -59,10 +60,13 @@ internal sealed class TextConverter
         switch (_name)
         {
             case "lower":
-                Ascii.ToLowerInPlace(text, out _);
+                // The conversion stops at each byte outside ASCII.
+                while (Ascii.ToLowerInPlace(text, out var done) == OperationStatus.InvalidData)
+                    text = text[(done + 1)..];
                 break;
             case "upper":
-                Ascii.ToUpperInPlace(text, out _);
+                while (Ascii.ToUpperInPlace(text, out var done) == OperationStatus.InvalidData)
+                    text = text[(done + 1)..];
                 break;
             case "url_dec":
                 writer.KeepRange(start, 0, QueryString.Decode(text, isForm: _index == 1, decodesControls: isOnlyCompared));

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Wire.Http1;
@@ -17,6 +18,7 @@ internal sealed class TextMatcher
     private readonly Dictionary<ulong, byte[][]>? _valuesByHash;    // set for a long list of exact values
     private readonly Regex[] _regexes;
     private readonly bool _ignoreCase;
+    private readonly bool _hasNonAsciiRegex;
     private readonly char[] _text;
     private readonly TextConverter[] _converters;
     private readonly byte[] _buffer;
@@ -34,6 +36,7 @@ internal sealed class TextMatcher
                 _values.GroupBy(value => CaselessHash.Compute(value)).ToDictionary(group => group.Key, group => group.ToArray());
         }
         _regexes = isRegex ? [.. test.Values.Select(value => Patterns.Compile(value, test.IgnoreCase))] : [];
+        _hasNonAsciiRegex = isRegex && !test.Values.All(value => Ascii.IsValid(value));
         _text = isRegex ? new char[buffer.Length] : [];
         _converters = test.Converters.Length == 0 ? [] : [.. TextFormat.SplitAtCommas(test.Converters).Select(TextConverter.Parse)];
         _buffer = buffer;
@@ -67,7 +70,7 @@ internal sealed class TextMatcher
         if (_match == HttpMatch.Present)
             return true;
         if (_match == HttpMatch.Regex)
-            return MatchesRegex(text);
+            return MatchesRegex(text, Encoding.Latin1) || (_hasNonAsciiRegex && Utf8.IsValid(text) && MatchesRegex(text, Encoding.UTF8));
         var candidates = _valuesByHash is null
             ? _values
             : _valuesByHash.TryGetValue(CaselessHash.Compute(text), out var found) ? found : [];
@@ -82,6 +85,8 @@ internal sealed class TextMatcher
 
     private bool Compare(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)
     {
+        if (_match is HttpMatch.Directory or HttpMatch.Domain)
+            return ContainsWord(text, value, _match == HttpMatch.Domain ? "/?.:"u8 : "/?"u8);
         if (value.Length > text.Length)
             return false;
         switch (_match)
@@ -95,6 +100,20 @@ internal sealed class TextMatcher
             default:
                 return _ignoreCase ? ContainsIgnoreAsciiCase(text, value) : text.IndexOf(value) >= 0;
         }
+    }
+
+    // As in HAProxy, delimiters at the ends of the value are ignored, and a value that has nothing else never matches.
+    private bool ContainsWord(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value, ReadOnlySpan<byte> delimiters)
+    {
+        value = value.Trim(delimiters);
+        while (!value.IsEmpty && value.Length <= text.Length)
+        {
+            if (AreEqual(text[..value.Length], value) && (text.Length == value.Length || delimiters.Contains(text[value.Length])))
+                return true;
+            text = text.IndexOfAny(delimiters) is >= 0 and var at ? text[(at + 1)..] : default;
+        }
+
+        return false;
     }
 
     // Compares only where a vectorized search finds the value's first character.
@@ -131,9 +150,9 @@ internal sealed class TextMatcher
 
     private static int ToLowerAscii(byte character) => character is >= (byte)'A' and <= (byte)'Z' ? character | 0x20 : character;
 
-    private bool MatchesRegex(ReadOnlySpan<byte> text)
+    private bool MatchesRegex(ReadOnlySpan<byte> text, Encoding encoding)
     {
-        var length = Encoding.Latin1.GetChars(text, _text);
+        var length = encoding.GetChars(text, _text);
         foreach (var regex in _regexes)
         {
             if (regex.IsMatch(_text.AsSpan(0, length)))

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Common;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
@@ -29,9 +30,9 @@ internal sealed class ClientAuthPolicy
         {
             _trust = OpenSsl.NewContext(server: true);
             hash.AppendData(settings.IsRequired ? "\0required\0"u8 : "\0optional\0"u8);
-            Load(frontend, hash, caFile, () => OpenSsl.LoadTrustedCas(_trust, caFile, sendCaNames: true));
+            Load(frontend, hash, caFile, () => TrustFiles.LoadCas(_trust, caFile, sendCaNames: true));
             if (settings.CrlFile is { } crlFile)
-                Load(frontend, hash, crlFile, () => OpenSsl.UseRevocationLists(_trust, crlFile));
+                Load(frontend, hash, crlFile, () => TrustFiles.LoadRevocationLists(_trust, crlFile));
         }
 
         _scope = hash.GetHashAndReset();
@@ -70,12 +71,12 @@ internal sealed class ClientAuthPolicy
         {
             // Hash the file before loading it. If the file is replaced between the two steps, the next reload computes a different hash and
             // so still invalidates the old session tickets.
-            hash.AppendData(File.ReadAllBytes(file));
+            hash.AppendData(InputFile.ReadBytes(file, InputFile.MaxBytes));
             reason = load();
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (InputFileException error)
         {
-            reason = error.Message;
+            reason = error.Reason;
         }
 
         if (reason is not null)

@@ -33,9 +33,9 @@ internal sealed class TlsConnector
         if (!settings.Verify)
             return;
         OpenSsl.SetVerify(Context, OpenSsl.VerifyPeer);
-        if (OpenSsl.LoadTrustedCas(Context, settings.CaFile, sendCaNames: false) is { } reason)
+        if (TrustFiles.LoadCas(Context, settings.CaFile, sendCaNames: false) is { } reason)
             throw new ListenException($"ha.backends.{backend}.tls.ca-file = {settings.CaFile}: {reason}", Errno.Invalid);
-        if (settings.CrlFile is { } crlFile && OpenSsl.UseRevocationLists(Context, crlFile) is { } unusable)
+        if (settings.CrlFile is { } crlFile && TrustFiles.LoadRevocationLists(Context, crlFile) is { } unusable)
             throw new ListenException($"ha.backends.{backend}.tls.crl-file = {crlFile}: {unusable}", Errno.Invalid);
     }
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace HaActors.Import;
+namespace HaActors.Config.Values;
 
 /// <summary>
 /// Expands classes such as <c>[[:digit:]]</c> in PCRE patterns. .NET accepts this syntax but interprets it as a different set of

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Config.Syntax;
+
+/// <summary>
+/// Makes <c>+=</c> extend the default of a list. The parser knows nothing of defaults, so a list that is extended before it is assigned
+/// starts with a placeholder item. After parsing, when the defaults are final, their items replace the placeholder.
+/// </summary>
+internal static class InheritedLists
+{
+    // A Unicode noncharacter, which no text contains. The name of the key follows it.
+    private const string Placeholder = "\uFDD0";
+
+    /// <summary>Returns the HOCON statements that assign the placeholders, by the statement that they must precede.</summary>
+    public static ILookup<HoconStatement, string> CreatePlaceholders(ConfigText text)
+    {
+        var placeholders = new List<(HoconStatement Before, string Text)>();
+        var assigned = new HashSet<string>();
+        var copies = new Dictionary<string, Assignment>();
+        foreach (var each in text.Assignments.Any(IsExtendedList) ? text.Assignments : [])
+        {
+            var path = each.DottedPath;
+            if (each.ValueText.StartsWith("null", StringComparison.Ordinal))
+                assigned.RemoveWhere(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));
+            if (assigned.Add(path) && IsExtendedList(each))
+            {
+                // If an enclosing block is a copy of another block, a list in that copy must override the placeholder.
+                var first = Enumerable.Range(1, each.Path.Length - 1)
+                    .Select(length => copies.GetValueOrDefault(string.Join('.', each.Path[..length])))
+                    .FirstOrDefault(copy => copy is not null) ?? each;
+                var rest = string.Concat(each.Path.Skip(first.Path.Length).Select(key => $".\"{key}\""));
+                placeholders.Add((first.Statement, $"{first.KeyText.TrimEnd()}{rest} = [\"{Placeholder}{each.Path[^1]}\"], "));
+            }
+
+            if (each.ValueText.StartsWith("${", StringComparison.Ordinal))
+                copies.TryAdd(path, each);
+        }
+
+        return placeholders.ToLookup(each => each.Before, each => each.Text);
+    }
+
+    /// <summary>Replaces the placeholders in a value of the tree <paramref name="root"/>.</summary>
+    public static ConfigValue Expand(ConfigValue value, ConfigObject root)
+    {
+        if (value is ConfigObject block)
+            return block with { Fields = [.. block.Fields.Select(field => KeyValuePair.Create(field.Key, Expand(field.Value, root)))] };
+        if (value is not ConfigList list || !list.Items.Any(IsPlaceholder))
+            return value;
+
+        var path = list.Path.Split('.');
+        var own = list.Items.FirstOrDefault(item => item is ConfigScalar scalar && scalar.Text == Placeholder + path[^1]);
+        var inherited = FindDefault(root, path) is { } found ? ItemsOf(Expand(found, root)) : [];
+        var items = list.Items.SelectMany(item => item == own ? inherited : [item]).Where(item => !IsPlaceholder(item));
+        return list with { Items = [.. items.Select((item, i) => item with { Path = $"{list.Path}[{i}]" })] };
+    }
+
+    /// <summary>Returns the value that a key would have if it were not set.</summary>
+    public static ConfigValue? FindDefault(ConfigObject root, string[] path) => ReferenceConf.Tree.Find(path)
+        ?? (PathOfDefault(root, path) is { } next ? root.Find(next) ?? FindDefault(root, next) : null);
+
+    // Mirrors the calls of Section.DefaultsFor.
+    private static string[]? PathOfDefault(ConfigObject root, string[] path) => path switch
+    {
+        ["ha", "backends", var name, "servers", _, "check", .. var key] => ["ha", "backends", name, "check", .. key],
+        ["ha", "backends", var name, "servers", _, .. var key] => ["ha", "backends", name, "server-defaults", .. key],
+        ["ha", "backends", _, "server-defaults", .. var key] => ["ha", "server-defaults", .. key],
+        ["ha", "backends", _, "check", .. var key] => ["ha", "check-defaults", .. key],
+        ["ha", "frontends" or "backends" or "vips" or "track", _, .. var key] => ["ha", $"{path[1].TrimEnd('s')}-defaults", .. key],
+        ["ha", "providers", var name, .. var key] when root.Find(["ha", "providers", name, "type"]) is ConfigScalar type =>
+            ["ha", "provider-defaults", type.Text, .. key],
+        _ => null,
+    };
+
+    private static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
+        && (each.Statement.Appends || Substitutions.Replace(each.ValueText, _ => "").TrimStart().StartsWith('['));
+
+    private static bool IsPlaceholder(ConfigValue item) =>
+        item is ConfigScalar scalar && scalar.Text.StartsWith(Placeholder, StringComparison.Ordinal);
+
+    private static ImmutableArray<ConfigValue> ItemsOf(ConfigValue value) => value is ConfigList list ? list.Items : [value];
+}

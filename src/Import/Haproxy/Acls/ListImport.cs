@@ -1,0 +1,85 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using HaActors.Config.Routing;
+
+namespace HaActors.Import.Haproxy.Acls;
+
+/// <summary>Translates tests of pattern files and maps to conditions that read the same files, so that a reload applies edits.</summary>
+internal sealed class ListImport(ImportWarnings warnings)
+{
+    // An ACL is translated for each rule that uses it, and its file may be large.
+    private readonly ConcurrentDictionary<string, ImmutableArray<string>?> _entries = [];
+    private readonly ConcurrentDictionary<string, string?> _errors = [];
+
+    public static bool IsMap(SampleCall converter) => converter.Name.Split('_')[0] == "map";
+
+    public ImmutableArray<string>? TryRead(string file) => _entries.GetOrAdd(file, PatternFile.TryReadLines);
+
+    /// <summary>Returns one line for each file and one for the other patterns. Null if a node cannot evaluate the test.</summary>
+    /// <param name="reason">Why the result is null.</param>
+    public ImmutableArray<AclLine>? TryKeepFiles(Sample sample, string match, AclPatterns patterns, bool isHttp, out string? reason)
+    {
+        reason = "a node cannot read a file for this test";
+        if (TryFormatCriterion(sample, match, isHttp) is not { } criterion)
+            return null;
+
+        var isText = match is not ("ip" or "int");
+        var lines = patterns.Files.Select(file => new AclLine(
+            criterion, file.IgnoresCase && isText, file.IsMap ? ["-M", "-f", FullPath(file.Name)] : ["-f", FullPath(file.Name)])).ToList();
+        var values = patterns.All.Select(pattern => (match == "ip" ? ImportNetworks.TryNormalize(pattern.Text) : null) ?? pattern.Text);
+        if (!patterns.All.IsEmpty)
+            lines.Add(new AclLine(criterion, patterns.All[0].IgnoresCase && isText, [.. values]));
+        reason = lines.Select(line => _errors.GetOrAdd($"{line}", FindError)).FirstOrDefault(error => error is not null);
+        return reason is null && lines.Count > 0 ? [.. lines] : null;
+    }
+
+    /// <summary>Returns the patterns of a test, including the present entries of its files.</summary>
+    public ImmutableArray<AclPattern> Copy(AclPatterns patterns) =>
+    [
+        .. from file in patterns.Files
+           from entry in TryRead(file.Name) ?? []
+           select new AclPattern(file.IsMap ? entry.Split([' ', '\t'], 2)[0] : entry, file.IgnoresCase),
+        .. patterns.All,
+    ];
+
+    public void ReportCopies(AclPatterns patterns, Statement at, string? reason)
+    {
+        foreach (var file in patterns.Files)
+            warnings.AddChanged(at, file.Name, $"its entries were copied to acls, so edits of the file have no effect: {reason}.");
+    }
+
+    private static string? TryFormatCriterion(Sample sample, string match, bool isHttp)
+    {
+        if (sample.Converters.IsEmpty && (sample.Fetch.Name, match) is ("src", "ip") or ("dst_port", "int"))
+            return sample.Fetch.Name.Replace('_', '-');
+
+        ImmutableArray<AclPattern> none = [];
+        var location = sample.Fetch.Name == "query"
+            ? new SampleLocation("query")
+            : TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none);
+        if (location is not { IsWhole: true } || match is not ("str" or "beg" or "end" or "sub" or "reg" or "dir" or "dom"))
+            return null;
+        var converters = sample.Converters.Select(call => call switch
+        {
+            { Name: "host_only" } => ",field(1,:),lower",
+            { Arguments: [var file, ..] } when IsMap(call) => $",{call with { Arguments = call.Arguments.SetItem(0, FullPath(file)) }}",
+            _ => $",{call}",
+        });
+        return location.CriterionFor(match == "str" ? "" : $"-{match}") + string.Concat(converters);
+    }
+
+    private static string FullPath(string file) => Path.Combine(Environment.CurrentDirectory, file);
+
+    private static string? FindError(string condition)
+    {
+        try
+        {
+            ConditionTable.Parse([.. RuleTokenizer.Split(condition) ?? []], _ => { });
+            return null;
+        }
+        catch (Exception error) when (error is FormatException or ArgumentException or NotSupportedException)
+        {
+            return error.Message;
+        }
+    }
+}

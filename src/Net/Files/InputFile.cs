@@ -1,0 +1,89 @@
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Files;
+
+/// <summary>
+/// Reads the files that an operator supplies: configurations, lists, maps, passwords, tokens and certificates. Every read has a size limit,
+/// and every failure is an <see cref="InputFileException"/>.
+/// </summary>
+public static class InputFile
+{
+    /// <summary>The largest limit of any file type. It allows a list of about four million IPv4 networks.</summary>
+    public const int MaxBytes = 64 << 20;
+
+    /// <param name="allowsPipe">True for a file named on the command line. Other files are read repeatedly, and must not block.</param>
+    public static byte[] ReadBytes(string file, int maxBytes, bool allowsPipe = false)
+    {
+        if (file.Length == 0 || file.Contains('\0'))
+            throw new InputFileException(file, "a file name must not be empty or contain NUL characters");
+        try
+        {
+            using var stream = allowsPipe ? File.OpenRead(file) : NonBlockingFile.OpenRead(file);
+            if (!stream.CanSeek && !allowsPipe)
+                throw new InputFileException(file, "it is a pipe or a terminal, not a file");
+            return TryReadAll(stream, maxBytes)
+                ?? throw new InputFileException(file, $"it exceeds {FormatSize(maxBytes)}", InputFault.TooLarge);
+        }
+        catch (Exception error) when (error is (IOException and not InputFileException) or UnauthorizedAccessException)
+        {
+            throw error switch
+            {
+                FileNotFoundException or DirectoryNotFoundException => new(file, "there is no such file", InputFault.Missing),
+                _ when Directory.Exists(file) => new(file, "it is a directory"),
+                UnauthorizedAccessException => new(file, "permission denied", InputFault.Forbidden),
+                _ => new InputFileException(file, error.Message),
+            };
+        }
+    }
+
+    /// <summary>Reads a text as <see cref="FileText"/> describes.</summary>
+    public static string ReadText(string file, int maxBytes, bool allowsPipe = false) =>
+        RejectBinary(file, FileText.Decode(ReadBytes(file, maxBytes, allowsPipe)));
+
+    /// <summary>Reads a file with one entry per line. Trims the lines, and skips those that are empty or start with <c>#</c>.</summary>
+    public static List<FileLine> ReadLines(string file, int maxBytes = MaxBytes)
+    {
+        var bytes = ReadBytes(file, maxBytes);
+        var unicode = RejectBinary(file, FileText.DecodeUnicode(bytes));
+        var legacy = unicode.Contains(FileText.Unreadable) ? FileText.Decode(bytes).Split('\n') : null;
+        var lines = new List<FileLine>();
+        var number = 0;
+        foreach (var range in unicode.AsSpan().Split('\n'))
+        {
+            var line = unicode.AsSpan()[range];
+            var isLegacy = legacy is not null && !line.SequenceEqual(legacy[number]);
+            var text = (isLegacy ? legacy![number].AsSpan() : line).Trim();
+            number++;
+            if (text is [not '#', ..])
+                lines.Add(new FileLine(text.ToString(), number, isLegacy));
+        }
+
+        return lines;
+    }
+
+    // The limit is also enforced while reading, because a device has no length and a file may grow.
+    private static byte[]? TryReadAll(FileStream stream, int maxBytes)
+    {
+        Span<byte> chunk = stackalloc byte[8192];
+        using var content = new MemoryStream();
+        while (stream.Read(chunk) is > 0 and var count)
+        {
+            if (content.Length + count > maxBytes || (stream.CanSeek && stream.Length > maxBytes))
+                return null;
+            content.Write(chunk[..count]);
+        }
+
+        return content.ToArray();
+    }
+
+    private static string RejectBinary(string file, string text) => text.IndexOf('\0') is >= 0 and var at
+        ? throw new InputFileException(file, $"line {FileText.LineAt(text, at)} has a NUL character; save the file as UTF-8 text")
+        : text;
+
+    private static string FormatSize(int bytes) => bytes % (1 << 20) == 0 ? $"{bytes >> 20} MB" : $"{bytes} bytes";
+}
+
+/// <summary>An entry of a list, map or password file.</summary>
+/// <param name="Number">The line number, from 1.</param>
+/// <param name="IsLegacy">True if the line was not valid UTF-8.</param>
+public readonly record struct FileLine(string Text, int Number, bool IsLegacy);
