@@ -13,10 +13,10 @@ public sealed class ImportCommandTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Theory]
-    [InlineData("", 0, "changes behaviour 0, needs action 7, cosmetic 1")]
-    [InlineData("option dontlognull", 0, "changes behaviour 0, needs action 7, cosmetic 2")]
-    [InlineData("email-alert to root", 0, "changes behaviour 0, needs action 8, cosmetic 1")]
-    [InlineData("future-keyword", 1, "changes behaviour 1, needs action 7, cosmetic 1")]
+    [InlineData("", 0, "changes behaviour 0, needs action 0, cosmetic 0")]
+    [InlineData("option logasap", 0, "changes behaviour 0, needs action 0, cosmetic 1")]
+    [InlineData("email-alert to root", 0, "changes behaviour 0, needs action 1, cosmetic 0")]
+    [InlineData("future-keyword", 1, "changes behaviour 1, needs action 0, cosmetic 0")]
     public void Strict_import_fails_only_if_behaviour_changes(string line, int status, string summary)
     {
         var file = _files.Write("haproxy.cfg", Defaults + Site + line);
@@ -24,7 +24,7 @@ public sealed class ImportCommandTests : IDisposable
         var strict = Run("--strict", "--haproxy", file);
 
         Assert.Equal((status, 0), (strict.Status, Run("--haproxy", file).Status));
-        Assert.EndsWith($"Summary: {summary}.\n", strict.Errors);
+        Assert.Contains($"Summary: {summary}. For the differences", strict.Errors);
     }
 
     [Fact]

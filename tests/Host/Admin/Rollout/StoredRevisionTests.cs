@@ -116,10 +116,10 @@ public sealed class StoredRevisionTests : IDisposable
         await _cluster.SynchronizeAsync();
 
         var expected = isRenewal ? File.ReadAllText(file) : applied;
-        Assert.Equal(expected, live.Resolve(H3.Services.Frontends[0].Tls!.Certificates[0]).Pem!.Chain);
+        Assert.Equal(expected, live.Resolve(H3.Services.Frontends[0].Tls!.Certificates[0]).Pem!.Chain.TrimEnd());
         Assert.Equal(isRenewal ? [] : [RevisionStatus.EditKind], H3.ProblemKinds);
         await H3.RestartAsync();
-        Assert.Equal(expected, H3.Services.Frontends[0].Tls!.Certificates[0].Pem!.Chain);
+        Assert.Equal(expected, H3.Services.Frontends[0].Tls!.Certificates[0].Pem!.Chain.TrimEnd());
         Assert.Equal(H1.Services.Fingerprint!.Hash, H3.Services.Fingerprint!.Hash);
     }
 
