@@ -100,7 +100,8 @@ public sealed class CertificateWatcherTests : IDisposable
         TestConfig.Text(
             $$"""{{TestConfig.Node}}ha.frontends.www { bind = "*:443", mode = http, tls { {{keys.Replace("LIVE", Folder)}} } }""");
 
-    private string Served(ServiceSettings settings) => _live.Resolve(TlsCertificate.ListFileBased(settings).First()).Pem!.Chain;
+    private string Served(ServiceSettings settings) =>
+        _live.Resolve(TlsCertificate.ListFileBased(settings).First()).Pem!.Chain.TrimEnd();
 
     private void Poll(ServiceSettings settings)
     {
