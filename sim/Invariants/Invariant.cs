@@ -20,6 +20,7 @@ internal abstract class Invariant(string name, Site site)
     [
         new OneOwner(site, faults),
         new ClientsServed(site, faults),
+        new FastFailover(site, faults),
         new CommandsPersist(site, faults),
     ];
 

@@ -71,6 +71,8 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.TrafficErrors>()
             .Receives<HealthMessages.ServerReturned>()
+            .Receives<HealthMessages.IsolationChanged>()
+            .Receives<HealthMessages.NetworkRestored>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ReloadMessages.StopBackends>();
 

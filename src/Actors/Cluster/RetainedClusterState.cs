@@ -9,9 +9,7 @@ public sealed class RetainedClusterState
     private volatile Plan _last = Plan.None;
     private volatile AbsenceTable _absent = AbsenceTable.Empty;
     private volatile ImmutableHashSet<string> _backends = [];
-    private volatile bool _hadMajority;
-    private volatile bool _isCutOff;
-    private volatile ClientActivity _clients = ClientActivity.None;
+    private volatile ConnectivityEvidence _evidence = new();
     private long _incarnation;
 
     /// <summary>The last plan, or <see cref="Plan.None"/> if this process has had none.</summary>
@@ -31,24 +29,10 @@ public sealed class RetainedClusterState
         set => Volatile.Write(ref _incarnation, value);
     }
 
-    /// <summary>True once this process has been part of a majority.</summary>
-    public bool HadMajority
+    internal ConnectivityEvidence Evidence
     {
-        get => _hadMajority;
-        set => _hadMajority = value;
-    }
-
-    /// <summary>True if the heartbeats have shown for a while that this node is in a minority.</summary>
-    internal bool IsCutOff
-    {
-        get => _isCutOff;
-        set => _isCutOff = value;
-    }
-
-    internal ClientActivity Clients
-    {
-        get => _clients;
-        set => _clients = value;
+        get => _evidence;
+        set => _evidence = value;
     }
 
     /// <summary>The former members.</summary>
@@ -63,14 +47,5 @@ public sealed class RetainedClusterState
     {
         get => _backends;
         set => _backends = value;
-    }
-
-    /// <summary>
-    /// How many readings of the traffic counters have shown new client data since the heartbeats of the last remaining peer stopped.
-    /// </summary>
-    internal int ActiveReadingsInSilence
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
     }
 }

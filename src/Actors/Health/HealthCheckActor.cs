@@ -33,6 +33,8 @@ internal sealed class HealthCheckActor : ReceiveActor
 
         Receive<ServerCheck.ProbeReport>(OnReport);
         Receive<SetServers>(next => OnSetServers(latest.Value = next));
+        Receive<HealthMessages.IsolationChanged>(changed => ForEachCheck(check => check.SetIsolated(changed.IsIsolated)));
+        Receive<HealthMessages.NetworkRestored>(_ => ForEachCheck(check => check.OnNetworkRestored()));
         Receive<CheckAll>(_ => StartAll());
         Receive<AssignmentChanged>(changed => _checks.GetValueOrDefault(changed.Server)?.SetAssignment(changed.Assignment));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Server)?.OnTrafficErrors(errors));
@@ -96,6 +98,12 @@ internal sealed class HealthCheckActor : ReceiveActor
         if (_first is { IsSample: true } && message.Report.State != HealthState.Up)
             StartAll();
         _checks.GetValueOrDefault(message.Server)?.OnReport(message);
+    }
+
+    private void ForEachCheck(Action<ServerCheck> action)
+    {
+        foreach (var check in _checks.Values)
+            action(check);
     }
 
     private void StartAll()

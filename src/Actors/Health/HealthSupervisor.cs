@@ -3,10 +3,12 @@ using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Health;
 
@@ -32,6 +34,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly Dictionary<(string Backend, (string, string, int) Server), IActorRef> _agents = [];
     private ServiceSettings _settings;
     private long _agentsStarted;
+    private long? _isolatedAt;
 
     public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
     {
@@ -46,7 +49,9 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.AgentStateChanged>(changed => Context.Parent.Tell(changed));
         Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
         Receive<HealthMessages.ServerReturned>(returned => _checks.GetValueOrDefault(returned.Backend)?.Tell(returned));
-        Receive<ClusterSnapshot>(UpdateAssignments);
+        Receive<HealthMessages.IsolationChanged>(OnIsolationChanged);
+        Receive<HealthMessages.NetworkRestored>(SendToChecks);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<ReloadMessages.StopBackends>(OnStopBackends);
         Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
         Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
@@ -84,6 +89,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
             var props = HealthCheckActor.Props(
                 servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.ShouldSummarize(starts.Length));
             _checks[servers.Key] = _children.Start(props, servers.Key, servers.Key);
+            if (_isolatedAt is not null)
+                _checks[servers.Key].Tell(new HealthMessages.IsolationChanged(true));
             first += starts.Length;
         }
 
@@ -172,8 +179,31 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private void CheckAll()
     {
         Timers.Cancel(nameof(CheckAll));
+        SendToChecks(HealthCheckActor.CheckAll.Instance);
+    }
+
+    private void SendToChecks(INodeMessage message)
+    {
         foreach (var checks in _checks.Values)
-            checks.Tell(HealthCheckActor.CheckAll.Instance);
+            checks.Tell(message);
+    }
+
+    private void OnIsolationChanged(HealthMessages.IsolationChanged changed)
+    {
+        _isolatedAt = changed.IsIsolated ? _services.Time.GetTimestamp() : null;
+        SendToChecks(changed);
+    }
+
+    private void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        // Peers that still reach this node through another interface may rely on its results, so those must be current.
+        if (_isolatedAt is { } since && snapshot.ReceivedAt.Any(report =>
+            report.Key != _settings.Node.Name && _services.Time.GetElapsedTime(since, report.Value) > _timings.ReportInterval))
+        {
+            OnIsolationChanged(new HealthMessages.IsolationChanged(false));
+        }
+
+        UpdateAssignments(snapshot);
     }
 
     private void UpdateAssignments(ClusterSnapshot snapshot)

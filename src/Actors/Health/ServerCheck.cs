@@ -38,6 +38,7 @@ internal sealed class ServerCheck(
     private DateTimeOffset _since = services.HealthStates.Get(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
     private long _generation;
     private long _failedBefore;
+    private bool _isIsolated;
     private bool _isAssumed;    // True while the server's state is assumed from init-state and no check has confirmed it.
 
     public ServerSettings Server => server;
@@ -77,6 +78,9 @@ internal sealed class ServerCheck(
             Start(WithoutStartDelay(OwnFrontends.RetryDelay));
             return;
         }
+
+        if (_isIsolated && _state.IsUsable() && message.Report.Last is { Ok: false } failure && !ProvesReply(failure))
+            return;
 
         StartRetries = 0;
         _own = message.Report;
@@ -118,7 +122,46 @@ internal sealed class ServerCheck(
         StartProbing(start with { Delay = WithoutStartDelay(TimeSpan.Zero), Counter = new(HealthState.GoingUp, _check.Rise - 1) });
     }
 
+    /// <summary>
+    /// While this node is isolated, failures without a reply are ignored. Afterwards the check starts again, which discards the failures
+    /// that the scheduler has counted and the probe that is still waiting.
+    /// </summary>
+    public void SetIsolated(bool isIsolated)
+    {
+        var hasEnded = _isIsolated && !isIsolated;
+        _isIsolated = isIsolated;
+        if (hasEnded && _state.IsUsable())
+            Restart();
+        else if (hasEnded)
+            OnNetworkRestored();
+    }
+
+    /// <summary>Probes a server now if it is not usable because it did not reply.</summary>
+    public void OnNetworkRestored()
+    {
+        if (_state.IsUsable() || services.HealthStates.Get(backend.Name, server) is not { Last.Ok: false } known || ProvesReply(known.Last))
+            return;
+
+        if (_own.State == HealthState.Starting && _own.Last.Code != ProbeCode.Unknown)
+            Restart();
+        else
+            OnReturned();
+    }
+
     public void Dispose() => _running?.Dispose();
+
+    private static bool ProvesReply(ProbeResult failure) =>
+        failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP
+        || failure.Detail.Contains("refused", StringComparison.Ordinal);
+
+    private void Restart()
+    {
+        if (_running is null)
+            return;
+
+        _running.Dispose();
+        Start(WithoutStartDelay(start.Delay));
+    }
 
     // The scheduler adds the check's start delay, which a restarted check has already served.
     private TimeSpan WithoutStartDelay(TimeSpan delay) => delay - _check.StartDelay;

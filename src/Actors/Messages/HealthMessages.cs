@@ -25,6 +25,15 @@ public static class HealthMessages
     /// </summary>
     public sealed record TrafficErrors(string Backend, string Server, long Count) : IBackendMessage;
 
+    /// <summary>No host replies to this node any more, or one does again. In between, a failed check says nothing about a server.</summary>
+    public sealed record IsolationChanged(bool IsIsolated) : INodeMessage;
+
+    /// <summary>A peer has become reachable, so servers that did not respond may be reachable too.</summary>
+    public sealed class NetworkRestored : INodeMessage
+    {
+        public static readonly NetworkRestored Instance = new();
+    }
+
     /// <summary>A server has left maintenance or received an address, so its failed checks are outdated.</summary>
     public sealed record ServerReturned(string Backend, string Server) : IBackendMessage;
 

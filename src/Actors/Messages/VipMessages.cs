@@ -6,43 +6,6 @@ namespace HaActors.Actors.Messages;
 /// <summary>Messages between the VIP supervisor, the VIP actors and the guardian of one node.</summary>
 public static class VipMessages
 {
-    /// <summary>Sets this node's election priority for a VIP, derived from the node's position in the VIP's ranking.</summary>
-    /// <param name="Priority">Null if the node should stay out of the election.</param>
-    /// <param name="WhileMaster">
-    /// The priority while this node is Master. A healthy owner uses one of the high values defined in <see cref="OwnerPriority"/>, so that
-    /// another node can take the VIP only through a prepared handover.
-    /// </param>
-    /// <param name="Cause">The placement plan or fallback ranking that the priority is derived from, as text.</param>
-    public sealed record SetPreference(byte? Priority, byte? WhileMaster, string Cause) : INodeMessage
-    {
-        /// <summary>
-        /// The lower priority that the first-ranked node uses until it has prepared the handover with the current owner. Null if no
-        /// preparation is needed.
-        /// </summary>
-        public byte? UntilPrepared { get; init; }
-
-        /// <summary>
-        /// Whether the first-ranked node preempts once despite <c>preempt = false</c>, because the owner must release the VIP.
-        /// </summary>
-        public bool IsRelief { get; init; }
-
-        /// <summary>
-        /// Whether the first-ranked node leaves the VIP with its owner for now, because the owner can currently serve the VIP better.
-        /// </summary>
-        public bool MustWait { get; init; }
-
-        /// <summary>
-        /// For the first-ranked node: the node or external router that is reported to own the VIP. Null if there is none.
-        /// </summary>
-        public string? Owner { get; init; }
-
-        /// <summary>True if this node, as Master, falls back to <see cref="Priority"/> when no handover happens in time.</summary>
-        public bool YieldsOnTimeout { get; init; }
-
-        /// <summary>Whether this preference equals the other one, ignoring the cause.</summary>
-        public bool IsEquivalentTo(SetPreference? other) => other is not null && other with { Cause = Cause } == this;
-    }
-
     /// <summary>A VIP actor has started, or restarted after a failure, and has no state.</summary>
     public sealed record VipActorStarted(string Vip) : INodeMessage;
 

@@ -4,6 +4,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Vip.Ownership;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using Microsoft.Extensions.Logging;
@@ -12,11 +13,11 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Applies the <see cref="DesiredState"/> of one VIP to the redundancy engine. Created by the VIP supervisor, one per VIP. The supervisor
+/// Applies the <see cref="OwnershipState"/> of one VIP to the redundancy engine. Created by the VIP supervisor, one per VIP. The supervisor
 /// forwards each transition of the VIP's state machine, and the current state after a restart. Stopping the actor leaves the state machine
 /// unchanged.
 /// </summary>
-public sealed partial class VipActor : ReceiveActor, IWithTimers
+internal sealed partial class VipActor : ReceiveActor, IWithTimers
 {
     // Retries begin after 1/16 of the handover timeout and slow down to twice that timeout.
     private const int FirstRetryDivisor = 16;
@@ -36,8 +37,8 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     private readonly IActorRef _handover;
     private readonly TimeProvider _time;
     private readonly TimeSpan _handoverTimeout;
-    private DesiredState _desired = DesiredState.Initial;
-    private VipMessages.SetPreference? _logged;
+    private OwnershipState _ownership = OwnershipState.Initial;
+    private TimeSpan _preemptDelayLeft;
     private VipState? _state;
     private int _retries;
 
@@ -45,15 +46,11 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
     {
         (_vip, _engine, _handover, _time, _handoverTimeout) = (vip, engine, handover, time, handoverTimeout);
 
-        Receive<VipMessages.SetPreference>(SetPreference);
+        Receive<Assignment>(OnAssignment);
         Receive<VipMessages.VipTransitioned>(stepped => OnTransition(stepped.Transition));
-        Receive<VipMessages.ReleaseVips>(release => Apply(_desired.OnReleased(release.Cause)));
-        Receive<HandoverTimedOut>(_ => Apply(_desired.OnHandoverTimeout()));
-        Receive<HandoverMessages.TakeoverPrepared>(may => Apply(_desired.OnPrepared(may.IsAgreed)));
-        Receive<PreparationTimedOut>(_ => Apply(_desired.OnPreparationTimeout()));
-        Receive<ElectionOver>(_ => Apply(_desired.OnElectionClosed()));
-        Receive<RetryDue>(_ => Apply(_desired.OnRetryDue()));
-        Receive<PreemptDelayOver>(_ => Apply(_desired.OnPreemptDelayElapsed()));
+        Receive<VipMessages.ReleaseVips>(release => Release(release.Cause));
+        Receive<HandoverMessages.TakeoverPrepared>(prepared => Apply(_ownership.OnPrepared(prepared.IsAgreed)));
+        Receive<PhaseTimedOut>(_ => Apply(_ownership.OnTimeout()));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -65,69 +62,23 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
 
     protected override void PreStart() => Context.Parent.Tell(new VipMessages.VipActorStarted(_vip.Name));
 
-    private void SetPreference(VipMessages.SetPreference preference)
+    // The log names the priority of the rank. The priorities of the other phases appear at the debug level.
+    private static string DescribeRank(Assignment assignment)
     {
-        var next = _desired.WithPreference(preference);
-        if (ReferenceEquals(next, _desired))
+        var phase = assignment.Role is VipRole.First or VipRole.Waiting ? OwnershipPhase.Agreed : OwnershipPhase.Standby;
+        return PriorityTable.Find(assignment, phase)?.ToString() ?? "none";
+    }
+
+    private void OnAssignment(Assignment assignment)
+    {
+        var before = _ownership.Assignment;
+        if (assignment.IsEquivalentTo(before))
             return;
 
-        if (_logged is null || (_logged.Priority, _logged.MustWait) != (preference.Priority, preference.MustWait))
-            _log.Info("{0}: priority {1}: {2}", _vip.Name, preference.Priority?.ToString() ?? "none", preference.Cause);
-
-        (_logged, _retries) = (preference, 0);
-        Apply(next);
-    }
-
-    private void Apply(DesiredState next)
-    {
-        var before = _desired;
-        _desired = next;
-        if (next.Preparation != before.Preparation)
-            OnPreparationChanged(next.Preparation);
-
-        if (!next.IsYieldPending)
-            Timers.Cancel(nameof(HandoverTimedOut));
-        else if (!before.IsYieldPending)
-            Timers.StartSingleTimer(nameof(HandoverTimedOut), HandoverTimedOut.Instance, _handoverTimeout);
-
-        if (!next.IsRetryPending)
-            Timers.Cancel(nameof(RetryDue));
-        else if (!before.IsRetryPending)
-            Timers.StartSingleTimer(nameof(RetryDue), RetryDue.Instance, NextRetryDelay());
-
-        if (next.Command is { } command && command != before.Command)
-            SendToEngine(command);
-    }
-
-    private TimeSpan NextRetryDelay() => _handoverTimeout / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings));
-
-    private void OnPreparationChanged(PreparationState preparation)
-    {
-        Timers.Cancel(nameof(PreparationTimedOut));
-        if (preparation == PreparationState.Requested)
-        {
-            Timers.StartSingleTimer(nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout);
-            _handover.Tell(new HandoverMessages.PrepareTakeover(_vip.Name, AwaitOwner: _desired.WasCutOff));
-        }
-        else if (preparation == PreparationState.Agreed && (_vip.Preempt || _desired.Command?.IsRelief == true))
-        {
-            Timers.StartSingleTimer(
-                nameof(PreparationTimedOut), PreparationTimedOut.Instance, _handoverTimeout + (AdvertsPerMove * _vip.AdvertInterval));
-        }
-    }
-
-    private void SendToEngine(VipCommand command)
-    {
-        LogRequest(_debug, _vip.Name, command.Priority?.ToString() ?? "none", _desired.Preparation, command.Cause);
-        if (command.Priority is not { } priority)
-        {
-            _engine.Close(_vip.Name, command.Cause);
-            return;
-        }
-
-        // Open applies the settings and starts the state machine if needed. SetPriority then records the reason for the priority.
-        _engine.Open(_vip with { Preempt = _vip.Preempt || command.IsRelief }, priority);
-        _engine.SetPriority(_vip.Name, priority, command.Cause);
+        if (before?.Role != assignment.Role || DescribeRank(before) != DescribeRank(assignment))
+            _log.Info("{0}: priority {1}: {2}", _vip.Name, DescribeRank(assignment), assignment.Cause);
+        _retries = 0;
+        Apply(_ownership.With(assignment));
     }
 
     private void OnTransition(VipTransition step)
@@ -136,55 +87,77 @@ public sealed partial class VipActor : ReceiveActor, IWithTimers
             return;
 
         // The first transition after a reload only reports the current state, so it is not a failover.
-        var isFailover = _state == VipState.Backup && step.To == VipState.Master && step.Trigger != TransitionCause.Preempted;
-        if (isFailover)
-            Timers.StartSingleTimer(nameof(ElectionOver), ElectionOver.Instance, ElectionTime);
-
+        var isFailover = _state == VipState.Backup && step.Trigger != TransitionCause.Preempted;
         _state = step.To;
-        Apply(_desired.OnStateEntered(step.To, isDelayed: StartPreemptDelay(step), isFailover));
+
+        // The delay runs from this node's return to the election, which may be earlier than the start of this actor.
+        _preemptDelayLeft = step.IsReturn ? _vip.PreemptDelay - _time.GetElapsedTime(step.Timestamp) : TimeSpan.Zero;
+        Apply(step.To switch
+        {
+            VipState.Master => _ownership.OnMaster(isFailover),
+            VipState.Backup => _ownership.OnBackup(isDelayed: _preemptDelayLeft > TimeSpan.Zero),
+            _ => _ownership.OnStopped(),
+        });
     }
 
-    /// <returns>True if the preempt delay is now running.</returns>
-    private bool StartPreemptDelay(VipTransition step)
+    private void Release(string cause)
     {
-        // The delay runs from this node's return to the election. After a reload or a rejoin, that moment may be earlier than the start of
-        // this actor.
-        var left = step.IsReturn ? _vip.PreemptDelay - _time.GetElapsedTime(step.Timestamp) : TimeSpan.Zero;
-        if (left <= TimeSpan.Zero)
+        _ownership = _ownership.OnReleased();
+        _engine.Close(_vip.Name, cause);
+    }
+
+    private void Apply(OwnershipState next)
+    {
+        var before = _ownership;
+        _ownership = next;
+        if (next.Phase != before.Phase || next.HasTimeout != before.HasTimeout)
+            RestartTimeout();
+        if (next.Phase != before.Phase && next.Phase == OwnershipPhase.Requested)
+            _handover.Tell(new HandoverMessages.PrepareTakeover(_vip.Name, AwaitOwner: next.IsReturning));
+        if (next.Assignment is { } assignment
+            && (before.Assignment is null || next.Priority != before.Priority || next.ForcesPreemption != before.ForcesPreemption))
         {
-            Timers.Cancel(nameof(PreemptDelayOver));
-            return false;
+            SendToEngine(assignment.Cause);
+        }
+    }
+
+    private void RestartTimeout()
+    {
+        if (_ownership.HasTimeout && NextTimeout() is { } timeout)
+            Timers.StartSingleTimer(nameof(PhaseTimedOut), PhaseTimedOut.Instance, timeout);
+        else
+            Timers.Cancel(nameof(PhaseTimedOut));
+    }
+
+    private TimeSpan? NextTimeout() => _ownership.Phase switch
+    {
+        OwnershipPhase.Delayed => _preemptDelayLeft,
+        OwnershipPhase.Agreed when !_vip.Preempt && !_ownership.ForcesPreemption => null,
+        OwnershipPhase.Agreed => _handoverTimeout + (AdvertsPerMove * _vip.AdvertInterval),
+        OwnershipPhase.NotAgreed => _handoverTimeout / FirstRetryDivisor * (1 << Math.Min(_retries++, MaxRetryDoublings)),
+        OwnershipPhase.Elected => ElectionTime,
+        _ => _handoverTimeout,
+    };
+
+    private void SendToEngine(string cause)
+    {
+        LogRequest(_debug, _vip.Name, _ownership.Priority?.ToString() ?? "none", _ownership.Phase, cause);
+        if (_ownership.Priority is not { } priority)
+        {
+            _engine.Close(_vip.Name, cause);
+            return;
         }
 
-        Timers.StartSingleTimer(nameof(PreemptDelayOver), PreemptDelayOver.Instance, left);
-        return true;
+        // Open applies the settings and starts the state machine if needed. SetPriority then records the reason for the priority.
+        _engine.Open(_vip with { Preempt = _vip.Preempt || _ownership.ForcesPreemption }, priority);
+        _engine.SetPriority(_vip.Name, priority, cause);
     }
 
-    private sealed class PreparationTimedOut : INodeMessage
+    private sealed class PhaseTimedOut : INodeMessage
     {
-        public static readonly PreparationTimedOut Instance = new();
+        public static readonly PhaseTimedOut Instance = new();
     }
 
-    private sealed class ElectionOver : INodeMessage
-    {
-        public static readonly ElectionOver Instance = new();
-    }
-
-    private sealed class RetryDue : INodeMessage
-    {
-        public static readonly RetryDue Instance = new();
-    }
-
-    private sealed class PreemptDelayOver : INodeMessage
-    {
-        public static readonly PreemptDelayOver Instance = new();
-    }
-
-    private sealed class HandoverTimedOut : INodeMessage
-    {
-        public static readonly HandoverTimedOut Instance = new();
-    }
-
-    [LoggerMessage(LogLevel.Debug, "{Vip}: requesting priority {Priority} (move prepared: {Preparation}): {Cause}")]
-    private static partial void LogRequest(ILogger logger, string vip, string priority, PreparationState preparation, string cause);
+    [LoggerMessage(LogLevel.Debug, "{Vip}: requesting priority {Priority} (phase: {Phase}): {Cause}")]
+    private static partial void LogRequest(ILogger logger, string vip, string priority, OwnershipPhase phase, string cause);
 }

@@ -6,7 +6,9 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Placement;
 using HaActors.Actors.Vip.Handover;
+using HaActors.Actors.Vip.Ownership;
 using HaActors.Actors.Vip.Spread;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -32,10 +34,10 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private readonly ILogger _debug = LoggingSetup.GetLoggerFactory(Context.System).CreateLogger("ha/vips");
     private readonly VipServices _services;
     private readonly NodeTimings _timings;
-    private readonly PreferenceSelector _preferences;
+    private readonly ImmutableDictionary<string, ImmutableArray<string>> _configuredRankings;
     private readonly Dictionary<string, VipSettings> _vipSettings;
     private readonly Dictionary<string, IActorRef> _vips = [];
-    private readonly Dictionary<string, VipMessages.SetPreference> _sentPreferences = [];      // the last one sent to each VIP actor
+    private readonly Dictionary<string, Assignment> _assignments = [];      // the last one sent to each VIP actor
     private readonly SuccessorSelector _succession = new();
     private readonly VipStates _states;
     private readonly HashSet<string> _offered = [];     // offered during a graceful stop
@@ -44,6 +46,9 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private IActorRef _handover = ActorRefs.Nobody;
     private IActorRef _spread = ActorRefs.Nobody;       // Nobody if there are no spread VIPs
     private ClusterSnapshot? _snapshot;
+    private PeerLiveness _peers = PeerLiveness.Unknown;
+    private Assigner? _assigner;
+    private bool _isIsolated;      // as last published
     private RankingSource _source = RankingSource.None;
     private int _expectedPeers = -1;
     private IDisposable? _subscription;
@@ -58,7 +63,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _vipSettings = settings.Vips.ToDictionary(vip => vip.Name);
-        _preferences = new PreferenceSelector(settings, services.Memory, services.Outside);
+        _configuredRankings = FallbackRanking.Compute(settings);
         _states = new VipStates(services.Time);
         _dropped = services.Redundancy.Counters.DroppedByReason;
 
@@ -81,8 +86,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<HandoverMessages.KeptConnectionsDrained>(ended => Context.Parent.Tell(ended));
         Receive<SpreadMessages.SpreadMembersChanged>(Context.Parent.Tell);
         Receive<SpreadMessages.SlotsAssigned>(Context.Parent.Tell);
-        Receive<ServerMessages.ServersReplaced>(replaced => _preferences.Settings = _settings = replaced.Next);
-        Receive<ReloadMessages.BackendsReplaced>(replaced => _preferences.Settings = _settings = replaced.Next);
+        Receive<ServerMessages.ServersReplaced>(replaced => _settings = replaced.Next);
+        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
         Receive<ReportDrops>(_ => LogDrops());
         Receive<Terminated>(ChildSupervision.Escalate);
     }
@@ -97,6 +102,12 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     public ITimerScheduler Timers { get; set; } = null!;
 
     public IStash Stash { get; set; } = null!;
+
+    private ConnectivityEvidence Evidence
+    {
+        get => _services.Memory.Evidence;
+        set => _services.Memory.Evidence = value;
+    }
 
     public static Props Props(ServiceSettings settings, VipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new VipSupervisor(settings, services, timings));
@@ -164,7 +175,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
         vip.Tell(stepped);
         if ((before == VipState.Master) != (step.To == VipState.Master))
-            ApplyPreference(step.Vip);
+            Assign(step.Vip);
 
         ReplyIfReleased();
     }
@@ -174,8 +185,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (_states.LastTransitionOf(started.Vip) is { } present)
             Sender.Tell(present);
 
-        _sentPreferences.Remove(started.Vip);
-        ApplyPreference(started.Vip);
+        _assignments.Remove(started.Vip);
+        Assign(started.Vip);
     }
 
     private void OnInitialStatesReceived()
@@ -195,7 +206,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             _services.Redundancy.ExpectNodes(_expectedPeers = others);
 
         _snapshot = snapshot;
-        _preferences.Update(snapshot);
+        Evidence = Evidence.With(Quorum.GetReachableShare(snapshot, _settings.Seeds));
         WatchForCutOff();
         _succession.Update(snapshot);
         _handover.Tell(snapshot);
@@ -206,36 +217,40 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (_source != RankingSource.Plan && snapshot.View.SelfIsUp && ((snapshot.Plan != Plan.None && snapshot.IsSettled()) || staysAlone))
             UseSource(RankingSource.Plan);
         else
-            ApplyAllPreferences();
+            AssignAll();
     }
 
     private void OnPeerChanged(NodeLiveness life)
     {
-        _preferences.Peers = _preferences.Peers.With(life);
-        _handover.Tell(_preferences.Peers);
+        if (_peers.IsReconnectedBy(life))
+            Context.Parent.Tell(HealthMessages.NetworkRestored.Instance);
+        _peers = _peers.With(life);
+        _handover.Tell(_peers);
         WatchForCutOff();
-        ApplyAllPreferences();
+        AssignAll();
     }
 
     private void OnTrafficRead(TrafficMessages.NodeTraffic traffic)
     {
-        if (_preferences.OnTrafficRead(traffic.BytesIn))
-            ApplyAllPreferences();
+        var hadClients = Evidence.HasClients;
+        Evidence = Evidence.WithReading(traffic.BytesIn, _peers);
+        if (Evidence.HasClients != hadClients || Evidence.Evaluate(_peers, _settings.Seeds.Length) != _assigner?.Connectivity)
+            AssignAll();
     }
 
     private void WatchForCutOff()
     {
-        if (_snapshot is null || !_preferences.Peers.IsCutOff(_snapshot.View))
+        if (_snapshot is null || !_peers.IsCutOff(_snapshot.View))
         {
             // Clear the cut-off state only after a delay, so that this node first learns which nodes took over its VIPs and does not
             // preempt them.
-            if (_services.Memory.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
+            if (Evidence.IsCutOff && !Timers.IsTimerActive(nameof(CutOffEnded)))
                 Timers.StartSingleTimer(nameof(CutOffEnded), CutOffEnded.Instance, _timings.CutOffAfter);
             Timers.Cancel(nameof(CutOffConfirmed));
         }
         else
         {
-            if (!_services.Memory.IsCutOff && !Timers.IsTimerActive(nameof(CutOffConfirmed)))
+            if (!Evidence.IsCutOff && !Timers.IsTimerActive(nameof(CutOffConfirmed)))
                 Timers.StartSingleTimer(nameof(CutOffConfirmed), CutOffConfirmed.Instance, _timings.CutOffAfter);
             Timers.Cancel(nameof(CutOffEnded));
         }
@@ -243,8 +258,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void SetCutOff(bool isCutOff)
     {
-        _services.Memory.IsCutOff = isCutOff;
-        ApplyAllPreferences();
+        Evidence = Evidence with { IsCutOff = isCutOff };
+        AssignAll();
     }
 
     /// <summary>
@@ -291,28 +306,40 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private void UseSource(RankingSource source)
     {
         _source = source;
-        ApplyAllPreferences();
+        AssignAll();
         Stash.UnstashAll();
     }
 
-    private void ApplyAllPreferences()
+    private void AssignAll()
     {
+        var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
+        var lastPlan = snapshot.Plan.Epoch > 0 ? snapshot.Plan : _services.Memory.Last;
+        _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _peers, _services.Outside.ArePresent);
         foreach (var vip in _vips.Keys)
-            ApplyPreference(vip);
+            Assign(vip);
+        PublishIsolation();
     }
 
-    private void ApplyPreference(string vip)
+    private void Assign(string vip)
     {
         if (_source == RankingSource.None || _releaseRequester is not null)
             return;
 
-        var preference =
-            _preferences.Select(_vipSettings[vip], _states.GetState(vip) == VipState.Master, followsPlan: _source == RankingSource.Plan);
-        if (preference.IsEquivalentTo(_sentPreferences.GetValueOrDefault(vip)))
+        var isMaster = _states.GetState(vip) == VipState.Master;
+        var assignment = _assigner!.Assign(_vipSettings[vip], _configuredRankings[vip], isMaster, _source == RankingSource.Plan);
+        if (assignment.IsEquivalentTo(_assignments.GetValueOrDefault(vip)))
             return;
 
-        _sentPreferences[vip] = preference;
-        _vips[vip].Tell(preference);
+        _assignments[vip] = assignment;
+        _vips[vip].Tell(assignment);
+    }
+
+    private void PublishIsolation()
+    {
+        var isIsolated = _assigner?.Connectivity == Connectivity.Isolated;
+        if (isIsolated != _isIsolated)
+            Context.Parent.Tell(new HealthMessages.IsolationChanged(isIsolated));
+        _isIsolated = isIsolated;
     }
 
     /// <summary>

@@ -3,7 +3,6 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Tests.Placement.Solver;
-using HaActors.Actors.Vip;
 using HaActors.Net.Model.Vips;
 using HaActors.Tests.Fakes;
 
@@ -46,7 +45,7 @@ public sealed class SingleMemberPlanningTests
 
         Assert.All(
             plan.Rankings,
-            pair => Assert.Equal(isAlone, RankPreference.FromPlan(plan, pair.Value, "h1").WhileMaster == RankPriority.Spared));
+            pair => Assert.Equal(isAlone, pair.Value is { IsSpared: true, Nodes: ["h1"] }));
     }
 
     [Fact]

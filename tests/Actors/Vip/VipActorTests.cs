@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip;
+using HaActors.Actors.Vip.Ownership;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Tests.Fakes;
@@ -15,7 +16,7 @@ public sealed class VipActorTests : VirtualTimeTest
 {
     private static readonly byte First = RankPriority.ForPlannedRank(0, 3);
     private static readonly byte Second = RankPriority.ForPlannedRank(1, 3);
-    private static readonly VipMessages.SetPreference FirstOfThree = new(First, First, "plan") { UntilPrepared = Second, Owner = "h2" };
+    private static readonly Assignment FirstOfThree = new(VipRole.First, Second, "plan") { Owner = "h2" };
 
     private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Delay = TimeSpan.FromMinutes(1);
@@ -64,9 +65,10 @@ public sealed class VipActorTests : VirtualTimeTest
         var vip = StartVip(preempt: false);
 
         vip.Tell(Stepped(VipState.Backup));
-        vip.Tell(FirstOfThree with { UntilPrepared = null, IsRelief = isRelief });
+        vip.Tell(FirstOfThree with { IsForcedMove = isRelief });
+        vip.Tell(new HandoverMessages.TakeoverPrepared("v1"));
 
-        Assert.Equal(new Opened(First, Preempts: isRelief), Next());
+        Assert.Equal(new Opened(First, Preempts: isRelief), Calls().Last());
     }
 
     [Fact]

@@ -169,6 +169,7 @@ internal sealed class RedundancyLoop
 
         Stalls.BeginPass();
         _peers.Poll();
+        _isolation.Poll(_vips.Now);
     }
 
     /// <summary>Starts the periodic work that runs while any VIP is open.</summary>

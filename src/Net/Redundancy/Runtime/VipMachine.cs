@@ -57,17 +57,9 @@ internal sealed class VipMachine
     /// </summary>
     public bool WasStalled { get; set; }
 
-    /// <summary>
-    /// The planned priority plus the track weights (keepalived.conf(5), track_file), or 255 for an address owner. A positive weight never
-    /// raises a backup to the high priorities that are reserved for the VIP's current holder (see <see cref="OwnerPriority"/>). A degraded
-    /// sole node uses the lowest priority, because other routers usually have priorities that are more than a weight below its own.
-    /// </summary>
-    public byte EffectivePriority => Vip.IsAddressOwner ? byte.MaxValue
-        : IsDegraded && IsSoleNode ? RedundancyMachine.MinPriority
-        : (byte)Math.Clamp(PlannedPriority + TrackWeight, RedundancyMachine.MinPriority, MaxPriority);
-
-    private int MaxPriority =>
-        Math.Clamp(PlannedPriority, OwnerPriority.MaxBackup, WasStalled ? OwnerPriority.Isolated : OwnerPriority.Planned);
+    /// <summary>The priority on the wire.</summary>
+    public byte EffectivePriority =>
+        Vip.IsAddressOwner ? byte.MaxValue : OwnerPriority.Adjust(PlannedPriority, TrackWeight, IsSoleNode, WasStalled);
 
     /// <summary>Index in the timer table.</summary>
     public int Slot { get; }

@@ -11,6 +11,9 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
 {
     private const int MaxProbesPerRound = 8;
 
+    // In microseconds. By then a takeover is complete, so the lookup of the neighbours does not delay its notifications.
+    private const long MinSilence = 80_000;
+
     public void Poll(long now)
     {
         foreach (var link in vips.Links)
@@ -18,7 +21,14 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             var isolation = link.Isolation;
             var isSilent = AreAllPeersSilent(link, now);
             if (isSilent && !isolation.IsProbing)
+            {
                 background.FindProbeTargets(link);
+                isolation.BeginProbing();
+            }
+
+            // The kernel has given up on its neighbours, and would retry them only once a second.
+            if (!isSilent && isolation is { IsProbing: true, IsIsolated: true })
+                background.ResetFailedNeighbours(link);
             isolation.IsProbing = isSilent;
             if (!isSilent)
                 isolation.OnReply(now);
@@ -34,7 +44,7 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
     {
         foreach (var peer in link.Peers)
         {
-            if (!peer.IsSilent(now / Ticks.PerMicrosecond))
+            if ((now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt < MinSilence)
                 return false;
         }
 

@@ -7,15 +7,17 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 internal sealed class LinkIsolation
 {
     /// <summary>
-    /// The number of unanswered rounds after which the node is isolated, about 2.5 s. Rounds are counted instead of time, so that a stall
+    /// The number of unanswered rounds after which the node is isolated, about 0.25 s. Rounds are counted instead of time, so that a stall
     /// of this node does not look like isolation.
     /// </summary>
-    public const int RoundsUntilIsolated = 10;
+    public const int RoundsUntilIsolated = 5;
 
     private static readonly long ProbeInterval = Ticks.PerSecond;
 
-    // Slightly shorter than the interval of the loop's passes, so that every pass sends a round.
-    private static readonly long RetryInterval = Ticks.PerSecond * 24 / 100;
+    // The loop wakes for each heartbeat and reads the replies then, so it sends a round on every second wake-up.
+    private static readonly long RetryInterval = Ticks.PerSecond * 40 / 1000;
+
+    private static readonly long IsolatedInterval = Ticks.PerSecond / 5;
 
     private long _nextProbe;
     private long _settledAt = TimerTable.Never;
@@ -31,13 +33,16 @@ internal sealed class LinkIsolation
 
     public bool IsIsolated { get; private set; }
 
+    /// <summary>Makes the first round of a new silence due immediately.</summary>
+    public void BeginProbing() => _nextProbe = 0;
+
     public bool IsProbeDue(long now) => now >= _nextProbe;
 
     public void OnRoundSent(long now)
     {
         IsIsolated |= UnansweredRounds == RoundsUntilIsolated;
         UnansweredRounds = Math.Min(UnansweredRounds + 1, RoundsUntilIsolated);
-        _nextProbe = now + RetryInterval;
+        _nextProbe = now + (IsIsolated ? IsolatedInterval : RetryInterval);
     }
 
     /// <summary>Handles a reply or a heartbeat from any host.</summary>

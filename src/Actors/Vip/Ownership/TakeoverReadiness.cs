@@ -5,7 +5,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
-namespace HaActors.Actors.Vip;
+namespace HaActors.Actors.Vip.Ownership;
 
 /// <summary>
 /// Decides whether a node is ready to take a VIP that the plan assigns to it. The check is needed because a plan can assign a VIP to a node
@@ -13,18 +13,6 @@ namespace HaActors.Actors.Vip;
 /// </summary>
 internal static class TakeoverReadiness
 {
-    /// <summary>Makes this node postpone taking a VIP until it can serve the VIP as well as the current owner does.</summary>
-    public static VipMessages.SetPreference DeferUntilReady(
-        VipSettings vip, VipMessages.SetPreference preference, bool isMaster, ServiceSettings settings, ClusterSnapshot? snapshot) =>
-        preference.UntilPrepared is not null && !isMaster && snapshot is not null
-        && FindUnreadyBackend(vip, settings, snapshot) is { } unready
-            ? preference with
-            {
-                MustWait = true,
-                Cause = $"{preference.Cause}; waits to take over until a health check of backend {unready} passes on this node",
-            }
-            : preference;
-
     /// <summary>
     /// Returns a backend that the VIP requires and that its owner can use, but that this node cannot use or has not yet confirmed as
     /// usable. Returns null if there is none.

@@ -1,10 +1,10 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Vip;
+using HaActors.Actors.Vip.Ownership;
 using HaActors.Net.Model.Vips;
 using HaActors.Tests.Fakes;
 
-namespace HaActors.Actors.Tests.Vip;
+namespace HaActors.Actors.Tests.Vip.Ownership;
 
 /// <summary>When a node leaves a VIP with its current owner for now, although the plan assigns the VIP to the node.</summary>
 public sealed class TakeoverReadinessTests

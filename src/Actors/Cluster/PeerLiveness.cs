@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Model;
 using HaActors.Net.Redundancy;
 
-namespace HaActors.Actors.Vip;
+namespace HaActors.Actors.Cluster;
 
 /// <summary>The liveness of the other nodes according to the heartbeats on the VIPs' segments, independent of the cluster port.</summary>
 /// <param name="Phases">By IP address. A node whose heartbeats never arrived has no entry.</param>
@@ -30,6 +29,10 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
             OnIsolatedLinks = life.IsLinkIsolated ? OnIsolatedLinks.Union(addresses) : OnIsolatedLinks.Except(addresses),
         };
     }
+
+    /// <summary>True if the change shows that a path has opened: the peer is new, or its machine did not respond before.</summary>
+    public bool IsReconnectedBy(NodeLiveness life) => life.Phase == PeerPhase.Unproven
+        || (life.Phase != PeerPhase.Dead && Phases.GetValueOrDefault(life.Addresses[0].ToString()) == PeerPhase.Dead);
 
     public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !IsGoneOrDead(address);
 
