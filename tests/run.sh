@@ -1,6 +1,6 @@
 # Sourced by ./ha test: builds what the chosen test projects need, runs them and counts the results.
 tests_log=$artifacts/test-results
-in_process=(Net Actors Config Import Host Architecture Embedded Engine Cluster)
+in_process=(Net Actors Config Import Host Architecture Embedded Engine Cluster Sim)
 declare -A filters=()
 filter= mode=
 test_options=(--results-directory "$tests_log" --blame-hang-timeout 15min --logger 'console;verbosity=minimal')
@@ -88,7 +88,7 @@ run() {
 run Net
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
 run Actors Architecture Config Import >"$tests_log/Actors.log" | run Host
-run Cluster >"$tests_log/Cluster.log" | run Embedded Engine
+run Cluster >"$tests_log/Cluster.log" | run Embedded Engine Sim
 cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
 run Lab
 

@@ -26,6 +26,7 @@ internal sealed class ActorHost
     private readonly ClusterMessageSerializer _serializer;
     private readonly Dictionary<ActorHost, ClusterChannel> _channels = [];
     private readonly Dictionary<IActorRef, ActorPath> _remotePaths = [];
+    private (object Message, object Copy) _lastSent;
     private IActorRef _watch = ActorRefs.Nobody;
 
     /// <param name="joinDelay">Zero unless the previous actor system was removed from its cluster.</param>
@@ -118,11 +119,19 @@ internal sealed class ActorHost
     private CallbackRef CreateRemoteRef(ActorHost peer, ActorPath path, Func<IActorRef> find) => new(
         (message, sender) =>
         {
-            var copy = peer._serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message));
+            var copy = Copy(message);
             var replyTo = peer.CreateRemoteRef(this, RemotePathOf(sender), () => sender);
             ChannelTo(peer).Send(() => find().Tell(copy, replyTo));
         },
         path);
+
+    // Messages are immutable, so the receivers of a broadcast can share one copy.
+    private object Copy(object message)
+    {
+        if (!ReferenceEquals(message, _lastSent.Message))
+            _lastSent = (message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
+        return _lastSent.Copy;
+    }
 
     private ActorPath RemotePathOf(IActorRef actor) => _remotePaths.GetValueOrDefault(actor)
         ?? (_remotePaths[actor] = (new RootActorPath(Self.Address) / actor.Path.Elements).WithUid(actor.Path.Uid));

@@ -19,10 +19,13 @@ internal static class MasterState
 
         effects.Add(StopTimers);
         effects.Add(RemoveAddresses);
-        effects.Add(SendAdvert, s.Priority);
+
+        // The winner may lower its priority before this advert arrives. It must not yield to a node that is no longer the owner.
+        effects.Add(SendAdvert, Math.Min(s.Priority, OwnerPriority.MaxBackup));
         if (s.Leaving)
             return RedundancyState.Initial(s.Priority, p.Interval) with { Cause = TransitionCause.Shutdown };
-        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, e.Interval));
+        // The winner replies to that advert. If both nodes have yielded, waiting for three slow adverts would leave the VIP unowned.
+        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, p.UnthrottledInterval(e.Interval)));
         return RedundancyState.Initial(s.Priority, e.Interval) with
         {
             State = VipState.Backup,

@@ -45,7 +45,7 @@ public sealed class SingleMemberPlanningTests
 
         Assert.All(
             plan.Rankings,
-            pair => Assert.Equal(isAlone, pair.Value is { IsSpared: true, Nodes: ["h1"] }));
+            pair => Assert.Equal(isAlone, pair.Value.IsSpared && pair.Value.Nodes.Contains("h1")));
     }
 
     [Fact]

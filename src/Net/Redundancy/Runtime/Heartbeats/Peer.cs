@@ -23,7 +23,7 @@ internal sealed class Peer
 
     private int _gaps;
     private long _lastGapAt;
-    private long _settledAt = long.MaxValue;
+    private long _settledAt;
 
     /// <param name="heartbeat">The peer's first heartbeat.</param>
     /// <param name="mac">The heartbeat's source address.</param>
@@ -33,6 +33,9 @@ internal sealed class Peer
         (Incarnation, Mac, AdvertRequestId, State) =
             (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.InitialState(at, heartbeat.Sequence));
         UpdateAddresses(heartbeat);
+
+        // A first heartbeat may end an outage too: this node may have announced its addresses while its switch port was closed.
+        _settledAt = at + SettleTime;
     }
 
     public ulong Incarnation { get; }
