@@ -24,7 +24,8 @@ internal sealed class DiscoveryModel(ActorHost self, bool wasRemoved)
             .Where(machine => machine != self.Machine && !(view.SelfIsUp && view.Nodes.GetValueOrDefault(machine.Name)?.IsUp == true))
             .Select(ProbeSeed)
             .ToList();
-        self.Scope.After(probes.All(probe => probe.Refuses || probe.Members is not null) ? ReplyTime : ConnectTimeout, () => Decide(probes));
+        var haveAllReplied = probes.All(probe => probe.Refuses || probe.Members is not null);
+        self.Scope.After(haveAllReplied ? ReplyTime : ConnectTimeout, () => Decide(probes));
     }
 
     private void Decide(List<SeedProbeResult> probes)

@@ -53,14 +53,7 @@ internal sealed class MemberGossip
     public MemberGossip Merge(MemberGossip other) => other._entries.Aggregate(this, (merged, entry) => merged.Merge(entry));
 
     /// <summary>The leader advances the states, but only while every member is reachable.</summary>
-    public MemberGossip AfterLeaderActions() => _unreachable.Length > 0 ? this : _entries.Aggregate(this, (next, entry) => entry.State switch
-    {
-        MemberState.Joining => next.With(entry.Member, MemberState.Up),
-        MemberState.Leaving => next.With(entry.Member, MemberState.Exiting),
-        MemberState.Exiting => next.With(entry.Member, MemberState.Left),
-        MemberState.Down => next.With(entry.Member, MemberState.Removed),
-        _ => next,
-    });
+    public MemberGossip AfterLeaderActions() => _unreachable.Length > 0 ? this : _entries.Aggregate(this, Advance);
 
     public MemberGossip AfterDowning(ActorHost self) =>
         _unreachable.Length == 0 ? this : SelectLosers(self).Aggregate(this, (next, loser) => next.With(loser, MemberState.Down));
@@ -80,6 +73,15 @@ internal sealed class MemberGossip
         var leader = Active.Where(entry => !missing.Contains(entry.Member)).MinBy(entry => entry.State == MemberState.Joining);
         return new Membership(leader?.Member.Self.Address, self.Self.Address, nodes);
     }
+
+    private static MemberGossip Advance(MemberGossip gossip, Entry entry) => entry.State switch
+    {
+        MemberState.Joining => gossip.With(entry.Member, MemberState.Up),
+        MemberState.Leaving => gossip.With(entry.Member, MemberState.Exiting),
+        MemberState.Exiting => gossip.With(entry.Member, MemberState.Left),
+        MemberState.Down => gossip.With(entry.Member, MemberState.Removed),
+        _ => gossip,
+    };
 
     /// <summary>Follows <see cref="DowningActor"/> and the keep-majority strategy of Akka's split brain resolver.</summary>
     private IEnumerable<ActorHost> SelectLosers(ActorHost self)

@@ -20,8 +20,8 @@ internal sealed class VirtualChecks(Machine machine, EventScope process) : IChec
     {
     }
 
-    private sealed class RunningCheck(Machine machine, EventScope scope, CheckSettings check, HealthCounter counter, Action<CheckReport> report)
-        : IScheduledCheck
+    private sealed class RunningCheck(
+        Machine machine, EventScope scope, CheckSettings check, HealthCounter counter, Action<CheckReport> report) : IScheduledCheck
     {
         private CheckReport? _last;
 

@@ -16,8 +16,18 @@ public sealed partial class ArchitectureTests
         """\b(Socket|FileStream|File|Console|Thread|Task|PeriodicTimer|Threading\.Timer|Stopwatch|DateTime|DateTimeOffset|TimeProvider|Environment\.TickCount\w*)\b""");
 
     [Fact]
+    public void Simulated_code_reads_no_static_clock_and_no_shared_random_numbers() => AssertNone(
+        new[] { "Net/Redundancy", "Actors/Vip", "Actors/Gossip", "Actors/Placement", "Actors/Commands", "Actors/Health" }.SelectMany(Files),
+        """\b(Stopwatch\.(GetTimestamp|StartNew)|Environment\.TickCount\w*|UtcNow|Random\.Shared|Task\.Run|Cluster\.Get)\b""");
+
+    [Fact]
     public void Only_the_Native_folder_contains_native_calls() => AssertNone(
         Files("").Where(file => !file.Contains("/Net/Native/")), """\b(DllImport|LibraryImport)\b""");
+
+    [Fact]
+    public void Simulated_code_reads_no_static_clock_and_no_shared_random_numbers() => AssertNone(
+        new[] { "Net/Redundancy", "Actors/Vip", "Actors/Gossip", "Actors/Placement", "Actors/Commands", "Actors/Health" }.SelectMany(Files),
+        """\b(Stopwatch\.(GetTimestamp|StartNew)|Environment\.TickCount\w*|UtcNow|Random\.Shared|Task\.Run|Cluster\.Get)\b""");
 
     [Fact]
     public void Only_the_Native_folder_and_the_pooled_memory_block_contain_unsafe_code() => AssertNone(

@@ -47,7 +47,8 @@ internal sealed record ConnectivityEvidence
     /// <summary>The readings with new client data since the last peer fell silent.</summary>
     private int ReadingsInSilence { get; init; }
 
-    public ConnectivityEvidence With(ReachableShare share) => this with { Share = share, BestShare = share > BestShare ? share : BestShare };
+    public ConnectivityEvidence With(ReachableShare share) =>
+        this with { Share = share, BestShare = share > BestShare ? share : BestShare };
 
     /// <param name="bytesIn">Received from clients since the process started.</param>
     public ConnectivityEvidence WithReading(long bytesIn, PeerLiveness peers)

@@ -10,6 +10,7 @@ using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Adverts;
 using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Links;
+using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime;

@@ -39,7 +39,7 @@ internal static class WarmUp
     {
         var info = new InterfaceInfo("warm-up", -1, HasCarrier: true, default, []);
         var background = new NullBackgroundWork();
-        var loop = background.Loop = new RedundancyLoop(new NullAddressTable(), notifier, new DropLog(1), background, new LoopEnvironment());
+        var loop = background.Loop = new RedundancyLoop(new NullAddressTable(), notifier, new DropLog(1), background, new());
         using var port = new NullLinkPort();
         var link = new EngineLink(info, Own, port);
         loop.AddLink(link);

@@ -1,8 +1,7 @@
 using HaActors.Net.Link.Netlink;
 using HaActors.Net.Native;
-using HaActors.Net.Redundancy.Runtime.Timing;
 
-namespace HaActors.Net.Redundancy.Runtime;
+namespace HaActors.Net.Redundancy.Runtime.Timing;
 
 /// <summary>Runs a <see cref="RedundancyLoop"/> in real time: waits in epoll for a wake-up, an interface change or a timeout.</summary>
 internal sealed class LoopRunner : IDisposable
