@@ -28,6 +28,9 @@ internal sealed class ConfigReadContext
     /// <summary>The files that were not checked because of <see cref="IsOffline"/>, each as <c>FILE: REASON</c>.</summary>
     public SortedSet<string> SkippedFiles { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Notes about input that is valid, but probably not intended.</summary>
+    public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The default user for programs whose block sets none (<c>ha.node.script-user</c>).</summary>
     public string ScriptUser { get; set; } = "";
 
@@ -64,12 +67,18 @@ internal sealed class ConfigReadContext
     {
         try
         {
-            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(InputFile.ReadBytes(file, InputFile.MaxBytes))), file);
+            var content = InputFile.ReadBytes(file, InputFile.MaxBytes);
+            RecordFingerprint(path, Convert.ToHexStringLower(SHA256.HashData(content)), file);
+            if (content.Length == 0 && file != "/dev/null")
+                Warnings.Add(DescribeEmpty(file));
         }
         catch (InputFileException)
         {
         }
     }
+
+    /// <summary>An empty file is valid, but a failed export leaves one too.</summary>
+    public static string DescribeEmpty(string file) => $"{file} is empty; check that this is intended";
 
     /// <summary>Reads the file that a value names. Returns null if the file is skipped, or after reporting an error.</summary>
     public T? ReadFile<T>(ConfigScalar file, Func<string, T> read)

@@ -94,7 +94,11 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var result = Read(own, overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
         // If a configuration from "config apply" is overlaid, the rules in this file are not in use, so no warnings are reported for them.
-        return result.Overlay is null ? result with { Warnings = [.. ReplacedRules.FindWarnings(text, root)] } : result;
+        if (result.Overlay is not null)
+            return result;
+        var emptyIncludes = text.Files.Skip(1).Where(each => each.Text.Length == 0)
+            .Select(each => ConfigReadContext.DescribeEmpty(each.FullPath));
+        return result with { Warnings = [.. result.Warnings, .. emptyIncludes, .. ReplacedRules.FindWarnings(text, root)] };
     }
 
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
@@ -167,6 +171,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Overlay = overlay,
             Files = [.. reading.Files],
             SkippedFiles = [.. reading.SkippedFiles],
+            Warnings = [.. reading.Warnings],
         };
     }
 }

@@ -35,8 +35,8 @@ internal sealed partial class AclReader
     /// <summary>Parses a <see cref="ConditionExpression"/>.</summary>
     /// <param name="at">The value that errors are reported against.</param>
     /// <returns>Null after an error.</returns>
-    public HttpCondition? ParseCondition(string expression, ConfigScalar at) =>
-        Parse(at, onFile => ConditionExpression.Parse(WithoutSkippedFiles(at with { Text = expression }).Text, _acls, onFile));
+    public HttpCondition? ParseCondition(string expression, ConfigScalar at) => WarnAboutAccents(
+        at, Parse(at, onFile => ConditionExpression.Parse(WithoutSkippedFiles(at with { Text = expression }).Text, _acls, onFile)));
 
     /// <summary>
     /// Runs a parser on a line and reports any error. Records the files that the parser reads, so that a reload detects changes to them.
@@ -60,6 +60,19 @@ internal sealed partial class AclReader
 
     private HttpCondition? ParseAcl(ConfigScalar line) =>
         Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));
+
+    // Text that is copied from a file name on macOS has such accents. It looks like the usual form, but has other bytes.
+    private HttpCondition? WarnAboutAccents(ConfigScalar at, HttpCondition? condition)
+    {
+        var values = condition?.Leaves.OfType<HttpCondition.Text>().SelectMany(test => test.Values) ?? [];
+        if (values.Any(value => value.AsSpan().ContainsAnyInRange('\u0300', '\u036f')))
+        {
+            _section.Reading.Warnings.Add($"{at.Path}: a value of the condition or its list has an accent as a separate character "
+                + $"(Unicode NFD), so it does not match the usual form of that letter; type it again ({at.Source})");
+        }
+
+        return condition;
+    }
 
     // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
     [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]

@@ -19,6 +19,7 @@ internal sealed class ConditionSyntax
         ["sub"] = HttpMatch.Contains,
         ["dir"] = HttpMatch.Directory,
         ["dom"] = HttpMatch.Domain,
+        ["ip"] = HttpMatch.Address,
         ["reg"] = HttpMatch.Regex,
         ["found"] = HttpMatch.Present,
     };
@@ -156,7 +157,8 @@ internal sealed class ConditionSyntax
             }
         }
 
-        return new HttpCondition.Text(subject, Argument ?? "", match, Values, ignoreCase || IgnoresCase) { Converters = _converters };
+        var values = match == HttpMatch.Address ? [.. ParseNetworks().Select(network => $"{network}")] : Values;
+        return new HttpCondition.Text(subject, Argument ?? "", match, values, ignoreCase || IgnoresCase) { Converters = _converters };
     }
 
     private List<string> ReadValues(Queue<string> words, Action<string> onFile)

@@ -8,8 +8,8 @@ using HaActors.Net.Syntax;
 namespace HaActors.Config.Routing;
 
 /// <summary>
-/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, dir, dom, reg and found. RANGE is a
-/// number, FIRST-LAST, or a comparison (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
+/// The conditions of ACLs and rules. In their syntax descriptions, MATCH is one of beg, end, sub, dir, dom, ip, reg and found. RANGE is
+/// a number, FIRST-LAST, or a comparison (eq, ge, gt, le, lt) followed by a number. An underscore may replace any hyphen in a keyword.
 /// </summary>
 internal static class ConditionTable
 {

@@ -192,6 +192,9 @@ public enum HttpMatch
 
     /// <summary>Like <see cref="Directory"/>, and <c>.</c> and <c>:</c> are delimiters too.</summary>
     Domain,
+
+    /// <summary>The text is an IP address in the network that the value names.</summary>
+    Address,
 }
 
 /// <summary>

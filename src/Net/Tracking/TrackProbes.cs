@@ -1,4 +1,5 @@
 using System.Globalization;
+using HaActors.Net.Files;
 using HaActors.Net.Health.Probes;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Vips;
@@ -47,21 +48,14 @@ internal static class TrackProbes
     {
         try
         {
-            using var file = File.OpenRead(path);
-            Span<byte> bytes = stackalloc byte[MaxFileBytes];
-            var text =
-                System.Text.Encoding.ASCII.GetString(bytes[..file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false)]).Trim();
+            var text = InputFile.ReadText(path, MaxFileBytes).Trim();
             return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
                 ? new(false, number, text)
                 : new(false, null, text.Length == 0 ? "empty" : "not a number");
         }
-        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        catch (InputFileException e)
         {
-            return new(false, 0, "no such file");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return new(false, null, e.Message);
+            return new(false, e.Fault == InputFault.Missing ? 0 : null, e.Fault == InputFault.TooLarge ? "not a number" : e.Reason);
         }
     }
 

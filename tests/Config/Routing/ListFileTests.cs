@@ -48,6 +48,18 @@ public sealed class ListFileTests : IDisposable
         Assert.StartsWith($"{file}:3: ", TestConfig.ReadSingleError($"{Site}ha.frontends.www.acls.a = \"{criterion} -f {file}\"").Rule);
     }
 
+    [Theory]
+    [InlineData("ha.frontends.www.rules = \"deny if { src -f FILE }\"")]
+    [InlineData("include \"FILE\"")]
+    public void Empty_file_is_noted(string line) =>
+        Assert.Contains("list is empty", Assert.Single(TestConfig.Text(Site + line.Replace("FILE", _files.Write("list", ""))).Warnings));
+
+    [Theory]
+    [InlineData("/bu\u0308ro", 1)]
+    [InlineData("/büro", 0)]
+    public void Decomposed_accent_is_noted(string entry, int notes) => Assert.Equal(
+        notes, TestConfig.Text($"{Site}ha.frontends.www.rules = \"deny if {{ path -f {_files.Write("list", entry)} }}\"").Warnings.Length);
+
     [Fact]
     public void Networks_may_have_host_bits_netmasks_and_comments()
     {

@@ -15,6 +15,8 @@ public sealed class ListImportTests : IDisposable
     [InlineData("src -f FILE", "", "127.0.0.1")]
     [InlineData("src -f /dev/null -f FILE 192.0.2.1/24", "2001:DB8::1", "127.0.0.1")]
     [InlineData("src,map_ip(FILE) -m found", "192.0.2.1 a", "127.0.0.1 b")]
+    [InlineData("hdr_ip(b) -f FILE", "192.0.2.0/24", "2001:db8::/32")]
+    [InlineData("hdr_ip(b) -f FILE", "2001:db9::/32", "198.51.100.9/24")]
     [InlineData("path_reg -f FILE", "^/[[:digit:]]", "^/[[:alpha:]]")]
     [InlineData("path_dir -f FILE", "dmin\n/\nadmi", "/admin/")]
     [InlineData("hdr_dom(a) -i -f FILE", "ample.org", "EXAMPLE.org")]
@@ -29,6 +31,19 @@ public sealed class ListImportTests : IDisposable
         File.AppendAllText(file, $"\n{added}");
 
         Assert.Contains("403", Send(import));
+    }
+
+    [Theory]
+    [InlineData("1", "503")]
+    [InlineData("-1", "403")]
+    public void Address_at_a_position_of_a_header_is_compared_with_the_file(string position, string status)
+    {
+        var file = _files.Write("list", "");
+        var import = ImportRun.Of(haproxy: $"{Frontend}http-request deny if {{ req.hdr_ip(x-forwarded-for,{position}) -f {file} }}");
+
+        File.WriteAllText(file, "10.0.0.2");
+
+        Assert.Contains(status, Send(import));
     }
 
     [Fact]
@@ -65,6 +80,7 @@ public sealed class ListImportTests : IDisposable
     private static string Send(ImportRun import)
     {
         using var proxy = new ImportedProxy(TestConfig.ReadValid(import.Text + TestConfig.Node).Services);
-        return proxy.SendRequest("/x/admin/y", "HTTP/1.1 204 No Content\r\n\r\n", out _, "A: www.example.org:80\r\n");
+        const string headers = "A: www.example.org:80\r\nB: 2001:db8::1, 198.51.100.7:81\r\nX-Forwarded-For: 10.0.0.1, 10.0.0.2\r\n";
+        return proxy.SendRequest("/x/admin/y", "HTTP/1.1 204 No Content\r\n\r\n", out _, headers);
     }
 }

@@ -53,11 +53,17 @@ internal sealed class ListImport(ImportWarnings warnings)
         if (sample.Converters.IsEmpty && (sample.Fetch.Name, match) is ("src", "ip") or ("dst_port", "int"))
             return sample.Fetch.Name.Replace('_', '-');
 
+        if (sample is { Fetch: { Name: "hdr" or "hdr_ip", Arguments: [var header, var position and ("1" or "-1")] }, Converters: [] }
+            && match == "ip")
+        {
+            return $"fhdr-ip({header}),field({position},,)";
+        }
+
         ImmutableArray<AclPattern> none = [];
         var location = sample.Fetch.Name == "query"
             ? new SampleLocation("query")
             : TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none);
-        if (location is not { IsWhole: true } || match is not ("str" or "beg" or "end" or "sub" or "reg" or "dir" or "dom"))
+        if (location is not { IsWhole: true } || match is not ("str" or "beg" or "end" or "sub" or "reg" or "dir" or "dom" or "ip"))
             return null;
         var converters = sample.Converters.Select(call => call switch
         {

@@ -15,6 +15,8 @@ internal sealed class TcpFrontendRuleImport(
     // The ACL criteria that connection rules support. Each entry is the first word of a criterion, so "src" also covers src-rate.
     private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
 
+    private readonly HashSet<string> _routedNames = new(StringComparer.OrdinalIgnoreCase);
+
     /// <summary>The backend for connections that match no rule or server name; null if there is none.</summary>
     public string? Backend { get; private set; }
 
@@ -193,12 +195,10 @@ internal sealed class TcpFrontendRuleImport(
     private void AddServerNames(IEnumerable<string> hosts, string backend, Statement line)
     {
         // In HAProxy the first match wins, but in server-names the most specific one does.
-        foreach (var host in hosts.Where(host => !ServerNames.Exists(earlier => Covers(earlier.Value.Split(' ')[0], host))))
+        foreach (var host in hosts.Where(host => !WildcardsOf(host).Any(_routedNames.Contains) && _routedNames.Add(host)))
             ServerNames.Add(new HoconItem($"{host} {ResolveBackend(backend)}", line));
 
-        static bool Covers(string name, string host) => name is ['*', .. var domain]
-            ? host.EndsWith(domain, StringComparison.OrdinalIgnoreCase)
-            : host.Equals(name, StringComparison.OrdinalIgnoreCase);
+        static IEnumerable<string> WildcardsOf(string host) => Enumerable.Range(0, host.Length + 1).Select(start => $"*{host[start..]}");
     }
 
     private string ResolveBackend(string backend) => facts.BackendName(backend) ?? facts.ClosedBackend();

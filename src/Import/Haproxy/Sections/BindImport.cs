@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Values;
+using HaActors.Import.Haproxy.Acls;
 
 namespace HaActors.Import.Haproxy.Sections;
 

@@ -106,8 +106,11 @@ internal static class StatsImport
         else
         {
             pages.SetList("hosts", ["*"]);
-            warnings.AddDifference(section.Head,
-                "this port serves all status pages to every client. Set admin.http.viewers, or hosts against DNS rebinding.");
+            if (!endpoint.StartsWith("127.", StringComparison.Ordinal))
+            {
+                warnings.AddDifference(section.Head,
+                    "this port serves all status pages to every client. Set admin.http.viewers, or hosts against DNS rebinding.");
+            }
         }
 
         if (HasStats(section))

@@ -1,6 +1,8 @@
+using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Wire.Http1;
@@ -17,6 +19,7 @@ internal sealed class TextMatcher
     private readonly byte[][] _values;
     private readonly Dictionary<ulong, byte[][]>? _valuesByHash;    // set for a long list of exact values
     private readonly Regex[] _regexes;
+    private readonly AddressRanges? _networks;
     private readonly bool _ignoreCase;
     private readonly bool _hasNonAsciiRegex;
     private readonly char[] _text;
@@ -29,7 +32,8 @@ internal sealed class TextMatcher
     {
         (_match, _ignoreCase) = (test.Match, test.IgnoreCase);
         var isRegex = test.Match == HttpMatch.Regex;
-        _values = isRegex ? [] : [.. values];
+        _networks = _match == HttpMatch.Address ? new AddressRanges(test.Values.Select(value => IPNetwork.Parse(value))) : null;
+        _values = isRegex || _networks is not null ? [] : [.. values];
         if (_match == HttpMatch.Exact && _values.Length >= MinHashedValues)
         {
             _valuesByHash =
@@ -69,6 +73,8 @@ internal sealed class TextMatcher
 
         if (_match == HttpMatch.Present)
             return true;
+        if (_networks is not null)
+            return MatchesAddress(text.Trim(" \t"u8), _networks);
         if (_match == HttpMatch.Regex)
             return MatchesRegex(text, Encoding.Latin1) || (_hasNonAsciiRegex && Utf8.IsValid(text) && MatchesRegex(text, Encoding.UTF8));
         var candidates = _valuesByHash is null
@@ -81,6 +87,14 @@ internal sealed class TextMatcher
         }
 
         return false;
+    }
+
+    // As in HAProxy, an IPv4 address may have a port.
+    private static bool MatchesAddress(ReadOnlySpan<byte> text, AddressRanges networks)
+    {
+        var colons = text.Count((byte)':');
+        Span<byte> address = stackalloc byte[colons > 1 ? 16 : 4];
+        return AddressText.TryRead(colons == 1 ? text[..text.IndexOf((byte)':')] : text, address) && networks.Contains(address);
     }
 
     private bool Compare(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)

@@ -32,6 +32,18 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
+    public async Task Wildcard_includes_and_variables_are_resolved_before_a_revision_is_stored()
+    {
+        var part = _cluster.Files.Write("sites/a.conf", "share = 7, ha.backends.app.servers.s1.weight = ${share}");
+
+        Assert.True((await _cluster.ApplyAsync(2, "\ninclude \"sites/*.conf\"")).Ok);
+        File.Delete(part);
+        await H3.RestartAsync();
+
+        Assert.Equal(7, H3.Weight);
+    }
+
+    [Fact]
     public async Task Dry_run_shows_differences_without_secrets_and_has_no_side_effects()
     {
         const string check = "ha.backends.app.check { type = redis, password = swordfish }";

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
+using HaActors.Import.Haproxy.Sections;
 using HaActors.Import.Haproxy.Syntax;
 
-namespace HaActors.Import.Haproxy.Sections;
+namespace HaActors.Import.Haproxy;
 
 /// <summary>
 /// Copies a default backend for each port of its frontends, if its servers use the port that the client connected to. A server in HaActors

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace HaActors.Import.Haproxy;
+namespace HaActors.Import.Haproxy.Acls;
 
 /// <summary>Resolves the host names that HAProxy resolves once, at its start.</summary>
 internal sealed class HostNameResolver(ImportWarnings warnings)

@@ -1,9 +1,8 @@
 using System.Text.RegularExpressions;
 using HaActors.Import.Haproxy.Rules;
-using HaActors.Import.Haproxy.Sections;
 using HaActors.Import.Haproxy.Syntax;
 
-namespace HaActors.Import.Haproxy;
+namespace HaActors.Import.Haproxy.Sections;
 
 /// <summary>Reports the rules in which <c>fe_name</c>, <c>be_name</c> or <c>srv_name</c> yields a name that the import changed.</summary>
 internal sealed partial class NamePlaceholders
