@@ -1,4 +1,5 @@
 using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Faults;
 using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore;
@@ -47,7 +48,7 @@ internal sealed record RoundRecord(IReadOnlyList<string> Nodes, int Steps, DateT
 }
 
 /// <summary>The period in which a fault impaired a node. It lasts from the fault's injection until one second after its removal.</summary>
-internal sealed record Disturbance(string Node, DateTime Injected, DateTime Healed)
+internal sealed record Disturbance(string Node, DateTime Injected, DateTime Healed, Impact Impact = Impact.Unreachable)
 {
     public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
 

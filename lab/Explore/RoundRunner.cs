@@ -47,7 +47,7 @@ internal sealed class RoundRunner(ExplorerSite site, SiteProbes probes)
         step.Fault.Heal(site);
         site.AddToTimeline($"healed: {step.Fault.Description}");
         foreach (var node in step.Fault.Disturbs)
-            _disturbances.Add(new Disturbance(node, injected, Clock.Now + site.RoutingDelay));
+            _disturbances.Add(new Disturbance(node, injected, Clock.Now + site.RoutingDelay, step.Fault.Impact));
     }
 
     private RoundRecord AwaitRecovery(int steps)

@@ -18,6 +18,7 @@ internal sealed class ScheduleGenerator
         (3, g => new Kill(g.RandomNode())),
         (3, g => new Restart(g.RandomNode())),
         (2, g => new Freeze(g.RandomNode())),
+        (3, g => new Pause(g.RandomNode())),
         (1, g => new PowerCut(g._nodes)),
         (3, g => new Partition(g.RandomMinority())),
         (2, g => new OneWayPartition(g.RandomMinority(), g._random.Pick([Direction.Inbound, Direction.Outbound]))),

@@ -158,8 +158,7 @@ public static class LabNetwork
 
     /// <summary>
     /// Returns the network state that a planned VIP move could leave behind on a host: rules, routes, loopback addresses, interface filters
-    /// and the ARP settings of eth0. Excludes the addresses of eth0, the routes derived from them, and the state that a node keeps while it
-    /// runs.
+    /// and the ARP settings of eth0. Excludes the addresses of eth0 and the routes derived from them.
     /// </summary>
     public static string DumpHandoverState(string host) => string.Join(
         '\n',

@@ -90,6 +90,18 @@ public sealed class LabNode(string name, string address, string programs, string
         LabNative.Signal(Running.Id, LabNative.SigContinue);
     }
 
+    /// <summary>Stops the process and drops the host's frames while an action runs, as a snapshot of a virtual machine does.</summary>
+    public void PauseMachine(Action meanwhile)
+    {
+        var table = $"bridge paused_{Name}";
+        LabNetwork.RunSwitchNft($"add table {table}; add chain {table} frames {{ type filter hook forward priority 0; }}; "
+            + $"add rule {table} frames iifname {Name} drop; add rule {table} frames oifname {Name} drop");
+        LabNative.Signal(Running.Id, LabNative.SigStop);
+        meanwhile();
+        LabNetwork.RunSwitchNft($"delete table {table}");
+        LabNative.Signal(Running.Id, LabNative.SigContinue);
+    }
+
     /// <summary>Sends SIGTERM and returns the node's exit status.</summary>
     /// <exception cref="LabException">The node is still running after 30 s.</exception>
     public int Stop()

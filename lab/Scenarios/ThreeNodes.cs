@@ -35,6 +35,7 @@ internal static class ThreeNodes
         CutLink(reporter, site, site.GetNode("h2"));
         KillProcess(reporter, site, site.GetNode("h3"));
         StopGracefully(reporter, site, site.GetNode("h1"));
+        PauseMachine(reporter, site, site.GetNode("h2"));
 
         reporter.Step("Idle");
         reporter.Check(site.IsBalanced(site.Nodes), $"balanced again: {site.DescribeDistribution(site.Nodes)}");
@@ -104,6 +105,31 @@ internal static class ThreeNodes
         reporter.Check(!servers.Contains("no answer"), "every request was answered");
         reporter.Check(
             servers.Count == ServersPerNode * site.Nodes.Count, $"round robin used all {ServersPerNode * site.Nodes.Count} servers");
+    }
+
+    private static void PauseMachine(ScenarioReporter reporter, LabSite site, LabNode paused)
+    {
+        const int connections = 20;
+        reporter.Step($"The machine of {paused.Name} pauses for half a second");
+        List<string> addresses = [.. site.VipsOn(paused)];
+        var before = LabSite.StartLoad(addresses, connections, lifetime: null);
+        reporter.Await(StartTimeout, $"{connections} connections are open", () => before.Opened >= connections);
+        List<ConnectionLoad> loads = [before];
+        var taken = 0;
+        paused.PauseMachine(() =>
+        {
+            Thread.Sleep(250);
+            loads.Add(LabSite.StartLoad(addresses, connections, lifetime: null));
+            Thread.Sleep(250);
+            taken = site.Nodes.Where(node => node != paused).SelectMany(site.VipsOn).Intersect(addresses).Count();
+        });
+        reporter.Check(taken == addresses.Count, $"the other nodes took {taken} of its {addresses.Count} addresses meanwhile");
+        reporter.Await(RejoinTimeout, "the addresses are evenly distributed again", () => site.IsBalanced(site.Nodes) && OwnersAgree(site));
+        var results = loads.ConvertAll(load => load.Stop());
+        var errors = results.SelectMany(result => result.Errors).ToList();
+        var text = $"{errors.Count} of {results.Sum(result => result.Opened + result.ShortConnections)} connections failed";
+        reporter.RecordMeasurement(text);
+        reporter.Check(errors.Count == 0, string.Join("; ", errors.Take(3).Prepend(text)));
     }
 
     private static void KillProcess(ScenarioReporter reporter, LabSite site, LabNode lost)

@@ -198,7 +198,7 @@ public sealed class LabSite : IDisposable
     }
 
     /// <summary>Returns the network state that planned VIP moves could leave behind, for all nodes.</summary>
-    public string DumpHandoverState() => string.Join('\n', Nodes.Select(node => LabNetwork.DumpHandoverState(node.Name)));
+    public string DumpHandoverState() => string.Join('\n', Nodes.Select(MoveLeftovers.Dump));
 
     /// <summary>Blocks the cluster port between two sets of nodes. All other traffic still passes.</summary>
     public static void BlockClusterPort(IReadOnlyCollection<LabNode> some, IReadOnlyCollection<LabNode> others)

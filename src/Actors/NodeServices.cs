@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using HaActors.Actors.Acme;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
@@ -25,6 +26,7 @@ using HaActors.Net.Names;
 using HaActors.Net.Providers;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Relay;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
@@ -45,6 +47,9 @@ public sealed record NodeServices(
     RetainedClusterState Memory,
     TimeProvider Time)
 {
+    // Filled on first use, because it needs services that the host sets after construction. Copies of this record share it.
+    private readonly StrongBox<PlannedMoves?> _moves = new();
+
     /// <summary>Creates the loggers of the process log.</summary>
     public ILoggerFactory Logs { get; init; } = NullLoggerFactory.Instance;
 
@@ -55,7 +60,7 @@ public sealed record NodeServices(
     public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
 
     /// <summary>The subset of these services that planned moves use.</summary>
-    public HandoverServices Moving => new(Handover, Moves, Time);
+    public HandoverServices Moving => new(Moves, Time);
 
     /// <summary>The subset of these services that spread VIPs use.</summary>
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
@@ -70,7 +75,11 @@ public sealed record NodeServices(
     public HealthStateStore HealthStates { get; } = new();
 
     /// <summary>The progress of planned moves.</summary>
-    public PlannedMoves Moves { get; } = new();
+    public PlannedMoves Moves => LazyInitializer.EnsureInitialized(
+        ref _moves.Value, () => new PlannedMoves(new ConnectionRelay(Redundancy, Handover, Problems, Time, Logs.CreateLogger("relay"))));
+
+    /// <summary>Keeps connections on their nodes when VIPs move.</summary>
+    public ConnectionRelay Relay => Moves.Relay;
 
     /// <summary>This node's state for spread VIPs.</summary>
     public SpreadState Spread { get; } = new();

@@ -5,7 +5,6 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Traffic.Stats;
-using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Stats;
@@ -40,15 +39,6 @@ public sealed class LargeSiteTests : ActorTest
                     Frontends = [Samples.Frontend with { Limits = [limit] }],
                     Backends = [Samples.Backend with { Balancing = stick }],
                 }));
-    }
-
-    [Fact]
-    public void Connection_counts_for_vips_moved_in_quick_succession_are_batched()
-    {
-        var moves = Enumerable.Range(0, 250).Select(i => TimeSpan.FromMilliseconds(10_000 + (2 * i)));
-        Assert.Equal(
-            [10.5, 11],
-            moves.Select(now => (now + HandoverExecutor.DelayUntilNextCount(now, TimeSpan.FromSeconds(0.5))).TotalSeconds).Distinct());
     }
 
     [Fact]

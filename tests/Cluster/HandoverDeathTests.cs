@@ -10,10 +10,8 @@ namespace HaActors.Cluster.Tests;
 public sealed class HandoverDeathTests
 {
     [Theory]
-    [InlineData("keep", true)]
-    [InlineData("keep", false)]
-    [InlineData("redirect", true)]
-    [InlineData("redirect", false)]
+    [InlineData("rules", true)]
+    [InlineData("rules", false)]
     [InlineData("draining", true)]
     [InlineData("draining", false)]
     public async Task Crash_of_either_node_during_a_vip_move_leaves_an_owner_and_no_handover_state(string step, bool ownerDies)
@@ -23,14 +21,10 @@ public sealed class HandoverDeathTests
         await cluster.WaitForHandoversAsync();
         var (owner, newOwner, commandNode) = await RolesAsync(cluster);
         cluster[owner].Handover.Connections = 1;
-        var (busy, call) = step == "keep" ? (cluster[owner], "keep v1") : (cluster[newOwner], "redirect v1");
-        busy.Handover.BlockedCallPrefix = step == "draining" ? "" : call;
-        var before = busy.HandoverCalls("v1").Count;
+        var busy = cluster[newOwner];
+        busy.Handover.BlockedCallPrefix = step == "rules" ? "relay" : "";
 
         Assert.True((await cluster[commandNode].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", newOwner))).Accepted);
-        await TestCluster.UntilAsync(
-            () => busy.HandoverCalls("v1").Skip(before).Any(made => made.StartsWith(call, StringComparison.Ordinal)),
-            $"{busy.Name} is in the middle of {call}");
         if (step == "draining")
             await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == newOwner, $"{newOwner} has v1");
 

@@ -165,23 +165,16 @@ public sealed class TestCluster : IAsyncDisposable
         return tables[0];
     }
 
-    /// <summary>
-    /// Waits until all nodes know the owners and every keep and redirect has been undone. Startup can also move addresses, and a node that
-    /// does not yet know the owner prepares no handover with it.
-    /// </summary>
+    /// <summary>Waits until all nodes know the owners and each other, and hold only the VIPs that they own.</summary>
     public async Task WaitForHandoversAsync()
     {
         await AgreedVipsAsync();
-        await UntilAsync(
-            () => Vips.All(vip => RunningNodes.All(node => IsCleanedUp(node.HandoverCalls(vip.Name)))), "every move is done with");
+        await UntilAsync(() => RunningNodes.All(node => HoldsOwnVips(node) && ListsPeers(node)), "every move is done with");
+
+        bool HoldsOwnVips(TestNode node) => node.Handover.Plan.Held.All(vip => Lan.Owners.GetValueOrDefault(vip.Name) == node.Name);
+
+        bool ListsPeers(TestNode node) => RunningNodes.All(peer => peer == node || node.Handover.Lists(peer.Handover));
     }
-
-    private static bool IsCleanedUp(List<string> calls) =>
-        !Last(calls, "keep", "forget", "abort").StartsWith("keep", StringComparison.Ordinal)
-        && !Last(calls, "redirect", "direct").StartsWith("redirect", StringComparison.Ordinal);
-
-    private static string Last(List<string> calls, params string[] kinds) =>
-        calls.LastOrDefault(call => kinds.Contains(call.Split(' ')[0])) ?? "";
 
     public static Task UntilAsync(Func<bool> condition, string description) => UntilAsync(() => Task.FromResult(condition()), description);
 

@@ -81,10 +81,6 @@ public sealed class TestNode
             DuplicateNameDelay = TimeSpan.FromSeconds(1),
             FallbackAfter = TimeSpan.FromSeconds(30),
             MoveTimeout = TestCluster.WaitTimeout,
-            KeptCountInterval = TimeSpan.FromMilliseconds(50),
-            // A busy machine must not cause a move without handover.
-            HandoverRequestTimeout = TimeSpan.FromSeconds(20),
-            HandoverMoveTimeout = TimeSpan.FromSeconds(30),
             ReleaseTimeout = TestCluster.WaitTimeout,
         };
         var guardian = system.ActorOf(

@@ -14,6 +14,8 @@ internal abstract record Fault
     /// </summary>
     public virtual IReadOnlyList<string> Disturbs => [];
 
+    public virtual Impact Impact => Impact.Unreachable;
+
     /// <summary>True if the two faults cannot be in the same round, because healing one would undo the other.</summary>
     public virtual bool ConflictsWith(Fault other) => Description == other.Description;
 
@@ -23,4 +25,15 @@ internal abstract record Fault
     public virtual void Heal(ExplorerSite site)
     {
     }
+}
+
+/// <summary>What a fault does to the nodes that it disturbs.</summary>
+internal enum Impact
+{
+    Unreachable,
+
+    /// <summary>The nodes remain reachable, so they must keep their connections.</summary>
+    Degraded,
+
+    Ended,
 }

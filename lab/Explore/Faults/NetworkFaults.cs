@@ -7,11 +7,14 @@ namespace HaActors.Lab.Explore.Faults;
 /// <summary>Frames that the switch drops. The hosts keep their carrier, and their own packet filters are not touched.</summary>
 internal abstract record SwitchFault : Fault
 {
+    /// <summary>The larger fault that this one is part of, if any.</summary>
+    public string Cause { get; init; } = "";
+
     /// <summary>nftables matches for the frames to drop. Each switch port is named after the host that is connected to it.</summary>
     protected abstract IEnumerable<string> Matches { get; }
 
     /// <summary>Each fault has its own nftables table, so that overlapping faults can be removed independently.</summary>
-    private string Table => $"bridge f{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Description)), 0, 8)}";
+    private string Table => $"bridge f{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Cause + Description)), 0, 8)}";
 
     public override void Inject(ExplorerSite site) => LabNetwork.RunSwitchNft(
         $"add table {Table}; add chain {Table} frames {{ type filter hook forward priority 0; }}"
@@ -81,6 +84,8 @@ internal sealed record BlockedClusterPort(IReadOnlyList<string> Some, IReadOnlyL
 internal sealed record PacketLoss(string Node, IReadOnlyList<string> Peers, int Percent) : SwitchFault
 {
     public override string Description => $"lose {Percent} % of the frames between {Node} and its peers";
+
+    public override Impact Impact => Impact.Degraded;
 
     public override IReadOnlyList<string> Disturbs => [Node];
 

@@ -7,6 +7,8 @@ internal abstract record ProcessFault(IReadOnlyList<string> Nodes) : Fault
 {
     public override IReadOnlyList<string> Disturbs => Nodes;
 
+    public override Impact Impact => Impact.Ended;
+
     public override bool ConflictsWith(Fault other) => other is ProcessFault && other.Disturbs.Intersect(Nodes).Any();
 
     public override void Heal(ExplorerSite site) => Concurrently.ForEach(Nodes, site.Start);
@@ -52,7 +54,29 @@ internal sealed record Freeze(string Node) : ProcessFault([Node])
 {
     public override string Description => $"freeze {Node}";
 
+    public override Impact Impact => Impact.Unreachable;
+
     public override void Inject(ExplorerSite site) => site.Signal(Node, LabNative.SigStop);
 
     public override void Heal(ExplorerSite site) => site.Signal(Node, LabNative.SigContinue);
+}
+
+/// <summary>The process stalls and the host is silent, as during a snapshot or a live migration.</summary>
+internal sealed record Pause(string Node) : ProcessFault([Node])
+{
+    public override string Description => $"pause the machine of {Node}";
+
+    public override Impact Impact => Impact.Unreachable;
+
+    public override void Inject(ExplorerSite site)
+    {
+        site.Signal(Node, LabNative.SigStop);
+        new Partition([Node]) { Cause = Description }.Inject(site);
+    }
+
+    public override void Heal(ExplorerSite site)
+    {
+        new Partition([Node]) { Cause = Description }.Heal(site);
+        site.Signal(Node, LabNative.SigContinue);
+    }
 }

@@ -11,6 +11,8 @@ internal sealed record ProviderFault(ApiFault Kind, IReadOnlyList<string> Nodes)
 
     public override IReadOnlyList<string> Disturbs => Nodes;
 
+    public override Impact Impact => Impact.Degraded;
+
     public override void Inject(ExplorerSite site) => site.Provider!.Fault = Kind;
 
     public override void Heal(ExplorerSite site) => site.Provider!.Fault = ApiFault.None;

@@ -1,46 +1,42 @@
+using HaActors.Lab.Explore.Faults;
 using HaActors.Lab.Explore.Probes;
 
 namespace HaActors.Lab.Explore.Invariants;
 
-/// <summary>
-/// Invariant: a connection may be lost in only two cases. (1) A fault hit the node that proxies the connection, or the VIP's owner, which
-/// forwards its packets. (2) The connection was opened on a node that held the VIP only while the owner was briefly absent.
-/// </summary>
-internal sealed class ConnectionsSurvive() : Invariant("connections on undisturbed nodes survive")
+/// <summary>Invariant: a connection is lost only if its own node ended, or was unreachable beyond the grace time.</summary>
+internal sealed class ConnectionsSurvive() : Invariant("a connection is lost only with its node")
 {
-    /// <summary>
-    /// VIP ownership is known only from periodic samples, so a node counts as the owner during a fault if a sample within this time of the
-    /// fault shows it as the owner.
-    /// </summary>
-    private static readonly TimeSpan SamplingError = OwnerProbe.Interval * 2;
-
-    /// <summary>The time allowed for the client to notice a connection reset, which it does only when it sends its next request.</summary>
-    private static readonly TimeSpan DetectionTime = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>
-    /// An owner that returns within 3 s gets its address back. The extra second allows for sampling and for noticing the reset.
-    /// </summary>
-    private static readonly TimeSpan MaxShortAbsence = TimeSpan.FromSeconds(4);
+    /// <summary>The default of <c>ha.node.silence-grace</c>.</summary>
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
     public override IEnumerable<Violation> Check(RoundRecord round) =>
         from loss in round.Losses
-        where !round.IsDisturbed(loss.Node, loss.Opened, loss.Lost)
-            && !WasOwnerDisturbed(round, loss)
-            && !WasOwnerBrieflyAbsent(round, loss)
+        let faults = round.Disturbances.Where(fault => fault.Node == loss.Node).ToList()
+        where !faults.Any(fault => fault.Impact == Impact.Ended && fault.Overlaps(loss.Opened, loss.Lost))
+        let silence = LongestSilence(faults, loss)
+        where silence < Grace
         select CreateViolation(
-            loss.Lost - DetectionTime, loss.Lost, TakeoverTime,
+            loss.Lost - Grace, loss.Lost, Grace - silence,
             $"a connection to {loss.Address} through {loss.Node}, opened at {Clock.Format(loss.Opened)}, "
             + $"failed at {Clock.Format(loss.Lost)}: {loss.Error}");
 
-    private static bool WasOwnerBrieflyAbsent(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
-        fault.Overlaps(loss.Opened, loss.Opened)
-        && round.Owners.Any(sample => sample.Address == loss.Address && sample.Owners.Contains(fault.Node)
-            && loss.Lost - MaxShortAbsence <= sample.Time && sample.Time <= loss.Opened));
+    /// <summary>The longest time before the loss for which the node was unreachable. Overlapping faults count as one.</summary>
+    private static TimeSpan LongestSilence(List<Disturbance> faults, LostConnection loss)
+    {
+        var longest = TimeSpan.Zero;
+        var start = DateTime.MinValue;
+        var end = DateTime.MinValue;
+        foreach (var fault in faults.Where(fault => fault.Impact == Impact.Unreachable).OrderBy(fault => fault.Injected))
+        {
+            if (fault.Injected > end)
+                start = fault.Injected;
+            if (fault.Healed > end)
+                end = fault.Healed;
+            var length = (end < loss.Lost ? end : loss.Lost) - start;
+            if (fault.Overlaps(loss.Opened, loss.Lost) && length > longest)
+                longest = length;
+        }
 
-    private static bool WasOwnerDisturbed(RoundRecord round, LostConnection loss) => round.Disturbances.Any(fault =>
-        loss.Opened <= fault.Injected && fault.Injected <= loss.Lost
-        && round.Owners.Any(sample =>
-            sample.Address == loss.Address
-            && (sample.Time - fault.Injected).Duration() <= SamplingError
-            && sample.Owners.Contains(fault.Node)));
+        return longest;
+    }
 }

@@ -5,7 +5,7 @@ namespace HaActors.Lab.Explore.Invariants;
 /// </summary>
 internal abstract class Invariant(string name)
 {
-    /// <summary>Three advert intervals. A node that stalls for this long is expected to lose its addresses and their connections.</summary>
+    /// <summary>Three advert intervals. A node that stalls for this long is expected to lose its addresses.</summary>
     protected static readonly TimeSpan TakeoverTime = TimeSpan.FromMilliseconds(150);
 
     public static IReadOnlyList<Invariant> All { get; } =

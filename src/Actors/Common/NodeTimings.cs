@@ -80,9 +80,6 @@ public sealed record NodeTimings
     /// <summary>How long a prepared move may take, in addition to four advertisement intervals.</summary>
     public TimeSpan HandoverMoveTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The interval between counts of the connections that a previous owner keeps after a move.</summary>
-    public TimeSpan KeptCountInterval { get; init; } = TimeSpan.FromMilliseconds(500);
-
     /// <summary>How often a node verifies that it can receive packets for spread VIPs.</summary>
     public TimeSpan SpreadRefreshInterval { get; init; } = TimeSpan.FromSeconds(30);
 

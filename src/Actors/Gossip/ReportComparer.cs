@@ -25,6 +25,7 @@ internal static class ReportComparer
         && AreSame(now.Problems, before.Problems)
         && (now.Catalog is null) == (before.Catalog is null)
         && AreSame(now.Catalog?.Recent, before.Catalog?.Recent)
+        && AreSame(now.Relay, before.Relay)
         && AreSame(now.Kept, before.Kept);
 
     public static bool IsEquivalentTo(this ClusterMessages.HealthReport now, ClusterMessages.HealthReport before) =>
@@ -51,6 +52,7 @@ internal static class ReportComparer
         Absent = null,
         Foreign = null,
         Kept = null,
+        Relay = null,
         Routes = null,
         Problems = null,
         Catalog = null,

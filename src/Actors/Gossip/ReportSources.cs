@@ -14,8 +14,17 @@ public sealed class ReportSources(
     /// <summary>Raised on any thread when the node's status changes, so that a report is due.</summary>
     public event Action? Changed
     {
-        add => status.Changed += value;
-        remove => status.Changed -= value;
+        add
+        {
+            status.Changed += value;
+            moves.Relay.Changed += value;
+        }
+
+        remove
+        {
+            status.Changed -= value;
+            moves.Relay.Changed -= value;
+        }
     }
 
     public ClusterMessages.NodeReport BuildReport(LocalNodeState facts, ClusterSnapshot picture, long incarnation, long version) =>
@@ -26,6 +35,7 @@ public sealed class ReportSources(
             IntentDigest = picture.Intent.Digest,
             Foreign = facts.ExternalMasters(outside.VacantSeeds),
             Seats = spread.Members is { IsEmpty: false } seats ? seats : null,
-            Kept = [.. moves.Kept],
+            Kept = moves.Kept,
+            Relay = moves.Relay.Endpoints,
         };
 }

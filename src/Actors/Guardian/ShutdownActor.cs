@@ -74,7 +74,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     {
         var settings = _settings.Current;
         var isSwitching = settings.Vips.Where(vip => vip.Provider is not null && _moves.Kept.Contains(vip.Name))
-            .Any(vip => _snapshot?.IsRoutedAwayFrom(vip.Name, settings.Node.Name) != true);
+            .Any(vip => _snapshot is null || PlannedMoves.IsSwitching(_snapshot, vip.Name, settings.Node.Name));
         if (!isSwitching || _drainTimeout <= _timings.AcceptGrace)
         {
             Drain();

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using HaActors.Actors.Model;
 using HaActors.Net.Providers;
+using HaActors.Net.Relay;
 using HaActors.Net.Steering;
 using HaActors.Net.Wire;
 
@@ -66,6 +67,9 @@ public static class ClusterMessages
         /// is being prepared. Null from a node of an earlier version.
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
+
+        /// <summary>Where the node receives TCP segments that a peer does not recognize. Null from a node of release 0.2.</summary>
+        public ImmutableArray<RelayEndpoint>? Relay { get; init; }
 
         /// <summary>The node's view of each VIP that has a provider. Null if there is none.</summary>
         public ImmutableArray<RouteStatus>? Routes { get; init; }

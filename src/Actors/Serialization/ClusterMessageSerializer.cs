@@ -10,6 +10,7 @@ using Akka.Serialization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
+using HaActors.Actors.Vip.Handover.Upgrade;
 
 namespace HaActors.Actors.Serialization;
 
@@ -92,12 +93,12 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         ClusterMessages.Overrides => Overrides,
         ClusterMessages.AskCluster => AskCluster,
         ClusterMessages.ClusterHere => ClusterHere,
-        HandoverMessages.OfferVip => OfferVip,
-        HandoverMessages.OfferTaken => OfferTaken,
-        HandoverMessages.AskHandOver => AskHandOver,
-        HandoverMessages.HandOverReady => HandOverReady,
-        HandoverMessages.VipTaken => VipTaken,
-        HandoverMessages.KeepingEnded => KeepingEnded,
+        RedirectMessages.OfferVip => OfferVip,
+        RedirectMessages.OfferTaken => OfferTaken,
+        RedirectMessages.AskHandOver => AskHandOver,
+        RedirectMessages.HandOverReady => HandOverReady,
+        RedirectMessages.VipTaken => VipTaken,
+        RedirectMessages.KeepingEnded => KeepingEnded,
         ClusterMessages.Bans => Bans,
         ClusterMessages.BansTaken => BansTaken,
         ReplicationMessages.Page => TablePage,
@@ -129,12 +130,12 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         ClusterMessages.StickPiece piece => JsonSerializer.SerializeToUtf8Bytes(piece, WireJson.Default.StickPiece),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
         ClusterMessages.ClusterHere here => JsonSerializer.SerializeToUtf8Bytes(here, WireJson.Default.ClusterHere),
-        HandoverMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
-        HandoverMessages.OfferTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.OfferTaken),
-        HandoverMessages.AskHandOver ask => JsonSerializer.SerializeToUtf8Bytes(ask, WireJson.Default.AskHandOver),
-        HandoverMessages.HandOverReady ready => JsonSerializer.SerializeToUtf8Bytes(ready, WireJson.Default.HandOverReady),
-        HandoverMessages.VipTaken owner => JsonSerializer.SerializeToUtf8Bytes(owner, WireJson.Default.VipTaken),
-        HandoverMessages.KeepingEnded ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.KeepingEnded),
+        RedirectMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
+        RedirectMessages.OfferTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.OfferTaken),
+        RedirectMessages.AskHandOver ask => JsonSerializer.SerializeToUtf8Bytes(ask, WireJson.Default.AskHandOver),
+        RedirectMessages.HandOverReady ready => JsonSerializer.SerializeToUtf8Bytes(ready, WireJson.Default.HandOverReady),
+        RedirectMessages.VipTaken owner => JsonSerializer.SerializeToUtf8Bytes(owner, WireJson.Default.VipTaken),
+        RedirectMessages.KeepingEnded ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.KeepingEnded),
         _ => throw new ArgumentException($"{obj.GetType()} has no manifest", nameof(obj)),
     };
 
@@ -230,6 +231,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             || (HasNoNulls(wire.Addresses) && HasNoNulls(wire.Silent) && HasNoNulls(wire.Lossy) && HasNoNulls(wire.Rivals)))
         && report.Catalog?.IsValid != false
         && (report.Routes is not { } routes || HasNoNulls(routes))
+        && (report.Relay is not { } relay || HasNoNulls(relay))
         && (report.Kept is not { } kept || HasNoNulls(kept))
         && (report.Absent is not { } absent || (HasNoNulls(absent) && absent.All(entry => entry.IsValid)));
 
@@ -291,12 +293,12 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(ClusterMessages.StickPiece))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]
 [JsonSerializable(typeof(ClusterMessages.ClusterHere))]
-[JsonSerializable(typeof(HandoverMessages.OfferVip))]
-[JsonSerializable(typeof(HandoverMessages.OfferTaken))]
-[JsonSerializable(typeof(HandoverMessages.AskHandOver))]
-[JsonSerializable(typeof(HandoverMessages.HandOverReady))]
-[JsonSerializable(typeof(HandoverMessages.VipTaken))]
-[JsonSerializable(typeof(HandoverMessages.KeepingEnded))]
+[JsonSerializable(typeof(RedirectMessages.OfferVip))]
+[JsonSerializable(typeof(RedirectMessages.OfferTaken))]
+[JsonSerializable(typeof(RedirectMessages.AskHandOver))]
+[JsonSerializable(typeof(RedirectMessages.HandOverReady))]
+[JsonSerializable(typeof(RedirectMessages.VipTaken))]
+[JsonSerializable(typeof(RedirectMessages.KeepingEnded))]
 [JsonSerializable(typeof(Intent.IntentEntry[]))]
 [JsonSerializable(typeof(PlanBody))]
 internal sealed partial class WireJson : JsonSerializerContext;

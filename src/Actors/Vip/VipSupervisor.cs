@@ -225,7 +225,6 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (_peers.IsReconnectedBy(life))
             Context.Parent.Tell(HealthMessages.NetworkRestored.Instance);
         _peers = _peers.With(life);
-        _handover.Tell(_peers);
         WatchForCutOff();
         AssignAll();
     }
@@ -277,6 +276,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
         _spread.Tell(gone);
+        _handover.Tell(gone);
         if (_snapshot is not { } snapshot || _releaseRequester is not null)
             return;
 

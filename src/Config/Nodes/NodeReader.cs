@@ -27,6 +27,7 @@ internal static class NodeReader
             section.GetInt("weight", 0, 1000))
         {
             BufferSize = section.GetInt("bufsize", NodeSettings.MinBufferSize, NodeSettings.MaxBufferSize),
+            SilenceGrace = section.GetDuration("silence-grace", TimeSpan.Zero, OneHour),
             TicketKeyRotation = section.GetDuration("ticket-key-rotation", TimeSpan.FromSeconds(1), NodeSettings.MaxTicketKeyRotation),
             Http2MemoryMegabytes = section.GetInt("http2-memory-mb", 0, 65536),
             MemoryBudgetMegabytes = GetIntOrZero(section, "memory-budget-mb", 16, 1 << 20),

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
-using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
@@ -59,7 +59,7 @@ internal static class HandOverCommand
                 return Fail($"{vip.Name}: the connections to this VIP cannot be preserved", errors);
 
             var message =
-                new HandoverMessages.HandOverReady(vip.Name, HandoverMessages.HandOverReady.Unsolicited, NodeRoute.From(node.Name, own));
+                new RedirectMessages.HandOverReady(vip.Name, RedirectMessages.HandOverReady.Unsolicited, NodeRoute.From(node.Name, own));
             foreach (var member in members)
             {
                 if (!await client.TrySendOfferAsync(member, message, ReplyTimeout))
@@ -80,7 +80,7 @@ internal static class HandOverCommand
         finally
         {
             foreach (var (vip, member) in vips.SelectMany(_ => members, (vip, member) => (vip, member)))
-                client.Tell(member, new HandoverMessages.KeepingEnded(vip.Name, node.Name, null));
+                client.Tell(member, new RedirectMessages.KeepingEnded(vip.Name, node.Name, null));
         }
     }
 

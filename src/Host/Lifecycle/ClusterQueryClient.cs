@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
-using HaActors.Actors.Messages;
+using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Config;
 using Microsoft.Extensions.Logging;
 
@@ -23,11 +23,11 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
 
     /// <summary>Sends a handover offer and returns whether the member acknowledged it in time.</summary>
     /// <param name="member">"HOST:PORT".</param>
-    public async Task<bool> TrySendOfferAsync(string member, HandoverMessages.HandOverReady message, TimeSpan timeout)
+    public async Task<bool> TrySendOfferAsync(string member, RedirectMessages.HandOverReady message, TimeSpan timeout)
     {
         try
         {
-            await SelectHandoverActor(member).Ask<HandoverMessages.OfferTaken>(message, timeout);
+            await SelectHandoverActor(member).Ask<RedirectMessages.OfferTaken>(message, timeout);
             return true;
         }
         catch (AskTimeoutException)
@@ -36,7 +36,7 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
         }
     }
 
-    public void Tell(string member, HandoverMessages.KeepingEnded message) => SelectHandoverActor(member).Tell(message);
+    public void Tell(string member, RedirectMessages.KeepingEnded message) => SelectHandoverActor(member).Tell(message);
 
     public async ValueTask DisposeAsync() => await ActorSystemHost.ShutdownAsync(_system);
 

@@ -10,15 +10,11 @@ internal sealed class NullHandoverNetwork : IHandoverNetwork
 {
     public Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime) => Task.FromResult<Neighbour?>(null);
 
-    public Task StopKeepingAsync(VipSettings vip, bool abort) => Task.CompletedTask;
+    public Task AbortConnectionsAsync(VipSettings vip) => Task.CompletedTask;
 
     public Task<int> CountConnectionsAsync(VipSettings vip) => Task.FromResult(0);
 
-    public Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner) => Task.FromResult(false);
-
-    public Task StopRedirectAsync(VipSettings vip) => Task.CompletedTask;
-
-    public Task ResetAsync() => Task.CompletedTask;
+    public Task<RelayResult> RelayAsync(RelayPlan plan) => Task.FromResult(RelayResult.Unsupported);
 
     public Task<string?> SpreadAsync(VipSettings vip, SlotRouting rules) => Task.FromResult<string?>("this node was started without VIPs");
 

@@ -59,6 +59,7 @@ internal sealed class DirectScript
         _text.Append($"add table {_table}{flags}\ndelete table {_table}\nadd table {_table}{flags}\n");
         // The priority of IPVS: after filter chains (0), and before conntrack stores the connection.
         _text.Append($"add chain {_table} in {{ type filter hook input priority 98; policy accept; }}\n");
+        _text.Append($"add chain {_table} tag {{ {RelayTags.Hook}; policy accept; }}\n");
         AddChain("refuse", "meta l4proto tcp reject with tcp reset", "reject");
         foreach (var target in Targets)
             WriteTarget(target);
@@ -112,7 +113,7 @@ internal sealed class DirectScript
         AddFlowSet(target.OpenSet);
         AddFlowSet(target.ClosingSet);
         // dup decrements the TTL without checking it, and a server that lacks the address may route the packet back.
-        AddChain($"send{number}", $"{HopLimit} > 1 dup to {target.Address}", "drop");
+        AddChain($"send{number}", "meta priority set none", $"{HopLimit} > 1 dup to {target.Address}", "drop");
         // Each set update has its own rule, because nftables skips the rest of a rule when an update finds the set full.
         AddChain(
             $"closing{number}",
@@ -144,7 +145,15 @@ internal sealed class DirectScript
                     .. targets.Select(one => $"{Connection} @{one.Target.OpenSet} goto open{one.Number}"),
                     .. targets.Select(one => $"{Connection} @{one.Target.ClosingSet} goto closing{one.Number}"),
                 ]);
+            var sets = targets.SelectMany(one => new[] { one.Target.OpenSet, one.Target.ClosingSet });
+            AddChain(
+                $"tag{index}",
+                [
+                    .. sets.Select(set => $"{Connection} @{set} meta priority set {RelayTags.Recognized} accept"),
+                    $"meta priority none meta priority set {RelayTags.Stateless}",
+                ]);
             AddRule("in", $"{routes.Key.BeforeNat} jump known{index}");
+            AddRule("tag", $"{routes.Key.BeforeNat} goto tag{index}");
         }
     }
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
+using HaActors.Net.Steering;
 
 namespace HaActors.Net.Forwarding;
 
@@ -48,6 +49,7 @@ internal sealed class ForwardScript
         WriteBinds();
         WriteSourceNat();
         WriteRejectRules();
+        WriteRelayTags();
     }
 
     /// <summary>The frontends, in the order of their counters f0, f1 …</summary>
@@ -198,6 +200,15 @@ internal sealed class ForwardScript
             AddRule("refuse", $"{match.BeforeNat} ct state invalid socket wildcard 0 accept");
             AddRule("refuse", $"{match.BeforeNat} ct state invalid drop");
         }
+    }
+
+    private void WriteRelayTags()
+    {
+        var stateless = _matches.Where(pair => pair.Match.Protocol == "tcp" && IsStateless(PoolOf(pair.Frontend))).ToArray();
+        if (stateless.Length > 0)
+            AddBaseChain("tag", RelayTags.Hook);
+        foreach (var (_, match) in stateless)
+            AddRule("tag", $"{match.BeforeNat} meta priority none meta priority set {RelayTags.Stateless}");
     }
 
     private void AddBaseChain(string chain, string hook) => _text.Append($"add chain inet {Table} {chain} {{ {hook}; policy accept; }}\n");

@@ -41,6 +41,7 @@ public sealed class CrashGuard : IDisposable
         commands=
         for item in $list; do
             case $item in *@*) commands="${commands}address delete ${item%@*} dev ${item#*@}$end" ;; esac
+            case $item in route:*) commands="${commands}route delete local ${item#route:} dev lo proto 112$end" ;; esac
         done
         for item in $list; do
             case $item in link:*) commands="${commands}link delete dev if${item#link:}$end" ;; esac
@@ -50,7 +51,7 @@ public sealed class CrashGuard : IDisposable
         COMMANDS
         rest=
         for item in $list; do
-            case $item in *@* | link:*) ;; *) rest="$rest $item" ;; esac
+            case $item in *@* | route:* | link:*) ;; *) rest="$rest $item" ;; esac
         done
         [ "$rest" ] || exit 0
         chrt --other --pid 0 $$
@@ -115,8 +116,8 @@ public sealed class CrashGuard : IDisposable
 
     /// <summary>
     /// Replaces the cleanup list. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
-    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "sys:PATH=VALUE" or "forwarding:INTERFACE". A "forwarding" item is skipped if another program
-    /// has turned ip_forward on.
+    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "route:ADDRESS", "sys:PATH=VALUE" or "forwarding:INTERFACE". A "forwarding" item is skipped
+    /// if another program has turned ip_forward on.
     /// </summary>
     public void SetCleanupItems(IEnumerable<string> items)
     {

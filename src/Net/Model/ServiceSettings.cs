@@ -69,6 +69,9 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
     /// <summary>The maximum size of a request or response head in bytes, 16384-61439 (HAProxy <c>tune.bufsize</c>).</summary>
     public int BufferSize { get; init; } = MinBufferSize;
 
+    /// <summary>How long a peer may be silent before this node resets its connections, 0 s-1 h.</summary>
+    public TimeSpan SilenceGrace { get; init; } = TimeSpan.FromSeconds(3);
+
     public static TimeSpan MaxTicketKeyRotation { get; } = TimeSpan.FromHours(24);
 
     /// <summary>How long a key encrypts new TLS session tickets, 1 s-24 h.</summary>

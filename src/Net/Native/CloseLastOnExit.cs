@@ -19,7 +19,7 @@ internal sealed unsafe partial class CloseLastOnExit(int fd) : IDisposable
     private const int MinCopyDescriptor = 900;
 
     private int _copy = FileDescriptor.Duplicate(fd, MinCopyDescriptor);
-    private int _mailbox = QueueDescriptor(fd);
+    private int _mailbox = QueueDescriptors([fd]);
 
     public void Dispose()
     {
@@ -27,17 +27,22 @@ internal sealed unsafe partial class CloseLastOnExit(int fd) : IDisposable
         _ = FileDescriptor.Close(Interlocked.Exchange(ref _copy, -1));
     }
 
-    /// <returns>The socket on which the message is queued; negative on failure.</returns>
-    private static int QueueDescriptor(int fd)
+    /// <summary>Queues descriptors on a new socket, which keeps them open until it is closed.</summary>
+    /// <returns>The socket; negative on failure.</returns>
+    public static int QueueDescriptors(ReadOnlySpan<int> descriptors)
     {
         const int unix = 1, datagram = 2, closeOnExec = 0x80000;    // AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC
         const int levelSocket = 1, rights = 1;                      // SOL_SOCKET, SCM_RIGHTS
         var ends = stackalloc int[2];
         if (socketpair(unix, datagram | closeOnExec, 0, ends) < 0)
             return -1;
-        var control = new ControlMessage { Length = ControlMessage.Used, Level = levelSocket, Type = rights, Descriptor = fd };
-        var message = new Message { Control = &control, ControlLength = ControlMessage.Used };
-        _ = sendmsg(ends[0], &message, 0);
+        foreach (var fd in descriptors)
+        {
+            var control = new ControlMessage { Length = ControlMessage.Used, Level = levelSocket, Type = rights, Descriptor = fd };
+            var message = new Message { Control = &control, ControlLength = ControlMessage.Used };
+            _ = sendmsg(ends[0], &message, 0);
+        }
+
         _ = FileDescriptor.Close(ends[0]);
         return ends[1];
     }

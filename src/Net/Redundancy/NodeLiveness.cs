@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy;
 
@@ -12,6 +13,12 @@ namespace HaActors.Net.Redundancy;
 /// </param>
 public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase Phase)
 {
+    /// <summary>The name of the local interface.</summary>
+    public string Interface { get; init; } = "";
+
+    /// <summary>The source address of the node's heartbeats.</summary>
+    public MacAddress Mac { get; init; }
+
     /// <summary>True if no other host on the interface replies either, so that the fault is probably the local node's own.</summary>
     public bool IsLinkIsolated { get; init; }
 

@@ -4,7 +4,6 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
-using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
 using Microsoft.Extensions.Logging;
@@ -21,7 +20,6 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private readonly JobQueue _jobs = new();
     private readonly Dictionary<string, VipSettings> _kept = [];
-    private readonly Dictionary<string, SavedArpSettings> _settings = [];
     private readonly LoopbackAddresses _loopback = new();
     private readonly string _interface;
     private readonly IPAddress _address;
@@ -29,7 +27,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     private readonly ArpSettings _arp;
     private readonly Nft _nft;
     private readonly KernelStateMonitor _states;
-    private readonly RedirectTables _redirects;
+    private readonly ArpSuppression _suppression;
+    private readonly KernelRelay _relay;
     private readonly SlotTables _slots;
     private readonly ConnectionCounts _connections = new(TcpSockets.CountByLocalAddress);
     private readonly Thread _thread;
@@ -53,7 +52,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         _arp = arp ?? new ArpSettings();
         _nft = new Nft(ownsTables);
         _states = new KernelStateMonitor(driftEvents ?? new KernelDriftEvents());
-        _redirects = new RedirectTables(_nft, _states);
+        _suppression = new ArpSuppression(_nft, _arp, _states);
+        _relay = new KernelRelay(_nft, _suppression, _states, AddressesOn, UpdateCrashGuard);
         _slots = new SlotTables(_nft, _states);
         (_interface, _address, _logger) = (interfaceName, address, logger);
         _thread = new Thread(Run) { Name = "handover", IsBackground = true };
@@ -63,10 +63,13 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     public Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime) => InvokeAsync(() => KeepAddresses(vip, lifetime), null);
 
-    public Task StopKeepingAsync(VipSettings vip, bool abort) => InvokeAsync(
+    public Task<RelayResult> RelayAsync(RelayPlan plan) => InvokeAsync(() => Relay(plan), RelayResult.Unsupported);
+
+    public Task AbortConnectionsAsync(VipSettings vip) => InvokeAsync(
         () =>
         {
-            StopKeeping(vip.Name, abort);
+            foreach (var flow in vip.MovableAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
+                TcpSockets.Abort(flow);
             return true;
         },
         false);
@@ -74,30 +77,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     public Task<int> CountConnectionsAsync(VipSettings vip)
     {
         var requestedAt = Stopwatch.GetTimestamp();
-        return InvokeAsync(() => _connections.CountFor(MovableAddresses(vip), requestedAt), 0);
+        return InvokeAsync(() => _connections.CountFor(vip.MovableAddresses(), requestedAt), 0);
     }
-
-    public Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner)
-    {
-        var requestedAt = Stopwatch.GetTimestamp();
-        return InvokeAsync(() => Redirect(vip, to, lifetime, isOwner, requestedAt), false);
-    }
-
-    public Task StopRedirectAsync(VipSettings vip) => InvokeAsync(
-        () =>
-        {
-            StopRedirect(vip.Name);
-            return true;
-        },
-        false);
-
-    public Task ResetAsync() => InvokeAsync(
-        () =>
-        {
-            Reset(vip => vip.Spread == VipSpread.None);
-            return true;
-        },
-        false);
 
     public Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing) => InvokeAsync(() => Spread(vip, routing),
         "the kernel rejected the change");
@@ -115,7 +96,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         () =>
         {
             StopSpread(vip.Name);
-            StopKeeping(vip.Name, abort: false);
+            StopKeeping(vip.Name);
             return true;
         },
         false);
@@ -125,7 +106,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     {
         if (_jobs.IsClosed)
             return;
-        _jobs.Add(() => Reset(_ => true));
+        _jobs.Add(Reset);
         StopWorker();
         _guard?.Dispose();
     }
@@ -154,14 +135,19 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private void Run()
     {
+        var checkedAt = Stopwatch.GetTimestamp();
         while (!_jobs.IsCompleted)
         {
-            if (!_jobs.TryRunNext(_states.IsEmpty ? null : KernelStateMonitor.Interval))
-                _states.Check();
+            _ = _jobs.TryRunNext(_states.IsEmpty ? null : KernelStateMonitor.Interval);
+            if (Stopwatch.GetElapsedTime(checkedAt) < KernelStateMonitor.Interval)
+                continue;
+            checkedAt = Stopwatch.GetTimestamp();
+            _states.Check();
         }
 
         _loopback.Dispose();
         _nft.Dispose();
+        _relay.Dispose();
     }
 
     /// <summary>Runs work on the worker thread. An error is logged and yields the failure result.</summary>
@@ -198,82 +184,63 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
                 _ = _nft.DeleteTable("netdev", name);
         }
 
-        // Check kernel support by creating and deleting a table.
-        var probe = $"{RedirectScript.Prefix}probe";
-        var script = RedirectScript.Build(
-            probe,
-            _nft.Flags,
-            "lo",
-            [new IpPrefix(IPAddress.Loopback, 32)],
-            new Neighbour(IPAddress.Loopback, null),
-            TimeSpan.FromSeconds(1),
-            isOwner: false,
-            []);
-        if (!_nft.TryRun($"{script}delete table netdev {probe}", out output))
+        if (_relay.Initialize() is { } error)
         {
             _isUnsupported = true;
-            LogUnsupported(_logger, Nft.FirstLine(output));
+            LogUnsupported(_logger, error);
         }
 
         return true;
     }
 
-    private static bool IsOurs(string name) => name.StartsWith(RedirectScript.Prefix, StringComparison.Ordinal);
+    private static bool IsOurs(string name) => name.StartsWith(Nft.TablePrefix, StringComparison.Ordinal);
 
     private Neighbour? KeepAddresses(VipSettings vip, TimeSpan lifetime)
     {
-        if (_isUnsupported || InterfaceInfo.Find(vip.Interface) is not { } info)
+        if (_nft.Descriptor < 0 || InterfaceInfo.Find(vip.Interface) is not { } info)
             return null;
-        if (!_settings.ContainsKey(vip.Interface) && vip.Addresses.Any(IsV4))
+        if (_suppression.Require(vip, info.Index) is { } error)
         {
-            var settings = new SavedArpSettings(_nft, _arp, info.Index, vip.Interface);
-            var error = settings.Apply();
-            _settings.Add(vip.Interface, settings);
-            if (error is not null)
-            {
-                LogKeepFailed(_logger, vip.Name, Nft.FirstLine(error));
-                RestoreUnusedArpSettings();
-                return null;
-            }
-
-            foreach (var state in settings.States)
-                _states.Add(state);
+            LogKeepFailed(_logger, vip.Name, error);
+            return null;
         }
 
         // Tell the crash guard about the addresses before adding them. If the process dies in between, removing a missing address is
         // harmless.
         _kept[vip.Name] = vip;
         UpdateCrashGuard();
-        foreach (var address in MovableAddresses(vip))
+        foreach (var address in vip.MovableAddresses())
         {
             var errno = _loopback.Add(address.Address, lifetime);
             if (errno == 0)
                 continue;
             LogKeepFailed(_logger, vip.Name, new LinuxException("RTM_NEWADDR on lo", errno).Message);
-            StopKeeping(vip.Name, abort: false);
+            StopKeeping(vip.Name);
             return null;
         }
 
-        if (MovableAddresses(vip).Any(address => _loopback.IsForeign(address.Address)))
+        if (vip.MovableAddresses().Any(address => _loopback.IsForeign(address.Address)))
             UpdateCrashGuard();
         _states.Add(_loopback.State);
         // If the handover interface is missing, continue without it. The node still serves the packets that reach it directly.
         var link = vip.HandoverInterface is { } name ? InterfaceInfo.Find(name) ?? info : info;
-        return new Neighbour(OwnAddress(link), link.LinkLocal.IsNone ? null : link.LinkLocal.ToIPAddress()) { Mac = link.Mac };
+        return AddressesOn(link);
     }
 
-    private IPAddress? OwnAddress(InterfaceInfo info) =>
-        info.Name == _interface && _address.AddressFamily == AddressFamily.InterNetwork ? _address
-        : info.OwnV4.IsEmpty ? null : info.OwnV4[0].ToIPAddress();
+    private Neighbour AddressesOn(InterfaceInfo link)
+    {
+        var address = link.OwnV4.IsEmpty ? null : link.OwnV4[0].ToIPAddress();
+        if (link.Name == _interface && _address.AddressFamily == AddressFamily.InterNetwork)
+            address = _address;
+        return new Neighbour(address, link.LinkLocal.IsNone ? null : link.LinkLocal.ToIPAddress()) { Mac = link.Mac };
+    }
 
-    private void StopKeeping(string name, bool abort)
+    private void StopKeeping(string name)
     {
         if (!_kept.Remove(name, out var vip))
             return;
-        foreach (var address in MovableAddresses(vip))
+        foreach (var address in vip.MovableAddresses())
         {
-            foreach (var flow in abort ? TcpSockets.ListConnectionsTo(address.Address) : [])
-                TcpSockets.Abort(flow);
             var errno = _loopback.Remove(address.Address);
             if (errno != 0)
                 LogRemoveFailed(_logger, name, address.Address, new LinuxException("RTM_DELADDR", errno).Message);
@@ -285,33 +252,14 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         UpdateCrashGuard();
     }
 
-    private bool Redirect(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner, long requestedAt)
+    private RelayResult Relay(RelayPlan plan)
     {
-        if (_isUnsupported || InterfaceInfo.Find(vip.Interface) is not { } info)
-            return false;
-        // A hosting provider's network does not deliver forwarded packets, so do not redirect without a handover interface. A reset is
-        // better for the client than a connection that hangs.
-        if (vip is { Provider: not null, HandoverInterface: null })
-            return false;
-        _redirects.Register(vip, info.Index);
+        if (_isUnsupported)
+            return RelayResult.Unsupported;
+        var result = _relay.Apply(plan);
+        RestoreUnusedArpSettings();
         UpdateCrashGuard();
-        if (_redirects.SetRedirect(
-            vip, MovableAddresses(vip), to, lifetime, isOwner, hasFlows: _connections.CountFor(MovableAddresses(vip), requestedAt) > 0)
-                is not { } error)
-        {
-            return true;
-        }
-
-        LogRedirectFailed(_logger, vip.Name, error);
-        StopRedirect(vip.Name);
-        return false;
-    }
-
-    private void StopRedirect(string name)
-    {
-        if (_redirects.Remove(name) is { } error)
-            LogUpdateFailed(_logger, name, error);
-        UpdateCrashGuard();
+        return result;
     }
 
     private string? Spread(VipSettings vip, SlotRouting routing)
@@ -322,7 +270,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
             _slots.WarmUp(vip);
         _slots.Register(vip, info.Index);
         UpdateCrashGuard();
-        return _slots.SetRouting(vip, MovableAddresses(vip), routing);
+        return _slots.SetRouting(vip, vip.MovableAddresses(), routing);
     }
 
     private void StopSpread(string name)
@@ -332,56 +280,43 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         UpdateCrashGuard();
     }
 
-    private void Reset(Func<VipSettings, bool> condition)
+    private void Reset()
     {
-        foreach (var name in _redirects.Vips)
-            StopRedirect(name);
-        foreach (var vip in _kept.Values.Where(condition).ToArray())
+        foreach (var vip in _kept.Keys.ToArray())
         {
-            StopSpread(vip.Name);
-            StopKeeping(vip.Name, abort: false);
+            StopSpread(vip);
+            StopKeeping(vip);
         }
+
+        _ = Relay(RelayPlan.Empty);
     }
 
-    private void RestoreUnusedArpSettings()
-    {
-        foreach (var name in _settings.Keys.Where(name => _kept.Values.All(vip => vip.Interface != name || !vip.Addresses.Any(IsV4)))
-            .ToArray())
-        {
-            foreach (var state in _settings[name].States)
-                _states.Remove(state.Description);
-            _settings[name].Restore();
-            _settings.Remove(name);
-        }
-    }
+    private void RestoreUnusedArpSettings() => _suppression.Retain([.. _kept.Values, .. _relay.Held]);
 
     private void UpdateCrashGuard()
     {
-        // The crash guard keeps the nftables descriptor open, so that the rules are removed last. A node that redirects packets to another
-        // node must never deliver them locally, even while its process is crashing.
-        _guard ??= CrashGuard.TryStart(out _, _nft.Descriptor);
+        if (_guard is null && (_kept.Count > 0 || _slots.Vips.Length > 0 || _relay.IsActive))
+        {
+            // The crash guard keeps these descriptors open, so that the rules are removed last. A node must not reset the connections of
+            // its peers, even while its process is crashing.
+            var descriptors = CloseLastOnExit.QueueDescriptors([_nft.Descriptor, .. _relay.Descriptors]);
+            _guard = CrashGuard.TryStart(out _, descriptors);
+            _ = FileDescriptor.Close(descriptors);
+        }
+
         _guard?.SetCleanupItems([
-            .. _kept.Values.SelectMany(vip => MovableAddresses(vip)).Where(address => !_loopback.IsForeign(address.Address))
+            .. _kept.Values.SelectMany(vip => vip.MovableAddresses()).Where(address => !_loopback.IsForeign(address.Address))
                 .Select(address => CrashGuard.AddressItem(address with { Length = 128 }, "lo")),
-            .. _redirects.GuardItems,
+            .. _relay.GuardItems,
             .. _slots.GuardItems,
-            .. _settings.Values.SelectMany(settings => settings.GuardItems)]);
+            .. _suppression.GuardItems]);
     }
-
-    /// <summary>
-    /// The addresses whose connections can survive a planned move. Link-local addresses are excluded, because packets for them cannot be
-    /// received through another interface. An address owner needs no handover, because it keeps its addresses and their connections anyway.
-    /// </summary>
-    private static ImmutableArray<IpPrefix> MovableAddresses(VipSettings vip) =>
-        vip.AddressOwner ? [] : [.. vip.Addresses.Where(address => !address.Address.IsIPv6LinkLocal)];
-
-    private static bool IsV4(IpPrefix address) => address.Address.AddressFamily == AddressFamily.InterNetwork;
 
     [LoggerMessage(LogLevel.Warning, "Cannot preserve connections during a planned move: {Reason}")]
     private static partial void LogMoveFailed(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "Planned moves break the TCP connections of the moved address: {Reason}. Preserving them requires "
-        + "nftables with the fwd statement on the ingress hook.")]
+        + "nftables with the modules that docs/install.md lists.")]
     private static partial void LogUnsupported(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: its connections cannot be preserved during the move: {Reason}")]
@@ -390,9 +325,6 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot remove {Address} from lo, so the address stays until its lifetime "
         + "expires: {Reason}")]
     private static partial void LogRemoveFailed(ILogger logger, string vip, IPAddress address, string reason);
-
-    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot forward packets to the previous owner: {Reason}")]
-    private static partial void LogRedirectFailed(ILogger logger, string vip, string reason);
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot update the nftables rules: {Reason}")]
     private static partial void LogUpdateFailed(ILogger logger, string vip, string reason);

@@ -6,42 +6,24 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// The system operations that let TCP connections survive a planned move. The previous owner keeps accepting packets for an address that it
-/// no longer announces. If the new owner receives a packet of a connection that it does not know, it forwards the packet to the previous
-/// owner. Outlives the actor system. Callable from any thread; calls return immediately, complete on a worker thread and never throw.
+/// The system operations that pass the packets of VIPs between nodes. Outlives the actor system. Callable from any thread; calls return
+/// immediately, complete in order on a worker thread and never throw.
 /// </summary>
 public interface IHandoverNetwork : IDisposable
 {
-    /// <summary>
-    /// Called on the previous owner. Keeps accepting packets for a VIP's addresses, even when they are no longer on the interface.
-    /// </summary>
-    /// <param name="lifetime">The time after which the kernel stops this automatically, even if the process has died.</param>
-    /// <returns>The addresses at which the new owner can reach this node; null on failure, which has been logged.</returns>
-    Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime);
+    /// <summary>Replaces the state that lets TCP connections survive the moves of their VIPs.</summary>
+    Task<RelayResult> RelayAsync(RelayPlan plan);
 
-    /// <summary>Called on the previous owner. Undoes <see cref="KeepAddressesAsync"/>.</summary>
-    /// <param name="abort">True to reset the remaining connections, so their clients notice immediately.</param>
-    Task StopKeepingAsync(VipSettings vip, bool abort);
-
-    /// <summary>Called on the previous owner. Counts this node's open TCP connections to a VIP's addresses.</summary>
+    /// <summary>Counts this node's open TCP connections to a VIP's addresses.</summary>
     Task<int> CountConnectionsAsync(VipSettings vip);
 
-    /// <summary>
-    /// Called on the new owner. Forwards a VIP's TCP packets to another node, except those of this node's existing and future connections.
-    /// </summary>
-    /// <param name="lifetime">How long a new connection is remembered.</param>
-    /// <param name="isOwner">
-    /// True if this node already accepts new connections. If false, this node's connections are looked up again, because a remembered one
-    /// may have ended and its client may have reused the port for a connection to the current owner.
-    /// </param>
-    /// <returns>False on failure, which has been logged.</returns>
-    Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner);
+    /// <summary>Resets this node's TCP connections to a VIP's addresses.</summary>
+    Task AbortConnectionsAsync(VipSettings vip);
 
-    /// <summary>Called on the new owner. Undoes <see cref="RedirectAsync"/>.</summary>
-    Task StopRedirectAsync(VipSettings vip);
-
-    /// <summary>Undoes all changes made for planned moves. The changes made for spread VIPs (those served by all nodes) remain.</summary>
-    Task ResetAsync();
+    /// <summary>Adds a VIP's addresses to lo, so that this node serves them without owning them.</summary>
+    /// <param name="lifetime">The time after which the kernel stops this automatically, even if the process has died.</param>
+    /// <returns>The addresses at which the owner can reach this node; null on failure, which has been logged.</returns>
+    Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime);
 
     /// <summary>
     /// Distributes the packets of a spread VIP (one served by all nodes). Each packet is hashed to a slot and sent to the node that holds
@@ -69,4 +51,8 @@ public sealed record Neighbour(IPAddress? Address, IPAddress? LinkLocal)
 {
     /// <summary>Its MAC address on the segment; default if unknown.</summary>
     public MacAddress Mac { get; init; }
+
+    /// <summary>Its next-hop address for a family, without a scope; null if it has none.</summary>
+    internal string? NextHop(bool isV4) =>
+        (isV4 ? Address : LinkLocal) is { } address ? new IPAddress(address.GetAddressBytes()).ToString() : null;
 }

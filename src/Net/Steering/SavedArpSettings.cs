@@ -12,7 +12,7 @@ namespace HaActors.Net.Steering;
 internal sealed class SavedArpSettings(Nft nft, ArpSettings shared, int interfaceIndex, string interfaceName)
 {
     /// <summary>The name prefix of the tables that record the original values.</summary>
-    public const string TablePrefix = $"{RedirectScript.Prefix}was_";
+    public const string TablePrefix = $"{Nft.TablePrefix}was_";
 
     private ArpSettings.Lease? _lease;
     private string _recordScript = "";

@@ -9,8 +9,8 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Net.Steering;
 
 /// <summary>
-/// The nft script that distributes the packets of a spread VIP. Its rules run at the interface's ingress hook, like those of planned moves
-/// (<see cref="RedirectScript"/>). A packet that another node has already distributed is accepted regardless of the local table, because
+/// The nft script that distributes the packets of a spread VIP. Its rules run at the interface's ingress hook, before those of
+/// <see cref="RelayScript"/>. A packet that another node has already distributed is accepted regardless of the local table, because
 /// the tables may briefly differ.
 /// </summary>
 /// <param name="table">The table name.</param>
@@ -22,6 +22,12 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
 {
     // The seed is arbitrary, but must be the same on all nodes.
     private static readonly string Hash = string.Create(CultureInfo.InvariantCulture, $"mod {SlotRouting.Count} seed 0x48415350");
+
+    // The size of a set of this node's own connections.
+    private const int MaxFlows = 262_144;
+
+    // The chain priority: after the raw (-300) chains and before the filter (0) chains of other tables.
+    private const int Priority = -200;
 
     private const string TcpSyn = "tcp flags & (fin | syn | rst | ack) == syn";
 
@@ -47,7 +53,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         }
 
         _text.Append(
-            $"add chain netdev {table} ingress {{ type filter hook ingress device \"{device}\" priority {RedirectScript.Priority}; "
+            $"add chain netdev {table} ingress {{ type filter hook ingress device \"{device}\" priority {Priority}; "
             + $"policy accept; }}\nflush chain netdev {table} ingress\n");
         foreach (var chain in (string[])["here", "learn", .. routing.Nodes.SelectMany((_, i) => (string[])[$"to{i}", $"ask{i}"])])
             _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
@@ -78,7 +84,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         foreach (var group in flows.GroupBy(flow => flow.Local.AddressFamily))
         {
             var known = new Family(group.Key == AddressFamily.InterNetwork).KnownFlowsSetName(activeSet);
-            WriteElements("add", known, group.Select(RedirectScript.FormatSetElement));
+            WriteElements("add", known, group.Select(flow => $"{flow.Client} . {flow.ClientPort} . {flow.Local} . {flow.LocalPort}"));
             WriteElements("add", HashesSetName(known), group.Select(flow => $"{FlowHash.Compute(flow)}").Distinct());
         }
 
@@ -107,7 +113,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             AddRule($"ask{i}", $"{family.Flow} @{known} {Remember(known)} accept");
             AddRule($"ask{i}", $"{hash.IsError} {hash.OfError} @{HashesSetName(known)} accept");
             AddRule($"ask{i}", $"meta protocol {ip} goto to{i}");
-            if (RedirectScript.GatewayOf(routing.Nodes[i], family.IsV4) is { } gateway)
+            if (routing.Nodes[i].NextHop(family.IsV4) is { } gateway)
                 AddRule($"to{i}", $"meta protocol {ip} fwd {ip} to {gateway} device \"{device}\"");
         }
 
@@ -122,6 +128,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         AddRule(family.Error, "goto here");
 
         var to = $"{ip} daddr {{ {addresses} }}";
+        AddRule("ingress", $"{(family.IsV4 ? "ip ttl" : "ip6 hoplimit")} {RelayTags.Ttls} accept");
         AddRule("ingress", $"{to} meta l4proto {{ tcp, udp }} ether saddr @nodes goto here");
         AddRule("ingress", $"{to} meta l4proto {{ tcp, udp }} goto {family.Client}");
         AddRule("ingress", $"{to} {hash.IsError} ether saddr @nodes goto here");
@@ -135,7 +142,7 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     private void AddSet(string name, string type, bool isEmptied)
     {
         _text.Append(CultureInfo.InvariantCulture, $"add set netdev {table} {name} {{ {type}; flags dynamic,timeout;"
-            + $" timeout {(long)routing.FlowTimeout.TotalSeconds}s; size {RedirectScript.MaxFlows}; }}\n");
+            + $" timeout {(long)routing.FlowTimeout.TotalSeconds}s; size {MaxFlows}; }}\n");
         if (isEmptied)
             _text.Append($"flush set netdev {table} {name}\n");
     }

@@ -28,7 +28,7 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
     public void Register(VipSettings vip, int interfaceIndex)
     {
         var name =
-            string.Create(CultureInfo.InvariantCulture, $"{RedirectScript.Prefix}slots_{interfaceIndex}_ip{(vip.IsV6 ? 6 : 4)}_{vip.Id}");
+            string.Create(CultureInfo.InvariantCulture, $"{Nft.TablePrefix}slots_{interfaceIndex}_ip{(vip.IsV6 ? 6 : 4)}_{vip.Id}");
         _tables[vip.Name] = _tables.GetValueOrDefault(vip.Name) is { } table && table.Name == name
             ? table with { Vip = vip }
             : new Entry(vip, name, null);

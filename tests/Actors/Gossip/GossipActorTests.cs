@@ -6,8 +6,8 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Tests.Placement.Solver;
-using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Health.Schedule;
+using HaActors.Net.Relay;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Gossip;
@@ -129,8 +129,12 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Node_report_lists_moved_vips_whose_connections_the_node_still_serves()
     {
-        Services.Moves.Set(Samples.Vip("web"), HandoverState.Initial with { Keeping = new OutgoingMove(1, "h2", null, true, 0) });
-        Services.Moves.Set(Samples.Vip("mail"), HandoverState.Initial);
+        Handover.Connections = 1;
+        Services.Relay.Configure([Samples.Vip("web"), Samples.Vip("mail")], TimeSpan.Zero);
+        Services.Relay.SetCluster(new RelayCluster([new RelayMember("h2", [], true, false, TimeSpan.Zero)], [], []));
+        Services.Redundancy.Open(Samples.Vip("web"), 100);
+        Services.Redundancy.Open(Samples.Vip("mail"), 100);
+        Services.Redundancy.Close("web", "moved");
 
         Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
 

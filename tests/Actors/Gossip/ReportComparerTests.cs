@@ -24,6 +24,7 @@ public sealed class ReportComparerTests
         { "absent", report => report with { Absent = [new Absence("h4", "10.0.0.4:4053", 0, false)] } },
         { "foreign", report => report with { Foreign = [Foreign with { Priority = 101 }] } },
         { "problems", report => report with { Problems = [new("disk", "/var/log", false, "full", 0)] } },
+        { "relay", report => report with { Relay = [new("v1", "v1", 1, 1, "")] } },
         { "kept", report => report with { Kept = ["v1"] } },
     };
 

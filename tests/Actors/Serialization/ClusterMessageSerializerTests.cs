@@ -8,6 +8,7 @@ using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Serialization;
 using HaActors.Actors.Tests.Placement.Solver;
+using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Health;
 using HaActors.Tests.Fakes;
 
@@ -38,6 +39,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
             {
                 Seats = [new("web", new NodeRoute("h1", "10.77.0.11", ""), 0x0242_0a4d_000b)],
                 Kept = ["mail"],
+                Relay = [new("mail", "web", 0x0200_0000_0011, 0x0200_0000_0012, "10.77.0.11")],
             }
         },
         {
@@ -71,14 +73,14 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         },
         { "AC1", new ClusterMessages.AskCluster("10.0.0.1:4053") },
         { "CH1", new ClusterMessages.ClusterHere(["10.0.0.1:4053", "10.0.0.2:4053"]) },
-        { "OV1", new HandoverMessages.OfferVip("web", "h1") },
-        { "OT1", new HandoverMessages.OfferTaken("web", "h2") },
-        { "OT1", new HandoverMessages.OfferTaken("web", "h2") { Declined = true } },
-        { "AH1", new HandoverMessages.AskHandOver("web", 3, "h2") },
-        { "HO1", new HandoverMessages.HandOverReady("web", 3, new NodeRoute("h1", "10.77.0.11", "fe80::1")) },
-        { "HO1", new HandoverMessages.HandOverReady("web", 3, null) },
-        { "VT1", new HandoverMessages.VipTaken("web", "h2", null) },
-        { "KE1", new HandoverMessages.KeepingEnded("web", "h1", new NodeRoute("h3", "10.77.0.13", "")) },
+        { "OV1", new RedirectMessages.OfferVip("web", "h1") },
+        { "OT1", new RedirectMessages.OfferTaken("web", "h2") },
+        { "OT1", new RedirectMessages.OfferTaken("web", "h2") { Declined = true } },
+        { "AH1", new RedirectMessages.AskHandOver("web", 3, "h2") },
+        { "HO1", new RedirectMessages.HandOverReady("web", 3, new NodeRoute("h1", "10.77.0.11", "fe80::1")) },
+        { "HO1", new RedirectMessages.HandOverReady("web", 3, null) },
+        { "VT1", new RedirectMessages.VipTaken("web", "h2", null) },
+        { "KE1", new RedirectMessages.KeepingEnded("web", "h1", new NodeRoute("h3", "10.77.0.13", "")) },
     };
 
     public Task InitializeAsync() => Task.CompletedTask;

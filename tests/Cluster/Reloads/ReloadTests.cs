@@ -76,16 +76,13 @@ public sealed class ReloadTests
 
         foreach (var node in cluster.RunningNodes)
         {
-            // Compare only v1, because the other VIP may still be moving.
-            var before = node.HandoverCalls("v1");
             await ReloadAsync(node, Samples.Settings(node.Name, cluster.Vips) with { Revision = 2 });
-            Assert.Equal(before, node.HandoverCalls("v1"));
+            Assert.True(from.Handover.Holds("v1") && to.Handover.Lists(from.Handover));
         }
 
         from.Handover.Connections = 0;
         await cluster.WaitForHandoversAsync();
-        Assert.Equal(["keep v1", "forget v1"], from.HandoverCalls("v1").TakeLast(2));
-        Assert.Equal(["redirect v1 to 10.77.0.11", "direct v1"], to.HandoverCalls("v1").TakeLast(2));
+        Assert.Empty(from.HandoverCalls("v1"));
     }
 
     [Fact]
@@ -96,8 +93,8 @@ public sealed class ReloadTests
 
         await ReloadAsync(from, Samples.Settings(from.Name, cluster.Vips.RemoveAt(0)) with { Revision = 2 });
 
-        await TestCluster.UntilAsync(() => from.HandoverCalls("v1").Last() == "abort v1", "the former owner ends them");
-        await TestCluster.UntilAsync(() => to.HandoverCalls("v1").Last() == "direct v1", "the new owner sends nothing there any more");
+        await TestCluster.UntilAsync(() => from.HandoverCalls("v1").Contains("abort v1"), "the former owner ends them");
+        await TestCluster.UntilAsync(() => !from.Handover.Holds("v1") && to.Handover.Holds("v1"), "only the new owner holds it");
     }
 
     [Fact]

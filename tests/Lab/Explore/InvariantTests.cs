@@ -1,5 +1,6 @@
 using HaActors.Lab.Explore;
 using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Explore.Faults;
 using HaActors.Lab.Explore.Invariants;
 using HaActors.Lab.Explore.Probes;
 using static HaActors.Lab.Tests.Explore.Records;
@@ -84,29 +85,30 @@ public sealed class InvariantTests
     }
 
     [Theory]
-    [InlineData("h1", "h1", 0, 6, false)]       // its node is disturbed
-    [InlineData("h1", "h2", 10.5, 12, false)]   // opened within the second after healing
-    [InlineData("h1", "h1", 0, 4, true)]        // lost before the fault
-    [InlineData("h1", "h1", 12, 13, true)]      // opened after the fault
-    [InlineData("h2", "h2", 0, 6, true)]
-    [InlineData("h2", "h1", 0, 6, false)]       // kept by h2 after a move, and forwarded by the disturbed owner
-    [InlineData("h2", "h1", 6, 11, true)]       // opened on the successor, and reset when h1 returns
-    public void Connection_may_be_lost_only_during_a_fault_of_its_node_or_of_the_vip_owner(
-        string node, string owner, double opened, double lost, bool isViolated) =>
-        Expect(isViolated, new ConnectionsSurvive(), H1Disturbed with
+    [InlineData("h1", "Ended", 0, 6, false)]
+    [InlineData("h1", "Ended", 0, 4, true)]             // lost before the fault
+    [InlineData("h1", "Ended", 12, 13, true)]           // opened after the fault
+    [InlineData("h2", "Ended", 0, 6, true)]
+    [InlineData("h1", "Unreachable", 0, 7.9, true)]     // within the grace time
+    [InlineData("h1", "Unreachable", 0, 8.1, false)]
+    [InlineData("h1", "Unreachable", 12, 13, true)]
+    [InlineData("h2", "Unreachable", 6, 11, true)]      // opened on the successor, and reset when h1 returns
+    [InlineData("h1", "Degraded", 0, 9, true)]
+    public void Connection_may_be_lost_only_with_its_node(string node, string impact, double opened, double lost, bool isViolated) =>
+        Expect(isViolated, new ConnectionsSurvive(), Empty with
         {
-            Owners = [.. Owners(0, 5, owner), .. Owners(5, 20, "h2")],
+            Disturbances = [new Disturbance("h1", At(5), At(10), Enum.Parse<Impact>(impact))],
             Losses = [new LostConnection(At(opened), At(lost), Vip, node, "ConnectionReset")],
         });
 
     [Theory]
-    [InlineData(8.5, false)]
-    [InlineData(9.5, true)]
-    public void Connection_to_the_new_vip_owner_may_be_lost_only_if_the_previous_owner_was_absent_briefly(double lost, bool isViolated) =>
-        Expect(isViolated, new ConnectionsSurvive(), H1Disturbed with
+    [InlineData(6.5, false)]
+    [InlineData(7.5, true)]
+    public void Short_faults_exceed_the_grace_time_only_if_they_overlap(double second, bool isViolated) =>
+        Expect(isViolated, new ConnectionsSurvive(), Empty with
         {
-            Owners = [.. Owners(0, 5, "h1"), .. Owners(5, 20, "h2")],
-            Losses = [new LostConnection(At(6), At(lost), Vip, "h2", "ConnectionReset")],
+            Disturbances = [new Disturbance("h1", At(5), At(7)), new Disturbance("h1", At(second), At(second + 2))],
+            Losses = [new LostConnection(At(0), At(12), Vip, "h1", "ConnectionReset")],
         });
 
     [Theory]

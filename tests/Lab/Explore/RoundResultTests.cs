@@ -51,9 +51,9 @@ public sealed class RoundResultTests
         Assert.Equal(Outcome.Failed, Evaluate(TwoOwners, Stall(1, 8, ofProbes: true), Stall(13, 19)).Outcome);
 
     [Theory]
-    [InlineData(0.1, true)]
-    [InlineData(0.2, false)]
-    public void Lost_connection_is_inconclusive_if_the_machine_stalled_for_three_advert_intervals(double seconds, bool isFailed)
+    [InlineData(2.9, true)]
+    [InlineData(3.1, false)]
+    public void Lost_connection_is_inconclusive_if_the_machine_stalled_for_the_grace_time(double seconds, bool isFailed)
     {
         var round = Empty with { Losses = [Loss], Stalls = [Stall(5 - seconds, 5)] };
         Assert.Equal(isFailed ? Outcome.Failed : Outcome.Inconclusive, RoundResult.Evaluate(round, [new ConnectionsSurvive()]).Outcome);

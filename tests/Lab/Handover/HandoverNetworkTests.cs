@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Redundancy;
-using HaActors.Net.Model;
 using HaActors.Net.Steering;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -33,46 +32,12 @@ public sealed class HandoverNetworkTests
 
         // Move back to the first node, which still has one of its original connections.
         site.Move("h3", "h1");
-        site.On("h2").StopRedirectAsync(site.Vip).Wait();
         using var fourth = site.Connect();
         Assert.Equal(["h1", "h2", "h3", "h1"], new[] { first, second, third, fourth }.Select(site.QueryServerName));
         Assert.Equal(1, site.On("h2").CountConnectionsAsync(site.Vip).Result);
 
         site.ResetKernelState();
         Assert.Equal(site.InitialKernelState, site.KernelState());
-    }
-
-    [SkippableFact]
-    public void Ipv4_and_ipv6_vips_with_the_same_id_are_redirected_independently()
-    {
-        using var site = new HandoverSite("10.77.0.101/24");
-        var v6 = site.Vip with { Name = "web6", Addresses = [new IpPrefix(IPAddress.Parse("fd77::101"), 64)] };
-        var newOwner = site.On("h2");
-        Assert.True(newOwner.RedirectAsync(site.Vip, new Neighbour(IPAddress.Parse("10.77.0.11"), null), Lifetime, isOwner: false).Result);
-        Assert.True(newOwner.RedirectAsync(v6, new Neighbour(null, IPAddress.Parse("fe80::11")), Lifetime, isOwner: false).Result);
-        Assert.Equal((true, true), Rules());
-
-        newOwner.StopRedirectAsync(site.Vip).Wait();
-        Assert.Equal((false, true), Rules());
-
-        (bool, bool) Rules()
-        {
-            var rules = Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("h2"), "nft", "list", "ruleset");
-            return (rules.Contains("fwd ip to 10.77.0.11", StringComparison.Ordinal),
-                rules.Contains("fwd ip6 to fe80::11", StringComparison.Ordinal));
-        }
-    }
-
-    [SkippableFact]
-    public void Active_connection_stays_tracked_longer_than_the_lifetime_of_a_tracking_entry()
-    {
-        using var site = new HandoverSite("10.77.0.101/24");
-        // Longer than a busy machine can stall the client.
-        var lifetime = TimeSpan.FromSeconds(5);
-        site.Move("h1", "h2", lifetime);
-        using var client = site.Connect();
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < 2 * lifetime; Thread.Sleep(100))
-            Assert.Equal("h2", site.QueryServerName(client));
     }
 
     /// <summary>Clients reuse their ports, within seconds if they are behind NAT.</summary>
@@ -134,9 +99,7 @@ public sealed class HandoverNetworkTests
     public void Previous_owner_does_not_answer_ARP_for_a_vip_that_it_is_draining()
     {
         using var site = new HandoverSite("10.77.0.101/24");
-        Assert.NotNull(site.On("h1").KeepAddressesAsync(site.Vip, Lifetime).Result);
-        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h1"), "addr", "del", "10.77.0.101/24", "dev", "eth0");
-        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h2"), "addr", "add", "10.77.0.101/24", "dev", "eth0");
+        site.Move("h1", "h2");
         using var arp = new ArpSampler("10.77.0.101");
         Assert.Equal(TimeSpan.Zero, arp.Stop().Longest);
     }
@@ -147,7 +110,7 @@ public sealed class HandoverNetworkTests
         using var site = new HandoverSite("10.77.0.101/24");
         using var client = site.Connect();
         site.Move("h1", "h2");
-        site.On("h1").StopKeepingAsync(site.Vip, abort: true).Wait();
+        site.On("h1").AbortConnectionsAsync(site.Vip).Wait();
         client.ReceiveTimeout = 60_000;
         var reset = Assert.Throws<SocketException>(() => client.Receive(new byte[1]));
         Assert.Equal(SocketError.ConnectionReset, reset.SocketErrorCode);
@@ -161,23 +124,17 @@ public sealed class HandoverNetworkTests
         using var site = new HandoverSite("10.77.0.101/24", ownsTables);
         using var client = site.Connect();
         site.Move("h1", "h2");
-        string[] traces = [LabNetwork.DumpHandoverState("h1"), LabNetwork.DumpHandoverState("h2")];
-        foreach (var host in (string[])["h1", "h2"])
-            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "flush", "ruleset");
+        HandoverSite.Run("h1", "nft", "flush", "ruleset");
         if (ownsTables)
             Assert.Equal("h1", site.QueryServerName(client));    // no interruption at all
-        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("h1"), "addr", "del", "10.77.0.101/32", "dev", "lo");
-        Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf("h1"), "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=0");
-        EngineUnderTest.Await(
-            () => Tables("h2") == 1 && Tables("h1") == 1
-                && LabNetwork.DumpHandoverState("h1").Contains("10.77.0.101", StringComparison.Ordinal)
-                && LabNetwork.DumpHandoverState("h1").EndsWith("1\n2\n", StringComparison.Ordinal),
-            () => $"{string.Join('\n', traces)}\nnow\n{LabNetwork.DumpHandoverState("h1")}\n{LabNetwork.DumpHandoverState("h2")}");
-        Assert.Equal("h1", site.QueryServerName(client));
-        Assert.Equal(ownsTables ? 3 : 4, site.Losses.Count(loss => loss.Error is null));
+        HandoverSite.Ip("h1", "route", "del", "local", "10.77.0.101", "dev", "lo");
+        HandoverSite.Run("h1", "sysctl", "-w", "net.ipv4.conf.eth0.arp_ignore=0");
 
-        int Tables(string host) =>
-            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "nft", "list", "tables").Split("haactors_").Length - 1;
+        EngineUnderTest.Await(
+            () => site.Losses.Count(loss => loss.Error is null) == (ownsTables ? 3 : 4), () => string.Join('\n', site.Losses));
+        Assert.Equal(3, HandoverSite.Run("h1", "nft", "list", "tables").Split("haactors_").Length - 1);
+        Assert.EndsWith("1\n2\n", LabNetwork.DumpHandoverState("h1"), StringComparison.Ordinal);
+        Assert.Equal("h1", site.QueryServerName(client));
     }
 
     [SkippableFact]
@@ -209,15 +166,14 @@ public sealed class HandoverNetworkTests
     {
         using var site = new HandoverSite("10.77.0.101/24", ownsTables: false);
         Assert.NotNull(site.On("h1").KeepAddressesAsync(site.Vip, Lifetime).Result);
-        Assert.True(
-            site.On("h1").RedirectAsync(site.Vip, new Neighbour(IPAddress.Parse("10.77.0.12"), null), Lifetime, isOwner: false).Result);
+        site.Relay("h1");
         Assert.NotEqual(site.InitialKernelState, site.KernelState());
 
         site.On("h1").StopWithoutCleanup();
         NamespaceThread.Start("h1", () =>
         {
             using var next = new HandoverNetwork("eth0", IPAddress.Parse("10.77.0.11"), NullLogger.Instance);
-            next.ResetAsync().Wait();
+            next.CountConnectionsAsync(site.Vip).Wait();
         }).Join();
 
         Assert.Equal(site.InitialKernelState, site.KernelState());

@@ -19,13 +19,18 @@ internal sealed class HandoverSite : IDisposable
 
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
-    private static readonly string[] Hosts = ["h1", "h2", "h3"];
+    private const int FreeBind = 15;        // IP_FREEBIND
+
+    public static readonly string[] Hosts = ["h1", "h2", "h3"];
 
     private readonly IDisposable _network;
     private readonly KernelDriftEvents _driftEvents = new();
     private readonly Dictionary<string, HandoverNetwork> _handovers = [];
     private readonly List<IDisposable> _servers = [];
+    private readonly Dictionary<string, Neighbour> _addresses = [];
+    private readonly HashSet<string> _holders = ["h1"];
     private readonly string _address;
+    private string _owner = "h1";
 
     public HandoverSite(string address, bool ownsTables = true)
     {
@@ -51,7 +56,7 @@ internal sealed class HandoverSite : IDisposable
                 driftEvents: _driftEvents,
                 ownsTables: ownsTables))
                     .Join();
-            _handovers[host].ResetAsync().Wait();
+            _addresses[host] = On(host).RelayAsync(new RelayPlan([new RelayLink("eth0", [Vip], [])], [], [])).Result.Interfaces["eth0"];
         }
 
         EngineUnderTest.Await(
@@ -77,18 +82,29 @@ internal sealed class HandoverSite : IDisposable
 
     public string KernelState() => string.Join('\n', Hosts.Select(LabNetwork.DumpHandoverState));
 
-    /// <summary>
-    /// Moves the VIP in the same order as the actors: keep, redirect, assign, and only then remove it from the previous owner's interface.
-    /// </summary>
-    public void Move(string from, string to, TimeSpan? lifetime = null)
+    /// <summary>Moves the VIP. Every host that has owned it keeps its connections.</summary>
+    public void Move(string from, string to)
     {
-        var route = _handovers[from].KeepAddressesAsync(Vip, lifetime ?? Lifetime).Result;
-        Assert.True(route is not null, string.Join('\n', Notices));
-        Assert.True(_handovers[to].RedirectAsync(Vip, route, lifetime ?? Lifetime, isOwner: false).Result, string.Join('\n', Notices));
+        Array.ForEach(Hosts, host => Relay(host));
         AssignVip(to);
         Ip(from, "addr", "del", _address, "dev", "eth0");
         Ip("client", "neigh", "flush", "dev", "eth0");
-        _handovers[to].StopKeepingAsync(Vip, abort: false).Wait();
+        _holders.Add(_owner = to);
+        Array.ForEach(Hosts, host => Relay(host));
+    }
+
+    /// <summary>Makes a host pass unknown segments to the other hosts.</summary>
+    /// <param name="left">A host that has left the list.</param>
+    /// <param name="lastResort">See <see cref="RelayPlan.LastResorts"/>.</param>
+    public void Relay(string host, string? left = null, Neighbour? lastResort = null)
+    {
+        var peers = Hosts.Where(peer => peer != host)
+            .Select(peer => new RelayPeer(_addresses[peer].Mac, peer == left ? RelayPeerState.Left : RelayPeerState.Present));
+        var plan = new RelayPlan([new("eth0", [Vip], [.. peers])], _holders.Contains(host) ? [Vip] : [], host == _owner ? [] : [Vip.Name]);
+        if (lastResort is not null)
+            plan = plan with { LastResorts = plan.LastResorts.Add(Vip.Name, lastResort) };
+        var result = On(host).RelayAsync(plan).Result;
+        Assert.True(result is { IsSupported: true, Error: null }, string.Join('\n', Notices.Prepend(result.Error)));
     }
 
     /// <summary>
@@ -124,7 +140,8 @@ internal sealed class HandoverSite : IDisposable
             socket = new Socket(Vip.Addresses[0].Address.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
             {
                 NoDelay = true,
-                ReceiveTimeout = 60_000,
+                ReceiveTimeout = 20_000,
+                SendTimeout = 20_000,
             };
             // Closing with a reset frees the port immediately.
             (socket.LingerState, socket.ExclusiveAddressUse) = (new LingerOption(true, 0), false);
@@ -147,7 +164,7 @@ internal sealed class HandoverSite : IDisposable
     public void ResetKernelState()
     {
         foreach (var handover in _handovers.Values)
-            handover.ResetAsync().Wait();
+            handover.RelayAsync(RelayPlan.Empty).Wait();
     }
 
     public void Dispose()
@@ -159,10 +176,11 @@ internal sealed class HandoverSite : IDisposable
     }
 
     /// <summary>Replies to "?" with a name, to "!" with <see cref="BulkSize"/> bytes, and to zeros not at all.</summary>
-    public void Serve(string name)
+    public void Serve(string name, IPEndPoint? bind = null)
     {
         var listener = new Socket(AddressFamily.InterNetworkV6, SocketType.Stream, ProtocolType.Tcp) { DualMode = true };
-        listener.Bind(new IPEndPoint(IPAddress.IPv6Any, Port));
+        listener.SetRawSocketOption(0, FreeBind, BitConverter.GetBytes(1));
+        listener.Bind(bind ?? new IPEndPoint(IPAddress.IPv6Any, Port));
         listener.Listen();
         _servers.Add(listener);
         _ = Task.Run(async () =>
@@ -186,6 +204,9 @@ internal sealed class HandoverSite : IDisposable
 
     private static string Output(string host, params string[] arguments) =>
         Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. arguments]);
+
+    public static string Run(string host, params string[] command) =>
+        Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);
 
     public static void Ip(string host, params string[] arguments) => Output(host, arguments);
 }

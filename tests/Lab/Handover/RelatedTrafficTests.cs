@@ -22,15 +22,18 @@ public sealed class RelatedTrafficTests
         using var site = new HandoverSite(vip);
         Route(through: "h1");
         NamespaceThread.Start("far", () => site.Serve("far")).Join();
-        Run("h1", "nft", "add table inet docker; add chain inet docker in { type nat hook prerouting priority -100; };"
-            + $" add rule inet docker in fib daddr type local tcp dport {PublishedPort} {translation}");
+        foreach (var host in Hosts)
+        {
+            Run(host, "nft", "add table inet docker; add chain inet docker in { type nat hook prerouting priority -100; };"
+                + $" add rule inet docker in fib daddr type local tcp dport {PublishedPort} {translation}");
+        }
+
         using var client = site.Connect(serverPort: PublishedPort);
 
         site.Move("h1", "h2");
         Assert.Equal(1, site.On("h1").CountConnectionsAsync(site.Vip).Result);
         Assert.Equal(server, site.QueryServerName(client));
         site.Move("h2", "h1");
-        site.On("h2").StopRedirectAsync(site.Vip).Wait();
         Assert.Equal(server, site.QueryServerName(client));
     }
 
@@ -50,16 +53,15 @@ public sealed class RelatedTrafficTests
         Download(after);
     }
 
-    /// <summary>The client sends nothing after the move, so only the hash computed in user space can match the error.</summary>
     [SkippableTheory]
     [InlineData(V4)]
     [InlineData(V6)]
-    public void Path_mtu_discovery_works_for_an_idle_local_connection_after_a_handover_redirect_is_installed(string vip)
+    public void Path_mtu_discovery_works_for_a_connection_whose_client_sends_nothing_after_the_move(string vip)
     {
         using var site = new HandoverSite(vip);
         RouteThroughClient();
         using var idle = site.Connect(host: "far");
-        Assert.True(site.On("h1").RedirectAsync(site.Vip, site.ForwardingEndpoint("h2"), Lifetime, isOwner: false).Result);
+        site.Move("h1", "h2");
         LowerPathMtu();
 
         // One segment, because a shorter last one would get through and be acknowledged.
@@ -165,7 +167,4 @@ public sealed class RelatedTrafficTests
         using var stream = new NetworkStream(socket) { ReadTimeout = (int)LabFixture.ResponseTimeout.TotalMilliseconds };
         stream.ReadExactly(new byte[length]);
     }
-
-    private static void Run(string host, params string[] command) =>
-        Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);
 }

@@ -18,7 +18,7 @@ public sealed class MoveCrashTests
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0], LabSite.Ipv6Of(site.Lab.Addresses[0])], 8, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 8);
         site.Move(to);
-        site.Await("the old owner keeps them", () => LabNetwork.DumpHandoverState(from.Name) is var kept
+        site.Await("the old owner keeps them", () => MoveLeftovers.Dump(from) is var kept
             && kept.Contains(site.Lab.Addresses[0], StringComparison.Ordinal)
             && kept.Contains(LabSite.Ipv6Of(site.Lab.Addresses[0]), StringComparison.Ordinal));
         Assert.Contains("haactors_", LabNetwork.DumpHandoverState(to.Name));

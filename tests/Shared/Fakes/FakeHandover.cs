@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
+using HaActors.Net.Wire;
 
 namespace HaActors.Tests.Fakes;
 
@@ -13,7 +14,7 @@ public sealed class FakeHandover : IHandoverNetwork
     private ImmutableList<string> _calls = [];
     private int _counts;
 
-    /// <summary>For example "keep v1" or "redirect v1 to 10.77.0.11".</summary>
+    /// <summary>For example "keep v1" or "abort v1".</summary>
     public ImmutableList<string> Calls => _calls;
 
     /// <summary>Connections of every VIP.</summary>
@@ -41,7 +42,7 @@ public sealed class FakeHandover : IHandoverNetwork
         return IsSupported ? new Neighbour(IPAddress.Parse("10.77.0.11"), null) : null;
     }
 
-    public Task StopKeepingAsync(VipSettings vip, bool abort) => RecordCall($"{(abort ? "abort" : "forget")} {vip.Name}");
+    public Task AbortConnectionsAsync(VipSettings vip) => RecordCall($"abort {vip.Name}");
 
     public Task<int> CountConnectionsAsync(VipSettings vip)
     {
@@ -49,15 +50,35 @@ public sealed class FakeHandover : IHandoverNetwork
         return Task.FromResult(Connections);
     }
 
-    public async Task<bool> RedirectAsync(VipSettings vip, Neighbour to, TimeSpan lifetime, bool isOwner)
+    /// <summary>This node's address on every interface.</summary>
+    public MacAddress Mac { get; } = new(0x0200_0000_0000 + (ulong)Random.Shared.NextInt64(1L << 40));
+
+    /// <summary>The last plan of the relay.</summary>
+    public RelayPlan Plan { get; private set; } = RelayPlan.Empty;
+
+    /// <summary>The error with which plans fail to hold their VIPs, or null.</summary>
+    public string? HoldError { get; set; }
+
+    public bool Holds(string vip) => Plan.Held.Any(held => held.Name == vip);
+
+    /// <summary>Whether unknown segments are passed to the other node.</summary>
+    public bool Lists(FakeHandover other) =>
+        Plan.Links.SelectMany(link => link.Peers).Any(peer => peer.Mac == other.Mac && peer.State != RelayPeerState.Left);
+
+    public async Task<RelayResult> RelayAsync(RelayPlan plan)
     {
-        await RecordCall($"redirect {vip.Name} to {to.Address}{(isOwner ? " as its owner" : "")}");
-        return IsSupported;
+        if (BlockedCallPrefix == "relay")
+            await _released.Task.ConfigureAwait(false);
+        if (!IsSupported)
+            return RelayResult.Unsupported;
+        Plan = plan;
+        var own = new Neighbour(IPAddress.Parse("10.77.0.11"), null) { Mac = Mac };
+        var interfaces = plan.Links.SelectMany(link => new[] { link.Interface, link.Vips[0].Interface }).Distinct();
+        return new RelayResult(
+            interfaces.ToImmutableDictionary(name => name, _ => own),
+            HoldError is null ? [] : [.. plan.Held.Select(vip => vip.Name)],
+            HoldError);
     }
-
-    public Task StopRedirectAsync(VipSettings vip) => RecordCall($"direct {vip.Name}");
-
-    public Task ResetAsync() => RecordCall("reset");
 
     /// <summary>The last rules of each spread VIP.</summary>
     public ConcurrentDictionary<string, SlotRouting> Slots { get; } = new();

@@ -133,13 +133,15 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
 
     public void ExpectNodes(int others) => Others = others;
 
-    /// <summary>The observer of peer liveness, or null if there is none.</summary>
-    public Action<NodeLiveness>? NodeWatcher { get; private set; }
+    /// <summary>The observers of peer liveness, or null if there are none.</summary>
+    public Action<NodeLiveness>? NodeWatcher => NodeChanged;
+
+    private event Action<NodeLiveness>? NodeChanged;
 
     public IDisposable WatchNodes(Action<NodeLiveness> observer)
     {
-        NodeWatcher = observer;
-        return new Subscription(() => NodeWatcher = null);
+        NodeChanged += observer;
+        return new Subscription(() => NodeChanged -= observer);
     }
 
     public void SetTrack(string track, TrackEffect effect, string detail)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using System.Text.RegularExpressions;
-using HaActors.Net.Steering;
+using HaActors.Net.Link.Nftables;
 
 namespace HaActors.Net.Forwarding.Diagnosis;
 
@@ -23,7 +23,7 @@ internal sealed partial class PacketFilter
         foreach (var line in listing.Split('\n'))
         {
             if (line.Split(' ') is ["table", var family, var table, ..])
-                current = (table.StartsWith(RedirectScript.Prefix, StringComparison.Ordinal) ? null : $"{family} {table}", null);
+                current = (table.StartsWith(Nft.TablePrefix, StringComparison.Ordinal) ? null : $"{family} {table}", null);
             else if (line.StartsWith("\tflags dormant", StringComparison.Ordinal))
                 current = default;
             else if (line.Split(' ') is ["\tchain", var name, ..] && current.Table is not null)

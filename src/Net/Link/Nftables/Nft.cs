@@ -12,6 +12,9 @@ namespace HaActors.Net.Link.Nftables;
 /// <param name="owns">False to behave as if ownership were unsupported.</param>
 internal sealed class Nft(bool owns = true) : IDisposable
 {
+    /// <summary>The name prefix of all tables that this program creates.</summary>
+    public const string TablePrefix = "haactors_";
+
     private const string Probe = "haactors_probe";
 
     private readonly bool _isPermitted = (Capabilities.Effective & Capabilities.NetAdmin) != 0;

@@ -151,7 +151,7 @@ public sealed record VipSettings(
     public VipNotifySettings Notify { get; init; } = VipNotifySettings.None;
 
     /// <summary>
-    /// How long the previous owner keeps serving its TCP connections after a planned move, 0 s-24 h. With 0 they end at the move.
+    /// How long the previous owner keeps serving its TCP connections after a move, 0 s-24 h. With 0 they end at the move.
     /// </summary>
     public TimeSpan DrainTimeout { get; init; }
 
@@ -174,6 +174,18 @@ public sealed record VipSettings(
     /// automatically.
     /// </summary>
     public bool MovesConnections => DrainTimeout > TimeSpan.Zero && Spread == VipSpread.None;
+
+    /// <summary>Whether a node asks its peers before it resets a TCP segment for this VIP.</summary>
+    public bool IsRelayed => DrainTimeout > TimeSpan.Zero && Accept && !AddressOwner;
+
+    /// <summary>The interface on which the nodes pass segments to each other. Null at a provider, whose network drops them.</summary>
+    public string? RelayInterface => HandoverInterface ?? (Provider is null ? Interface : null);
+
+    /// <summary>
+    /// The addresses whose connections can survive a move. Link-local addresses are excluded, because packets for them cannot be received
+    /// through another interface. The addresses of an address owner are excluded, because its peers must be able to reach it.
+    /// </summary>
+    public ImmutableArray<IpPrefix> MovableAddresses() => AddressOwner ? [] : Addresses.RemoveAll(prefix => prefix.Address.IsIPv6LinkLocal);
 
     /// <summary>The label of one of the addresses, or null.</summary>
     public string? LabelOf(IPAddress address) => Labels.FirstOrDefault(entry => entry.Address.Equals(address)).Label;

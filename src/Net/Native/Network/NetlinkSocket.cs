@@ -90,6 +90,14 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
         ]);
     }
 
+    /// <summary>Makes the kernel apply the fields of a dump request as filters.</summary>
+    public void EnableDumpFilters()
+    {
+        const int level = 270, strictCheck = 12;        // SOL_NETLINK, NETLINK_GET_STRICT_CHK
+        var on = 1;
+        _ = setsockopt(Fd, level, strictCheck, &on, sizeof(int));
+    }
+
     /// <summary>Sends one or more messages to the kernel, which acts on them before this returns.</summary>
     /// <returns>0, or errno.</returns>
     public int Send(ReadOnlySpan<byte> messages)
@@ -128,6 +136,9 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int getsockopt(int fd, int level, int option, int* value, int* size);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial int setsockopt(int fd, int level, int option, int* value, int size);
 
     // This call does not suppress the GC transition, because it takes the kernel's rtnl lock and may block for a moment.
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]

@@ -229,7 +229,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             return;
         }
 
-        AddPeer(link, new Peer(heartbeat, mac, at));
+        AddPeer(link, new Peer(heartbeat, mac, at) { Interface = link.Name });
     }
 
     private void AddPeer(EngineLink link, Peer added)

@@ -42,6 +42,9 @@ internal sealed class Peer
 
     public MacAddress Mac { get; }
 
+    /// <summary>The name of the local interface.</summary>
+    public string Interface { get; init; } = "";
+
     /// <summary>The peer's own addresses on this segment, IPv4 first. They are the sources of its adverts.</summary>
     public WireAddress[] Addresses { get; private set; } = [];
 

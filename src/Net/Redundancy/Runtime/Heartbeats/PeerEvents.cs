@@ -60,6 +60,8 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
         };
         return new NodeLiveness([.. peer.Addresses.Select(address => address.ToIPAddress())], phase)
         {
+            Interface = peer.Interface,
+            Mac = peer.Mac,
             IsLinkIsolated = peer.IsLinkIsolated,
         };
     }

@@ -1,0 +1,308 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy;
+using HaActors.Net.Status;
+using HaActors.Net.Steering;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Net.Relay;
+
+/// <summary>
+/// Keeps TCP connections on the node that accepted them, wherever their VIP moves and for whatever reason. Derives a
+/// <see cref="RelayPlan"/> from the <see cref="NodeList"/> of each link and from the VIPs that this node owns or drains. One per process;
+/// it follows the redundancy engine directly, because VIPs also move while the actors restart. Thread-safe.
+/// </summary>
+public sealed partial class ConnectionRelay(
+    IRedundancyEngine engine, IHandoverNetwork network, NodeProblems problems, TimeProvider time, ILogger logger) : IDisposable
+{
+    /// <summary>The interval between counts of the connections to draining VIPs, and between attempts after an error.</summary>
+    public static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
+
+    // An unchanged plan is applied again at this interval, because an interface may have been replaced.
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly PeerDirectory _peers = new();
+    private readonly VipDrains _drains = new(network, logger);
+    private readonly HashSet<string> _owned = [];
+    private readonly List<IDisposable> _subscriptions = [];
+    private readonly List<Action> _afterNextPlan = [];
+    private ImmutableArray<VipSettings> _vips = [];
+    private ImmutableArray<Link> _links = [];
+    private ImmutableDictionary<string, Neighbour> _lastResorts = RelayPlan.Empty.LastResorts;
+    private RelayCluster _cluster = RelayCluster.Empty;
+    private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
+    private TimeSpan _grace;
+    private TimeSpan _nextCount;
+    private ITimer? _timer;
+    private Progress _progress;
+
+    /// <summary>Raised when the rules no longer wait for a node. Handlers must not block.</summary>
+    public event Action<DepartedNode>? NodeLeft;
+
+    /// <summary>Raised when <see cref="Endpoints"/> or <see cref="Draining"/> has changed. Handlers must not block.</summary>
+    public event Action? Changed;
+
+    private enum Progress
+    {
+        Idle,
+        Applying,
+
+        /// <summary>The input has changed while the kernel applies a plan.</summary>
+        Outdated,
+        Disposed,
+    }
+
+    /// <summary>Where this node receives relayed segments.</summary>
+    public ImmutableArray<RelayEndpoint> Endpoints { get; private set; } = [];
+
+    /// <summary>The VIPs that have left this node while it still serves connections to them, sorted by name.</summary>
+    public ImmutableArray<string> Draining { get; private set; } = [];
+
+    private TimeSpan Now => time.GetElapsedTime(0);
+
+    /// <summary>Applies a configuration. Called by one actor at a time.</summary>
+    /// <param name="grace">How long a silent node stays in the list.</param>
+    public void Configure(ImmutableArray<VipSettings> vips, TimeSpan grace)
+    {
+        Update(() =>
+        {
+            _grace = grace;
+            _vips = [.. vips.Where(vip => vip.IsRelayed)];
+            _links = [.. _vips.Where(vip => vip.RelayInterface is not null).GroupBy(Link.KeyOf).Select(group => CreateLink([.. group]))];
+            _drains.Abort(
+                old => !vips.Any(vip => vip.Name == old.Name && vip.Addresses.Intersect(old.Addresses).Any()),
+                "the addresses were removed from the configuration");
+            foreach (var vip in vips.Where(vip => vip.Spread != VipSpread.None))
+                _drains.Cancel(vip.Name);
+        });
+        if (_subscriptions.Count > 0)
+            return;
+        _subscriptions.Add(engine.WatchNodes(node => Update(() => _peers.Update(node, Now))));
+        _subscriptions.Add(engine.Subscribe(OnTransition));
+    }
+
+    public void SetCluster(RelayCluster cluster)
+    {
+        lock (_gate)
+        {
+            var before = ObserveAll();
+            var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
+            _cluster = cluster;
+            _peers.Update(cluster.Members);
+            if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll()))
+                Apply();
+        }
+
+        RelayPeer[] ObserveAll() => [.. _links.SelectMany(Observe).Select(each => each.Peer)];
+    }
+
+    /// <summary>Reports that a member has closed its cluster connection. If its heartbeats stop too, its process has ended.</summary>
+    public void Suspect(string member)
+    {
+        IPAddress? address;
+        lock (_gate)
+            address = _peers.AddressesOf(member).FirstOrDefault();
+        if (address is not null)
+            engine.SuspectNode(address);
+    }
+
+    /// <summary>Sets or removes an entry of <see cref="RelayPlan.LastResorts"/>.</summary>
+    public void SetLastResort(string vip, Neighbour? machine) =>
+        Update(() => _lastResorts = machine is null ? _lastResorts.Remove(vip) : _lastResorts.SetItem(vip, machine));
+
+    /// <summary>Returns the addresses at which this node receives a VIP's segments after a move; null if it cannot.</summary>
+    public Neighbour? FindOwnAddresses(VipSettings vip) => vip.MovesConnections && !_result.Unheld.Contains(vip.Name)
+        ? _result.Interfaces.GetValueOrDefault(vip.RelayInterface ?? vip.Interface)
+        : null;
+
+    /// <summary>Resets the connections to all draining VIPs.</summary>
+    public void AbortDrains() => Update(() => _drains.Abort(_ => true, "the shutdown timeout expired"));
+
+    /// <summary>Runs a callback once the kernel has all changes so far. The callback must not block.</summary>
+    public void WhenApplied(Action callback) => Update(() => _afterNextPlan.Add(callback));
+
+    public void Dispose()
+    {
+        _subscriptions.ForEach(subscription => subscription.Dispose());
+        lock (_gate)
+        {
+            _progress = Progress.Disposed;
+            _timer?.Dispose();
+        }
+    }
+
+    private Link CreateLink(ImmutableArray<VipSettings> vips) =>
+        new(vips, _links.FirstOrDefault(link => Link.KeyOf(link.Vips[0]) == Link.KeyOf(vips[0]))?.Nodes ?? new NodeList());
+
+    private void OnTransition(VipTransition step)
+    {
+        lock (_gate)
+        {
+            var isOwner = step.To == VipState.Master;
+            if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
+                return;
+            if (isOwner)
+                _drains.Cancel(step.Vip);
+            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip && NeedsHolding(vip))
+                _drains.Begin(vip, Now);
+            Apply();
+        }
+    }
+
+    // Every node accepts a spread VIP anyway.
+    private bool NeedsHolding(VipSettings vip) => vip.MovesConnections && !_peers.IsEmpty && _result.IsSupported;
+
+    private void OnTimer() => Update(() =>
+    {
+        if (Now < _nextCount)
+            return;
+        _nextCount = Now + (CountInterval / 2);
+        _drains.AbortExpired(Now);
+        _drains.Abort(vip => _result.Unheld.Contains(vip.Name), "the address could not be kept");
+        foreach (var vip in _drains.Vips)
+            Continue(network.CountConnectionsAsync(vip), count => OnCounted(vip.Name, count));
+    });
+
+    private void OnCounted(string vip, int connections)
+    {
+        // A foreign router relays nothing, so local clients would wait in vain for the drain to end.
+        if (_cluster.Foreign.Contains(vip))
+            _drains.Cancel(vip);
+        else if (!_drains.OnCounted(vip, connections, _cluster.Switching.Contains(vip)))
+            return;
+        Apply();
+    }
+
+    private void Update(Action change)
+    {
+        lock (_gate)
+        {
+            change();
+            Apply();
+        }
+    }
+
+    /// <summary>Passes the current plan to the kernel. Changes that arrive meanwhile are combined into one further plan.</summary>
+    private void Apply()
+    {
+        if (_progress == Progress.Applying)
+            _progress = Progress.Outdated;
+        if (_progress != Progress.Idle)
+            return;
+
+        _progress = Progress.Applying;
+        var plan = BuildPlan();
+        Action[] callbacks = [.. _afterNextPlan];
+        _afterNextPlan.Clear();
+        Continue(network.RelayAsync(plan), result => OnApplied(result, callbacks));
+    }
+
+    private RelayPlan BuildPlan()
+    {
+        ImmutableArray<RelayLink> links = [.. _links.Select(UpdateNodeList)];
+        var draining = _drains.Vips;
+        var reachable = links.Where(link => _peers.DoAllMembersRelay && link.Peers.Any(peer => peer.State == RelayPeerState.Present));
+        var moved = reachable.SelectMany(link => link.Vips).Select(vip => vip.Name).Intersect(draining.Select(vip => vip.Name));
+        return new RelayPlan(links, [.. _vips.Where(vip => _owned.Contains(vip.Name) && NeedsHolding(vip)), .. draining], [.. moved])
+        {
+            LastResorts = _lastResorts,
+        };
+    }
+
+    private List<(RelayPeer Peer, DepartedNode Identity)> Observe(Link link) =>
+        _peers.Observe(link.Vips, includesUnnamed: _peers.DoAllMembersRelay && _lastResorts.IsEmpty);
+
+    private RelayLink UpdateNodeList(Link link)
+    {
+        var observed = Observe(link);
+        var left = link.Nodes.Update(observed.Select(each => each.Peer), _peers.IsIsolated(link.Vips[0].Interface), Now, _grace);
+        foreach (var (peer, node) in observed.Where(each => left.Contains(each.Peer.Mac)))
+        {
+            LogNodeLeft(logger, node.Name ?? peer.Mac.ToString(), link.Interface);
+            _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
+        }
+
+        return new RelayLink(link.Interface, link.Vips, link.Nodes.Peers);
+    }
+
+    private void OnApplied(RelayResult result, Action[] callbacks)
+    {
+        if (_progress == Progress.Disposed)
+            return;
+        if (result.Error != _result.Error)
+            ReportError(result.Error);
+        _result = result;
+        Publish();
+        Array.ForEach(callbacks, callback => callback());
+        ScheduleTimer();
+
+        var isOutdated = _progress == Progress.Outdated;
+        _progress = Progress.Idle;
+        if (isOutdated)
+            Apply();
+    }
+
+    private void ReportError(string? error)
+    {
+        if (error is null)
+        {
+            problems.Clear("relay", "connections");
+            return;
+        }
+
+        LogFailed(logger, error);
+        problems.Raise("relay", "connections", $"connections may be lost when a VIP moves: {error}");
+    }
+
+    private void Publish()
+    {
+        ImmutableArray<RelayEndpoint> endpoints = [.. _links.Select(link => link.EndpointIn(_result)).OfType<RelayEndpoint>()];
+        ImmutableArray<string> draining = [.. _drains.Vips.Select(vip => vip.Name)];
+        if (endpoints.SequenceEqual(Endpoints) && draining.SequenceEqual(Draining))
+            return;
+        Endpoints = endpoints;
+        Draining = draining;
+        Changed?.Invoke();
+    }
+
+    private void ScheduleTimer()
+    {
+        // The timer fires at multiples of the interval, so that frequent plans do not postpone it.
+        var now = Now;
+        var interval = Draining.IsEmpty && _result.Error is null ? RefreshInterval : CountInterval;
+        var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
+        _timer ??= time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((due - now).TotalMilliseconds))), Timeout.InfiniteTimeSpan);
+    }
+
+    private void Continue<T>(Task<T> task, Action<T> handle) => task.ContinueWith(
+        done =>
+        {
+            lock (_gate)
+                handle(done.Result);
+        },
+        CancellationToken.None,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
+
+    /// <summary>The VIPs that have the same interfaces, and their peers.</summary>
+    private sealed record Link(ImmutableArray<VipSettings> Vips, NodeList Nodes)
+    {
+        public string Interface => Vips[0].RelayInterface!;
+
+        public static (string Adverts, string? Relay) KeyOf(VipSettings vip) => (vip.Interface, vip.RelayInterface);
+
+        public RelayEndpoint? EndpointIn(RelayResult result) =>
+            result.Interfaces.TryGetValue(Interface, out var own) && result.Interfaces.TryGetValue(Vips[0].Interface, out var adverts)
+                ? new RelayEndpoint(Vips[0].Name, Vips[^1].Name, own.Mac.Value, adverts.Mac.Value, own.Address?.ToString() ?? "")
+                : null;
+    }
+
+    [LoggerMessage(LogLevel.Information, "{Node} has ended or stayed silent on {Interface}; its connections are reset from now on")]
+    private static partial void LogNodeLeft(ILogger logger, string node, string @interface);
+
+    [LoggerMessage(LogLevel.Warning, "Connections may be lost when a VIP moves: {Reason}")]
+    private static partial void LogFailed(ILogger logger, string reason);
+}

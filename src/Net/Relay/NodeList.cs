@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using HaActors.Net.Steering;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Relay;
+
+/// <summary>
+/// The nodes on one link that may have connections. An ended process leaves the list immediately, and a silent node after the grace time.
+/// Has no clock and no I/O.
+/// </summary>
+public sealed class NodeList
+{
+    /// <summary>Added to the grace time, because the end of a silence takes a moment to notice.</summary>
+    public static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(250);
+
+    // A node that hears exactly half of the nodes, as in a pair, cannot tell a lost host from a split network.
+    private const double HalfFactor = 1.5;
+
+    // A node that hears fewer is probably cut off itself. When it returns, clients may reach it before its peers' heartbeats do.
+    private const double MinorityFactor = 10;
+
+    private Dictionary<MacAddress, TimeSpan> _silentSince = [];
+    private double _factor = 1;
+
+    public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
+
+    /// <summary>When the next silent node leaves; null if none is silent.</summary>
+    public TimeSpan? NextDeadline { get; private set; }
+
+    /// <param name="observed">The peers as they appear now, before the grace time is applied.</param>
+    /// <param name="isIsolated">True if no other host on the link replies.</param>
+    /// <param name="now">A monotonic time.</param>
+    /// <returns>The nodes that have just left.</returns>
+    public ImmutableArray<MacAddress> Update(IEnumerable<RelayPeer> observed, bool isIsolated, TimeSpan now, TimeSpan grace)
+    {
+        var left = Peers.Where(HasLeft).Select(peer => peer.Mac).ToHashSet();
+        var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) ? Leave(peer) : peer).ToArray();
+
+        // After a partition the peers return one by one, and the first must not shorten the wait for the others.
+        var factor = FactorFor(peers, isIsolated);
+        if (factor < _factor)
+            _silentSince.Clear();
+        _factor = factor;
+
+        var timeout = grace == TimeSpan.Zero ? grace : (grace * factor) + Margin;
+        _silentSince = peers.Where(IsSilent).ToDictionary(peer => peer.Mac, peer => _silentSince.GetValueOrDefault(peer.Mac, now));
+        Peers = [.. peers.Select(peer => IsSilent(peer) && now - _silentSince[peer.Mac] >= timeout ? Leave(peer) : peer)];
+        NextDeadline = Peers.Where(IsSilent).Min(peer => (TimeSpan?)(_silentSince[peer.Mac] + timeout));
+        return [.. Peers.Where(HasLeft).Select(peer => peer.Mac).Except(left)];
+    }
+
+    private static double FactorFor(RelayPeer[] peers, bool isIsolated)
+    {
+        var heard = 1 + peers.Count(peer => peer.State == RelayPeerState.Present);
+        var silent = peers.Count(IsSilent);
+        if (isIsolated || heard < silent)
+            return MinorityFactor;
+        return heard == silent ? HalfFactor : 1;
+    }
+
+    private static bool IsSilent(RelayPeer peer) => peer.State == RelayPeerState.Silent;
+
+    private static bool HasLeft(RelayPeer peer) => peer.State == RelayPeerState.Left;
+
+    private static RelayPeer Leave(RelayPeer peer) => peer with { State = RelayPeerState.Left };
+}

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy;
+using HaActors.Net.Steering;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Relay;
+
+/// <summary>
+/// Combines heartbeats and cluster reports into the state of each peer. Heartbeats are faster and work without a cluster. Reports cover
+/// routed networks, and stopping nodes, which send no heartbeats. Has no clock and no I/O.
+/// </summary>
+internal sealed class PeerDirectory
+{
+    // Above this number, entries of nodes that are gone are forgotten.
+    private const int MaxEntries = 256;
+
+    // A report that arrives this long after a process seemed to end was not merely queued.
+    private static readonly TimeSpan MaxReportDelay = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<Heard> _heard = [];
+    private readonly SortedDictionary<string, RelayMember> _reports = new(StringComparer.Ordinal);      // including former members
+    private HashSet<string> _members = [];
+
+    public bool IsEmpty => _heard.Count == 0 && _reports.Count == 0;
+
+    /// <summary>False if a member lacks nftables or runs a release without the relay.</summary>
+    public bool DoAllMembersRelay => _members.All(name => _reports[name].Endpoints is not []);
+
+    public void Update(NodeLiveness node, TimeSpan now)
+    {
+        var known = _heard.Find(IsSameNode);
+        _heard.RemoveAll(heard => IsSameNode(heard) || (_heard.Count >= MaxEntries && heard.Node.Phase != PeerPhase.Alive));
+        _heard.Add(new Heard(node, known?.Node.Phase == node.Phase ? known.Since : now));
+
+        bool IsSameNode(Heard heard) =>
+            heard.Node.Interface == node.Interface && (heard.Node.Mac == node.Mac || heard.Node.Addresses[0].Equals(node.Addresses[0]));
+    }
+
+    public void Update(ImmutableArray<RelayMember> members)
+    {
+        _members = [.. members.Select(member => member.Name)];
+        if (_reports.Count >= MaxEntries)
+            _reports.Clear();
+        foreach (var member in members)
+            _reports[member.Name] = member with { Endpoints = member.Endpoints ?? _reports.GetValueOrDefault(member.Name)?.Endpoints };
+    }
+
+    public bool IsIsolated(string interfaceName) =>
+        _heard.Exists(heard => heard.Node.Interface == interfaceName && heard.Node.IsLinkIsolated);
+
+    /// <summary>The addresses in the heartbeats of a member.</summary>
+    public IEnumerable<IPAddress> AddressesOf(string member) =>
+        from endpoint in _reports.GetValueOrDefault(member)?.Endpoints ?? []
+        from heard in _heard
+        where heard.Node.Mac.Value == endpoint.HeartbeatMac
+        select heard.Node.Addresses[0];
+
+    /// <summary>Returns the peers for VIPs that have the same interfaces, ordered by MAC address.</summary>
+    /// <param name="includesUnnamed">Whether a node that has sent only heartbeats can be assumed to relay.</param>
+    public List<(RelayPeer Peer, DepartedNode Identity)> Observe(ImmutableArray<VipSettings> vips, bool includesUnnamed)
+    {
+        var isOwnLink = vips[0].RelayInterface == vips[0].Interface;
+        var heardHere = _heard.FindAll(heard => heard.Node.Interface == vips[0].Interface);
+        var peers = new List<(RelayPeer Peer, DepartedNode Identity)>();
+        var named = new HashSet<ulong>();
+        foreach (var member in _reports.Values.OrderByDescending(member => _members.Contains(member.Name)))
+        {
+            var endpoints = member.Endpoints ?? [];
+            if (endpoints.FirstOrDefault(at => vips.Any(vip => vip.Name == at.FirstVip || vip.Name == at.LastVip)) is not { } endpoint)
+                continue;
+            named.UnionWith(endpoints.Select(at => at.HeartbeatMac));
+            var heard = heardHere.Find(heard => heard.Node.Mac.Value == endpoint.HeartbeatMac);
+            var peer = new RelayPeer(new MacAddress(endpoint.Mac), StateOf(heard, member));
+            if (isOwnLink && heard is null && IPAddress.TryParse(endpoint.Address, out var address))
+                peer = peer with { UnverifiedAddress = address };
+            peers.Add((peer, new DepartedNode(member.Name, heard?.Node.Addresses ?? [])));
+        }
+
+        foreach (var heard in heardHere.Where(heard => isOwnLink && includesUnnamed && !named.Contains(heard.Node.Mac.Value)))
+            peers.Add((new RelayPeer(heard.Node.Mac, StateOf(heard, null)), new DepartedNode(null, heard.Node.Addresses)));
+        return [.. peers.DistinctBy(each => each.Peer.Mac).OrderBy(each => each.Peer.Mac.Value)];
+    }
+
+    private RelayPeerState StateOf(Heard? heard, RelayMember? report)
+    {
+        var isMember = report is not null && _members.Contains(report.Name);
+        var isReachable = isMember && report!.IsReachable;
+        var isStopping = report is { IsStopping: true };
+        return heard?.Node.Phase switch
+        {
+            PeerPhase.Alive => RelayPeerState.Present,
+            _ when isStopping && isReachable => RelayPeerState.Present,
+            PeerPhase.Gone when !isReachable || report!.ReportedAt < heard.Since + MaxReportDelay => RelayPeerState.Left,
+            PeerPhase.Dead => RelayPeerState.Silent,
+            null when isStopping && !isMember => RelayPeerState.Left,
+            _ => isReachable ? RelayPeerState.Present : RelayPeerState.Silent,
+        };
+    }
+
+    /// <param name="Since">When the node entered its phase.</param>
+    private sealed record Heard(NodeLiveness Node, TimeSpan Since);
+}

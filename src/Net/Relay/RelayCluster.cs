@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using System.Net;
+
+namespace HaActors.Net.Relay;
+
+/// <summary>The cluster's state, as far as <see cref="ConnectionRelay"/> needs it.</summary>
+/// <param name="Members">The other members.</param>
+/// <param name="Switching">The VIPs that a provider may still route to this node.</param>
+/// <param name="Foreign">The VIPs that a router outside the cluster owns.</param>
+public sealed record RelayCluster(ImmutableArray<RelayMember> Members, ImmutableHashSet<string> Switching, ImmutableHashSet<string> Foreign)
+{
+    public static readonly RelayCluster Empty = new([], [], []);
+}
+
+/// <summary>Another cluster member.</summary>
+/// <param name="Endpoints">Empty if the node does not relay; null until its report has arrived.</param>
+/// <param name="ReportedAt">When its last report arrived, on the relay's monotonic clock.</param>
+public sealed record RelayMember(
+    string Name, ImmutableArray<RelayEndpoint>? Endpoints, bool IsReachable, bool IsStopping, TimeSpan ReportedAt);
+
+/// <summary>Where a node receives relayed segments on one link. Sent between nodes.</summary>
+/// <param name="FirstVip">A VIP that identifies the link, because interface names differ between nodes.</param>
+/// <param name="LastVip">Another one, for a peer that has not loaded the first one yet.</param>
+/// <param name="HeartbeatMac">The source of its heartbeats, which differs from <paramref name="Mac"/> with a handover interface.</param>
+/// <param name="Address">Its IPv4 address on the link, or empty.</param>
+public sealed record RelayEndpoint(string FirstVip, string LastVip, ulong Mac, ulong HeartbeatMac, string Address);
+
+/// <summary>A node that has left a <see cref="NodeList"/>, so that segments of its connections are now reset.</summary>
+/// <param name="Name">Null if the node is known only from its heartbeats.</param>
+/// <param name="Addresses">The addresses in its heartbeats; empty if none arrived.</param>
+public sealed record DepartedNode(string? Name, ImmutableArray<IPAddress> Addresses);

@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Steering;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Net.Relay;
+
+/// <summary>The VIPs that have left this node while it may still have connections to them. Not thread-safe.</summary>
+internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger)
+{
+    private readonly SortedDictionary<string, Drain> _drains = new(StringComparer.Ordinal);
+
+    public ImmutableArray<VipSettings> Vips => [.. _drains.Values.Select(drain => drain.Vip)];
+
+    public void Begin(VipSettings vip, TimeSpan now) => _drains[vip.Name] = new Drain(vip, now + vip.DrainTimeout);
+
+    /// <summary>Ends a drain and leaves its connections open.</summary>
+    public void Cancel(string vip) => _drains.Remove(vip);
+
+    /// <summary>Ends the matching drains and resets their connections, so that the clients notice immediately.</summary>
+    public void Abort(Func<VipSettings, bool> matches, string reason)
+    {
+        foreach (var vip in Vips.Where(matches))
+        {
+            _drains.Remove(vip.Name, out var drain);
+            LogAborted(logger, vip.Name, reason, drain!.Remaining ?? 0);
+            _ = network.AbortConnectionsAsync(vip);
+        }
+    }
+
+    public void AbortExpired(TimeSpan now) => Abort(vip => _drains[vip.Name].Deadline <= now, "the drain timeout expired");
+
+    /// <param name="expectsClients">True if new clients may still arrive, so that the drain continues without connections.</param>
+    /// <returns>True if the drain has ended.</returns>
+    public bool OnCounted(string vip, int connections, bool expectsClients)
+    {
+        if (!_drains.TryGetValue(vip, out var drain))
+            return false;
+        if (drain.Remaining is null && connections > 0)
+            LogDraining(logger, vip, connections);
+
+        // The first count may miss a connection that is just being opened.
+        if (connections > 0 || drain.Remaining is null || expectsClients)
+        {
+            _drains[vip] = drain with { Remaining = connections };
+            return false;
+        }
+
+        LogDrained(logger, vip);
+        return _drains.Remove(vip);
+    }
+
+    /// <param name="Remaining">The connections at the last count; null before the first.</param>
+    private sealed record Drain(VipSettings Vip, TimeSpan Deadline, int? Remaining = null);
+
+    [LoggerMessage(LogLevel.Information, "{Vip}: {Connections} connections stay here until they end; the address has left this node")]
+    private static partial void LogDraining(ILogger logger, string vip, int connections);
+
+    [LoggerMessage(LogLevel.Information, "{Vip}: no connections to the VIP remain on this node")]
+    private static partial void LogDrained(ILogger logger, string vip);
+
+    [LoggerMessage(LogLevel.Information, "{Vip}: {Reason} with {Connections} connections still open")]
+    private static partial void LogAborted(ILogger logger, string vip, string reason, int connections);
+}

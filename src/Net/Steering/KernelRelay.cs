@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Net.Link;
+using HaActors.Net.Link.Nftables;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Steering;
+
+/// <summary>Applies a <see cref="RelayPlan"/> as routes and nftables rules. Used by one thread.</summary>
+/// <param name="addressesOn">Returns this node's addresses on an interface.</param>
+/// <param name="updateCrashGuard">Passes <see cref="GuardItems"/> to the crash guard.</param>
+internal sealed class KernelRelay(
+    Nft nft, ArpSuppression arp, KernelStateMonitor states, Func<InterfaceInfo, Neighbour> addressesOn, Action updateCrashGuard)
+    : IDisposable
+{
+    private readonly RelayTables _tables = new(nft, states);
+    private readonly LocalRoutes _routes = new();
+    private Dictionary<string, InterfaceInfo> _interfaces = [];
+    private ImmutableArray<RelayLink> _links = [];
+
+    public ImmutableArray<VipSettings> Held { get; private set; } = [];
+
+    public bool IsActive => !Held.IsEmpty || !_links.IsEmpty;
+
+    /// <inheritdoc cref="RelayTables.Descriptors"/>
+    public IEnumerable<int> Descriptors => _tables.Descriptors;
+
+    /// <summary>The items that the crash guard must remove. They include the VIPs, which must not outlive the rules.</summary>
+    public IEnumerable<string> GuardItems =>
+    [
+        .. Held.SelectMany(CrashGuard.AddressItems),
+        .. Held.SelectMany(AddressesOf).Select(address => $"route:{address}"),
+        .. _links.IsEmpty ? [] : _tables.GuardItems,
+    ];
+
+    /// <inheritdoc cref="RelayTables.Initialize"/>
+    public string? Initialize()
+    {
+        _routes.ListOwnRoutes().ForEach(_routes.Remove);
+        return _tables.Initialize();
+    }
+
+    public RelayResult Apply(RelayPlan plan)
+    {
+        var hasNewInterface = RefreshInterfaces(plan);
+        var own = _interfaces.ToImmutableDictionary(each => each.Key, each => addressesOn(each.Value));
+        foreach (var address in _routes.Addresses.Except(plan.Held.SelectMany(AddressesOf)).ToArray())
+            _routes.Remove(address);
+
+        Held = plan.Held;
+        _links =
+        [
+            .. plan.Links.Where(link => own.ContainsKey(link.Interface))
+                .Select(link => link with { Peers = link.Peers.RemoveAll(IsBehindRouter) })
+                .Where(link => !link.Peers.IsEmpty || !plan.LastResorts.IsEmpty),
+        ];
+        updateCrashGuard();
+        var failures = Held.Select(vip => (vip.Name, Error: Hold(vip))).Where(each => each.Error is not null).ToArray();
+        if (_routes.Addresses.Count > 0)
+            states.Add(_routes.State);
+        else
+            states.Remove(_routes.State.Description);
+
+        var error = _tables.Apply(plan with { Links = _links }, own, hasNewInterface) ?? failures.FirstOrDefault().Error;
+        if (plan.Links.FirstOrDefault(link => !own.ContainsKey(link.Interface) && own.ContainsKey(link.Vips[0].Interface)) is { } missing)
+            error ??= $"the handover interface {missing.Interface} is missing or is not an Ethernet link";
+        return new RelayResult(own, [.. failures.Select(each => each.Name)], error);
+    }
+
+    public void Dispose()
+    {
+        _routes.Dispose();
+        _tables.Dispose();
+    }
+
+    /// <returns>True if an interface was created or replaced.</returns>
+    private bool RefreshInterfaces(RelayPlan plan)
+    {
+        var before = _interfaces;
+        var names = plan.Links.SelectMany(link => new[] { link.Interface, link.Vips[0].Interface })
+            .Union(plan.Held.Select(vip => vip.Interface));
+        try
+        {
+            _interfaces = names.Select(InterfaceInfo.Find).OfType<InterfaceInfo>().Where(info => info.Mac != default)
+                .ToDictionary(info => info.Name);
+        }
+        catch (LinuxException)
+        {
+            // The query fails when no file descriptor is available. The last result is still the best guess.
+        }
+
+        return _interfaces.Values.Any(info => before.GetValueOrDefault(info.Name)?.Index != info.Index);
+    }
+
+    /// <returns>Null on success, otherwise the error.</returns>
+    private string? Hold(VipSettings vip)
+    {
+        if (!_interfaces.TryGetValue(vip.Interface, out var info))
+            return null;
+        var error = arp.Require(vip, info.Index);
+        foreach (var address in AddressesOf(vip).Where(address => !_routes.Addresses.Contains(address)))
+            error ??= _routes.Add(address, addressesOn(info).Address);
+        return error;
+    }
+
+    private static IEnumerable<IPAddress> AddressesOf(VipSettings vip) => vip.MovableAddresses().Select(prefix => prefix.Address);
+
+    // Connecting a UDP socket only looks up the route.
+    private static bool IsBehindRouter(RelayPeer peer)
+    {
+        if (peer.UnverifiedAddress is not { } address)
+            return false;
+        try
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.DontRoute, true);
+            socket.Connect(address, 9);
+            return false;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode == SocketError.NetworkUnreachable;
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Steering;
+
+/// <summary>The kernel state with which a node passes unknown TCP segments to its peers and keeps its own connections.</summary>
+/// <param name="Held">The VIPs whose packets this node accepts even if their addresses are not on an interface.</param>
+/// <param name="Moved">The names of the held VIPs that a peer owns. New connections of local clients go to that peer.</param>
+public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<VipSettings> Held, ImmutableHashSet<string> Moved)
+{
+    public static readonly RelayPlan Empty = new([], [], []);
+
+    /// <summary>
+    /// By VIP name: a machine that has connections but does not return unknown segments. It gets the segments that no peer recognizes.
+    /// </summary>
+    public ImmutableDictionary<string, Neighbour> LastResorts { get; init; } = ImmutableDictionary<string, Neighbour>.Empty;
+}
+
+/// <summary>VIPs whose segments travel between the nodes on one interface.</summary>
+public sealed record RelayLink(string Interface, ImmutableArray<VipSettings> Vips, ImmutableArray<RelayPeer> Peers);
+
+/// <summary>Another node on a <see cref="RelayLink"/>.</summary>
+public sealed record RelayPeer(MacAddress Mac, RelayPeerState State)
+{
+    /// <summary>If set, the peer may be behind a router, and counts only if this address is on a local network.</summary>
+    public IPAddress? UnverifiedAddress { get; init; }
+}
+
+/// <summary>Whether a node may have connections.</summary>
+public enum RelayPeerState
+{
+    Present,
+
+    /// <summary>The node does not respond, but may return with its connections.</summary>
+    Silent,
+
+    /// <summary>The node gets no unknown segments. Those that it sends are still returned to it.</summary>
+    Left,
+}
+
+/// <summary>The outcome of applying a <see cref="RelayPlan"/>.</summary>
+/// <param name="Interfaces">This node's addresses, by interface name. Empty if the kernel cannot relay.</param>
+/// <param name="Unheld">The names of the VIPs that could not be held.</param>
+/// <param name="Error">Why the plan is not completely applied, or null.</param>
+public sealed record RelayResult(ImmutableDictionary<string, Neighbour> Interfaces, ImmutableHashSet<string> Unheld, string? Error = null)
+{
+    /// <summary>The result on a node without the required kernel features.</summary>
+    public static readonly RelayResult Unsupported = new(ImmutableDictionary<string, Neighbour>.Empty, []) { IsSupported = false };
+
+    public bool IsSupported { get; private init; } = true;
+}

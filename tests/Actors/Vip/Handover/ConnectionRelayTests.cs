@@ -1,0 +1,209 @@
+using System.Net;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy;
+using HaActors.Net.Relay;
+using HaActors.Net.Status;
+using HaActors.Net.Steering;
+using HaActors.Net.Wire;
+using HaActors.Tests.Fakes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Actors.Tests.Vip.Handover;
+
+/// <summary>The plans that one node of a pair gives its kernel, in virtual time.</summary>
+public sealed class ConnectionRelayTests : IDisposable
+{
+    private const ulong PeerMac = 12;
+
+    private static readonly VipSettings Vip = Samples.Vips(1)[0];
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+    private static readonly RelayMember Member = new("h2", [new("v1", "v1", PeerMac, PeerMac, "10.77.0.12")], true, false, TimeSpan.Zero);
+
+    private readonly FakeRedundancyEngine _engine = new FakeLan().Join("h1");
+    private readonly FakeHandover _kernel = new();
+    private readonly OneTimerClock _clock = new();
+    private readonly NodeProblems _problems;
+    private readonly ConnectionRelay _relay;
+
+    public ConnectionRelayTests()
+    {
+        _problems = new NodeProblems(_clock);
+        _relay = new ConnectionRelay(_engine, _kernel, _problems, _clock, NullLogger.Instance);
+        _relay.Configure([Vip], Grace);
+    }
+
+    private RelayPeer Peer => Assert.Single(_kernel.Plan.Links[0].Peers);
+
+    [Theory]
+    [InlineData(PeerPhase.Alive, false, false, RelayPeerState.Present)]
+    [InlineData(PeerPhase.Stalled, true, false, RelayPeerState.Present)]
+    [InlineData(PeerPhase.Stalled, false, false, RelayPeerState.Silent)]
+    [InlineData(PeerPhase.Dead, true, false, RelayPeerState.Silent)]
+    [InlineData(PeerPhase.Gone, true, false, RelayPeerState.Left)]
+    [InlineData(PeerPhase.Gone, true, true, RelayPeerState.Present)]
+    [InlineData(null, true, false, RelayPeerState.Present)]
+    [InlineData(null, false, false, RelayPeerState.Silent)]
+    public void State_of_a_peer_follows_heartbeats_and_reports(PeerPhase? phase, bool isReachable, bool isStopping, RelayPeerState state)
+    {
+        Report(Member with { IsReachable = isReachable, IsStopping = isStopping });
+        if (phase is not null)
+            Hear(phase.Value);
+
+        Assert.Equal(state, Peer.State);
+    }
+
+    [Fact]
+    public void Departure_is_raised_after_the_kernel_has_dropped_the_node()
+    {
+        List<(string?, RelayPeerState)> departures = [];
+        _relay.NodeLeft += node => departures.Add((node.Name, Peer.State));
+        Report(Member);
+        Hear(PeerPhase.Dead);
+
+        _clock.Advance(4.7);
+        _relay.Configure([Vip], Grace);
+        Assert.Empty(departures);
+        _clock.Advance(0.1);
+        Assert.Equal([("h2", RelayPeerState.Left)], departures);
+    }
+
+    [Fact]
+    public void Heartbeats_alone_list_a_node_unless_a_member_does_not_relay()
+    {
+        Hear(PeerPhase.Alive);
+        Assert.Equal(RelayPeerState.Present, Peer.State);
+
+        Report(Member with { Endpoints = [] });
+        Assert.Empty(_kernel.Plan.Links[0].Peers);
+    }
+
+    [Fact]
+    public void Peer_is_addressed_on_the_handover_interface_and_judged_by_the_heartbeats_of_the_vips_interface()
+    {
+        _relay.Configure([Vip with { HandoverInterface = "peer0" }], Grace);
+        Report(Member with { Endpoints = [new("v1", "v1", 99, PeerMac, "")] });
+        Hear(PeerPhase.Dead);
+
+        Assert.Equal("peer0", _kernel.Plan.Links[0].Interface);
+        Assert.Equal(new RelayPeer(new MacAddress(99), RelayPeerState.Silent), Peer);
+    }
+
+    [Fact]
+    public void Node_without_peers_holds_nothing()
+    {
+        _engine.Open(Vip, 100);
+
+        Assert.Empty(_kernel.Plan.Held);
+    }
+
+    [Fact]
+    public void Previous_owner_holds_the_vip_until_its_connections_have_ended_and_the_provider_has_switched()
+    {
+        OwnAndRelease();
+        _clock.Advance(10);
+        Assert.Equal(["v1"], _kernel.Plan.Moved);
+
+        _relay.SetCluster(new RelayCluster([Member], ["v1"], []));
+        _kernel.Connections = 0;
+        _clock.Advance(10);
+        Assert.True(_kernel.Holds("v1"));
+
+        Report(Member);
+        _clock.Advance(1);
+        Assert.False(_kernel.Holds("v1"));
+        Assert.Empty(_kernel.Calls);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Connections_are_reset_at_the_drain_timeout_unless_the_vip_has_returned(bool returns)
+    {
+        OwnAndRelease();
+        _clock.Advance(Vip.DrainTimeout.TotalSeconds - 1);
+        Assert.Empty(_kernel.Calls);
+        if (returns)
+            _engine.Open(Vip, 100);
+        _clock.Advance(2);
+
+        Assert.Equal(!returns, _kernel.Calls.Contains("abort v1"));
+        Assert.Equal(returns, _kernel.Holds("v1"));
+    }
+
+    [Fact]
+    public void Vip_that_a_foreign_router_owns_is_not_held()
+    {
+        OwnAndRelease();
+        _relay.SetCluster(new RelayCluster([Member], [], ["v1"]));
+        _clock.Advance(1);
+
+        Assert.False(_kernel.Holds("v1"));
+    }
+
+    [Fact]
+    public void Vip_that_cannot_be_held_is_reported_and_its_connections_are_reset()
+    {
+        _kernel.HoldError = "read-only";
+        OwnAndRelease();
+        _clock.Advance(1);
+
+        Assert.Contains("read-only", Assert.Single(_problems.Current).Text);
+        Assert.Equal(["abort v1"], _kernel.Calls);
+    }
+
+    public void Dispose() => _relay.Dispose();
+
+    private void OwnAndRelease()
+    {
+        Report(Member);
+        _kernel.Connections = 1;
+        _engine.Open(Vip, 100);
+        Assert.True(_kernel.Holds("v1"));
+        _engine.Close("v1", "test");
+    }
+
+    private void Report(RelayMember member) => _relay.SetCluster(new RelayCluster([member], [], []));
+
+    private void Hear(PeerPhase phase) =>
+        _engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], phase) { Interface = Vip.Interface, Mac = new(PeerMac) });
+
+    private sealed class OneTimerClock : TimeProvider, ITimer
+    {
+        private TimerCallback? _callback;
+        private long _now;
+        private long _due = long.MaxValue;
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => _now;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _callback = callback;
+            return this;
+        }
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            _due = _now + dueTime.Ticks;
+            return true;
+        }
+
+        public void Advance(double seconds)
+        {
+            var end = _now + TimeSpan.FromSeconds(seconds).Ticks;
+            while (_due <= end)
+            {
+                _now = _due;
+                _due = long.MaxValue;
+                _callback!(null);
+            }
+
+            _now = end;
+        }
+
+        public void Dispose() => _due = long.MaxValue;
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}

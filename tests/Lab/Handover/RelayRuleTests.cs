@@ -1,0 +1,134 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Lab.Network;
+using HaActors.Lab.Tests.Redundancy;
+using HaActors.Net.Steering;
+using static HaActors.Lab.Tests.Handover.HandoverSite;
+
+namespace HaActors.Lab.Tests.Handover;
+
+/// <summary>A segment is reset only after every node has failed to recognize it.</summary>
+public sealed class RelayRuleTests
+{
+    private const string V4 = "10.77.0.101/24";
+    private const string V6 = "fd77::101/64";
+
+    public static TheoryData<string> Families => [V4, V6];
+
+    [SkippableTheory]
+    [MemberData(nameof(Families))]
+    public void Silent_node_delays_only_its_own_connections_until_it_leaves_the_list(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        using var silent = site.Connect();
+        site.Move("h1", "h2");
+        using var healthy = site.Connect();
+        site.Move("h2", "h3");
+        LabNetwork.SetCable("h1", plugged: false);
+
+        silent.Send("?"u8);
+        Assert.Equal("h2", site.QueryServerName(healthy));
+        Assert.False(silent.Poll(0, SelectMode.SelectRead));
+
+        site.Relay("h3", left: "h1");
+        AssertReset(site, silent);
+        Assert.Equal("h2", site.QueryServerName(healthy));
+    }
+
+    [SkippableTheory]
+    [MemberData(nameof(Families))]
+    public void Service_that_is_bound_to_the_vip_keeps_connections_behind_stateful_firewalls(string vip)
+    {
+        const int port = 5432;
+        using var site = new HandoverSite(vip);
+        foreach (var host in Hosts)
+        {
+            NamespaceThread.Start(host, () => site.Serve(host, new IPEndPoint(site.Vip.Addresses[0].Address.MapToIPv6(), port))).Join();
+            const string usual = "ct state established,related accept; meta l4proto ipv6-icmp accept;";
+            Run(host, "nft", $$"""
+                table inet firewall {
+                    chain in { type filter hook input priority 0; policy drop; iif lo accept; {{usual}} tcp flags == syn accept; }
+                    chain out { type filter hook output priority 0; policy drop; oif lo accept; {{usual}} }
+                    chain through { type filter hook forward priority 0; policy drop; }
+                }
+                """);
+            Run(host, "sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1");
+        }
+
+        using var first = site.Connect(serverPort: port);
+        site.Move("h1", "h2");
+        using var second = site.Connect(serverPort: port);
+        site.Move("h2", "h3");
+
+        Assert.Equal(["h1", "h2"], new[] { first, second }.Select(site.QueryServerName));
+    }
+
+    [SkippableTheory]
+    [MemberData(nameof(Families))]
+    public void Clients_on_the_nodes_keep_their_connections_and_open_new_ones_to_the_owner(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        Array.ForEach(Hosts, host => site.Relay(host));
+        var before = Array.ConvertAll(Hosts, host => site.Connect(host: host));
+
+        site.Move("h1", "h2");
+        Ip("h3", "neigh", "flush", "dev", "eth0");
+        var after = Array.ConvertAll(Hosts, host => site.Connect(host: host));
+
+        Assert.Equal(["h1", "h1", "h1", "h2", "h2", "h2"], before.Concat(after).Select(site.QueryServerName));
+        site.Relay("h2", left: "h1");
+        AssertReset(site, before[1]);
+        Array.ForEach([.. before, .. after], socket => socket.Dispose());
+    }
+
+    [SkippableTheory]
+    [MemberData(nameof(Families))]
+    public void Machine_without_the_relay_gets_only_segments_that_no_node_recognizes(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        using var first = site.Connect();
+        site.Move("h1", "h2");
+        using var second = site.Connect();
+        site.Move("h2", "h3");
+
+        site.On("h1").RelayAsync(RelayPlan.Empty).Wait();
+        site.Relay("h3", left: "h1", lastResort: site.ForwardingEndpoint("h1"));
+
+        Assert.Equal(["h1", "h2", "h1", "h2"], new[] { first, second, first, second }.Select(site.QueryServerName));
+    }
+
+    [SkippableFact]
+    public void Flood_of_unknown_segments_is_passed_at_a_limited_rate_and_resets_no_connection()
+    {
+        const int segments = 60_000;
+        using var site = new HandoverSite(V4);
+        using var idle = site.Connect();
+        site.Move("h1", "h2");
+        var clock = Stopwatch.StartNew();
+
+        NamespaceThread.Start("client", () =>
+        {
+            using var raw = new Socket(AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Tcp);
+            raw.Connect(EngineUnderTest.Vip, 0);
+            byte[] ack = [0, 0, 0, Port + 1, 0, 0, 0, 1, 0, 0, 0, 1, 0x50, 0x10, 1, 0, 0, 0, 0, 0];
+            for (var port = 1; port <= segments; port++)
+            {
+                BinaryPrimitives.WriteUInt16BigEndian(ack, (ushort)port);
+                raw.Send(ack);
+                if (port == segments / 2)
+                    idle.Send(new byte[1]);
+            }
+        }).Join();
+
+        // Each time that the flood is detected, a burst has already passed.
+        var limit = 2 * RelayScript.MaxUnrecognizedRate * (1 + clock.Elapsed.TotalSeconds);
+        Assert.InRange(int.Parse(Run("h3", "cat", "/sys/class/net/eth0/statistics/rx_packets")), RelayScript.MaxUnrecognizedRate, limit);
+        using var next = site.Connect();
+        Assert.Equal(["h1", "h2"], new[] { idle, next }.Select(site.QueryServerName));
+    }
+
+    private static void AssertReset(HandoverSite site, Socket socket) =>
+        Assert.Equal(SocketError.ConnectionReset, Assert.Throws<SocketException>(() => site.QueryServerName(socket)).SocketErrorCode);
+}
