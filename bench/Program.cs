@@ -36,6 +36,8 @@ try
             return GrowthBench.Run(programs, subjects);
         case ["pool"]:
             return new PoolBench(programs).Run();
+        case ["overload"]:
+            return OverloadBench.Run(programs);
         case ["soak", .. string[] options]:
             return SoakBench.Parse(programs, options).Run();
         case ["fuzz", .. string[] options]:
@@ -64,6 +66,7 @@ try
                                                      certificates, servers or nodes
                   pool                               one address on one, two and three nodes; the owner's work for a request that it forwards; mode kernel
                                                      vs. direct connections; status 1 if a target is missed
+                  overload                           5000 stalled clients of each kind at a node with 512 MB: other clients are still served
                   soak [--seconds N] [--seed N]      3072 idle clients at a node with 1024 descriptors: its address stays; then random aborts of
                                                      clients and servers in every mode: counters, descriptors, buffers, pipes
                   fuzz [NAME...] [--inputs N] [--seed N]

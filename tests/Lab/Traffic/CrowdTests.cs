@@ -1,5 +1,7 @@
 using HaActors.Lab.Network;
+using HaActors.Lab.Overload;
 using HaActors.Lab.Scenarios;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic;
 
@@ -20,5 +22,19 @@ public sealed class CrowdTests
             new DescriptorExhaustionTrial(Programs.Folder, descriptors: 1024).Run(clients: 1500, TimeSpan.FromSeconds(3)),
             TimeSpan.Zero,
             TimeSpan.FromSeconds(30));
+    }
+
+    [SkippableFact]
+    public void Node_with_512_MB_serves_clients_while_5000_others_hold_unfinished_heads()
+    {
+        using var lab = LabFixture.CreateLab();
+        LabNetwork.Create(OverloadTrial.Hosts);
+        using var authority = new TestCa();
+        var issued = authority.Issue("localhost");
+        File.AppendAllText(issued.Certificate, $"\n{File.ReadAllText(issued.Key)}");
+
+        var status = new OverloadTrial(Programs.Folder, issued.Certificate, _ => { }).Run(5000, [(ClientProtocol.Http2, StallPoint.Head)]);
+
+        Assert.Contains("the proxy is at its budget", status);
     }
 }

@@ -6,6 +6,7 @@ using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Tests.Proxy.Core;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Proxy;
@@ -113,7 +114,7 @@ internal sealed class ProxyFixture : IDisposable
             listener.Dispose();
 
         // The loops contain exceptions, so a test would not notice them otherwise.
-        if (Plane.Faults.Take() is [var fault, ..])
+        if (Plane.Faults.Take().Find(error => error is not InjectedFault) is { } fault)
             Assert.Fail($"an event loop has thrown: {fault}");
         Assert.All(Plane.Loops, loop => Assert.Equal((0, 0), (loop.Memory.HeldBuffers, loop.Memory.Charged)));
         Assert.Equal(0, Plane.ReadResources().Sockets);

@@ -208,7 +208,7 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     {
         try
         {
-            if (!Output.Flush(Socket, more))
+            if (!IsBroken && !Output.Flush(Socket, more))
                 HasFailed = IsBroken = true;
         }
         catch (Exception error)
@@ -222,7 +222,6 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     {
         loop.Contain(error);
         HasFailed = IsBroken = true;
-        Output.Clear();
         ScheduleFlush();
     }
 }

@@ -1,6 +1,6 @@
 using HaActors.Net.Proxy.Core;
 
-namespace HaActors.Net.Tests.Proxy;
+namespace HaActors.Net.Tests.Proxy.Core;
 
 public sealed class EventCoalescerTests
 {

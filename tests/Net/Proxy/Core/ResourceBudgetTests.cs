@@ -1,8 +1,8 @@
 using HaActors.Net.Proxy.Core;
 
-namespace HaActors.Net.Tests.Proxy;
+namespace HaActors.Net.Tests.Proxy.Core;
 
-public sealed class DescriptorBudgetTests
+public sealed class ResourceBudgetTests
 {
     [Theory]
     [InlineData(1024, 2, 4)]
