@@ -108,13 +108,13 @@ internal static unsafe partial class Sockets
             return (int)recv(fd, start, (nuint)buffer.Length, PeekOnly);
     }
 
-    /// <summary>The milliseconds since the kernel last sent or received payload: tcpi_last_data_sent and tcpi_last_data_recv.</summary>
-    public static long GetIdleTime(int fd)
+    /// <summary>The milliseconds since the kernel last sent payload: tcpi_last_data_sent. Window probes do not count.</summary>
+    public static uint GetTimeSinceSend(int fd)
     {
-        const int LastSent = 44 / sizeof(int), LastReceived = 52 / sizeof(int);
-        var info = stackalloc uint[LastReceived + 1];
-        uint size = (LastReceived + 1) * sizeof(int);
-        return getsockopt(fd, LevelTcp, Info, info, &size) == 0 ? Math.Min(info[LastSent], info[LastReceived]) : long.MaxValue;
+        const int LastSent = 44 / sizeof(int);
+        var info = stackalloc uint[LastSent + 1];
+        uint size = (LastSent + 1) * sizeof(int);
+        return getsockopt(fd, LevelTcp, Info, info, &size) == 0 ? info[LastSent] : uint.MaxValue;
     }
 
     /// <summary>The kernel memory in the socket's receive and send queues, in bytes.</summary>

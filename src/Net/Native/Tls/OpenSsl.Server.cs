@@ -22,6 +22,17 @@ internal static unsafe partial class OpenSsl
     public static void SetClientHelloCallback(nint context, delegate* unmanaged<nint, int*, nint, int> callback, nint argument) =>
         SSL_CTX_set_client_hello_cb(context, (nint)callback, argument);
 
+    /// <summary>
+    /// True if an unfinished handshake has received more than a record, or waits within the ClientHello or the client's certificates.
+    /// OpenSSL allocates the whole length that such a message announces. The names of its states are stable, unlike their numbers.
+    /// </summary>
+    public static bool MayHoldLongMessage(nint connection)
+    {
+        const int maxRecord = 16384;
+        var state = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(SSL_state_string(connection));
+        return state.SequenceEqual("TRCH"u8) || state.SequenceEqual("TRCC"u8) || BIO_number_read(SSL_get_rbio(connection)) > maxRecord;
+    }
+
     /// <summary>The server name in the ClientHello, or empty. Only valid during the ClientHello callback.</summary>
     public static ReadOnlySpan<byte> ClientHelloName(nint connection)
     {
@@ -108,4 +119,10 @@ internal static unsafe partial class OpenSsl
 
     [LibraryImport(Library)]
     private static partial nint SSL_get_SSL_CTX(nint connection);
+
+    [LibraryImport(Library)]
+    private static partial byte* SSL_state_string(nint connection);
+
+    [LibraryImport(Crypto)]
+    private static partial ulong BIO_number_read(nint bio);
 }

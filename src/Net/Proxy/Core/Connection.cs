@@ -15,7 +15,6 @@ internal class Connection(EventLoop loop)
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
-    private const int SmallSocketBuffer = 64 * 1024;
     private const int MaxTlsRecord = 16384;     // RFC 8446 section 5.1
 
     private bool _watchesWritable;
@@ -65,39 +64,23 @@ internal class Connection(EventLoop loop)
     /// <summary>The bytes in the kernel's send queue at the last call of <see cref="PollSendProgress"/>.</summary>
     public int Undelivered { get; private set; }
 
+    /// <summary>True during the TLS handshake, and while a record is partly received or sent.</summary>
+    public bool HoldsTlsBuffers => _tlsMemory.Held != TlsBuffers.None;
+
+    /// <summary>
+    /// Like <see cref="LastActive"/>, but includes data that the kernel has sent from a full socket. It serves a slow reader for a long
+    /// time without waking the loop. May cost a system call.
+    /// </summary>
+    public long GetLastProgress() => Fd >= 0 && !Writable && !(_transport ?? this).Writable
+        ? Math.Max(LastActive, loop.Now - Sockets.GetTimeSinceSend(Fd))
+        : LastActive;
+
     /// <param name="connected">False if the socket is still connecting. It is then not writable until an event arrives.</param>
     public void Attach(int fd, bool connected)
     {
         Reset(fd, connected);
         loop.Memory.Budget.AddSockets(1);
-        ShrinkSocketBuffers();
-    }
-
-    /// <summary>The kernel memory that closing the connection would return to the budget, in bytes.</summary>
-    public int SocketBufferBytes => loop.Memory.Budget.CountsSocketBuffers && HasSocket ? Sockets.GetQueuedMemory(Fd) : 0;
-
-    /// <summary>True during the TLS handshake, and while a record is partly received or sent.</summary>
-    public bool HoldsTlsBuffers => _tlsMemory.Held != TlsBuffers.None;
-
-    private bool HasSocket => Fd >= 0 && _stream is null;
-
-    /// <summary>Limits the kernel's buffers if they are part of a budget that is running short.</summary>
-    public void ShrinkSocketBuffers()
-    {
-        if (loop.Memory.Budget is { CountsSocketBuffers: true, Pressure: > MemoryPressure.None } && HasSocket)
-            Sockets.LimitBuffers(Fd, SmallSocketBuffer);
-    }
-
-    /// <summary>True if the kernel has recently moved payload. It serves a slow peer from its buffers without waking the loop.</summary>
-    public bool HasTransferredWithin(long milliseconds) => HasSocket && Sockets.GetIdleTime(Fd) < milliseconds;
-
-    private void Reset(int fd, bool connected)
-    {
-        Fd = fd;
-        Readable = Writable = connected;
-        HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
-        LastActive = loop.Now;
-        Undelivered = 0;
+        this.ShrinkSocketBuffers();
     }
 
     /// <summary>Attaches a stream in place of a socket.</summary>
@@ -135,8 +118,7 @@ internal class Connection(EventLoop loop)
     public TlsResult Handshake()
     {
         var result = OpenSsl.Handshake(_tls);
-        if (result == TlsResult.Done)
-            _tlsMemory.EndHandshake(loop.Memory);
+        _tlsMemory.TrackHandshake(loop.Memory, _tls, result);
         if (result == TlsResult.Broken)
             HandshakeCallbacks.ThrowPending();
         if (result == TlsResult.WantsWrite)
@@ -373,6 +355,15 @@ internal class Connection(EventLoop loop)
             Sockets.SetQuickAck(Fd);
     }
 
+    private void Reset(int fd, bool connected)
+    {
+        Fd = fd;
+        Readable = Writable = connected;
+        HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
+        LastActive = loop.Now;
+        Undelivered = 0;
+    }
+
     private int ReceiveStream(IStreamChannel stream, Span<byte> buffer)
     {
         var received = stream.Receive(buffer);
@@ -413,8 +404,7 @@ internal class Connection(EventLoop loop)
             ? ReadFirstTlsData(buffer, out var received)
             : OpenSsl.Read(_tls, buffer, out received);
         var hasBuffered = OpenSsl.HasBufferedInput(_tls);
-        if (result == TlsResult.Done)
-            _tlsMemory.EndHandshake(loop.Memory);
+        _tlsMemory.TrackHandshake(loop.Memory, _tls, result);
         _tlsMemory.Set(loop.Memory, TlsBuffers.Read, hasBuffered);
         if (result == TlsResult.Done)
         {

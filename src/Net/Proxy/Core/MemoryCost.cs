@@ -16,4 +16,7 @@ internal static class MemoryCost
 
     /// <summary>One of OpenSSL's buffers, which it holds only while the buffer is in use.</summary>
     public const int TlsBuffer = 18 * 1024;
+
+    /// <summary>The growth of OpenSSL's handshake buffer for the longest ClientHello or certificate chain that it accepts.</summary>
+    public const int TlsLongMessage = 144 * 1024;
 }

@@ -1,3 +1,5 @@
+using HaActors.Net.Native.Tls;
+
 namespace HaActors.Net.Proxy.Core;
 
 /// <summary>The buffers that OpenSSL holds for a connection.</summary>
@@ -8,7 +10,8 @@ internal enum TlsBuffers : byte
     Read = 1,
     Write = 2,
     Handshake = 4,
-    All = Read | Write | Handshake,
+    LongMessage = 8,
+    All = Read | Write | Handshake | LongMessage,
 }
 
 /// <summary>Charges the memory that OpenSSL holds for one connection. Most of it is held only during a transfer.</summary>
@@ -19,14 +22,18 @@ internal struct TlsMemory
     public void Begin(LoopMemory memory)
     {
         memory.Charge(MemoryCost.Tls);
-        Set(memory, TlsBuffers.All, isHeld: true);
+        Set(memory, TlsBuffers.Read | TlsBuffers.Write | TlsBuffers.Handshake, isHeld: true);
     }
 
-    /// <summary>Records that the handshake is complete. Does nothing if that is already known.</summary>
-    public void EndHandshake(LoopMemory memory)
+    /// <summary>Records the result of a call that may have advanced the handshake.</summary>
+    public void TrackHandshake(LoopMemory memory, nint connection, TlsResult result)
     {
-        if ((Held & TlsBuffers.Handshake) != 0)
+        if ((Held & TlsBuffers.Handshake) == 0)
+            return;
+        if (result == TlsResult.Done || OpenSsl.IsHandshakeComplete(connection))
             Set(memory, TlsBuffers.All, isHeld: false);
+        else if (OpenSsl.MayHoldLongMessage(connection))
+            Set(memory, TlsBuffers.LongMessage, isHeld: true);
     }
 
     public void Set(LoopMemory memory, TlsBuffers buffers, bool isHeld)
@@ -34,7 +41,7 @@ internal struct TlsMemory
         var next = isHeld ? Held | buffers : Held & ~buffers;
         if (next == Held)
             return;
-        memory.Charge((byte.PopCount((byte)next) - byte.PopCount((byte)Held)) * MemoryCost.TlsBuffer);
+        memory.Charge(GetSize(next) - GetSize(Held));
         Held = next;
     }
 
@@ -43,4 +50,7 @@ internal struct TlsMemory
         Set(memory, TlsBuffers.All, isHeld: false);
         memory.Release(MemoryCost.Tls);
     }
+
+    private static int GetSize(TlsBuffers buffers) =>
+        (byte.PopCount((byte)buffers) * MemoryCost.TlsBuffer) + ((buffers & TlsBuffers.LongMessage) != 0 ? MemoryCost.TlsLongMessage : 0);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Proxy.Core;
@@ -25,7 +26,7 @@ internal sealed class LoadShedder(EventLoop loop, LoopPool<Session>[] sessions) 
     private const int StalledBytes = 32 * 1024;
 
     private readonly Dictionary<LoopFrontend, long> _weights = [];
-    private readonly PriorityQueue<Session, (bool IsLight, SessionWait Wait, long Since)> _candidates = new();
+    private readonly PriorityQueue<Session, (bool IsLight, SessionWait Wait, long Since, bool IsExact)> _candidates = new();
     private long _heavyWeight;
     private long _nextWeighing;
     private long _chargedAfterEviction;
@@ -142,7 +143,7 @@ internal sealed class LoadShedder(EventLoop loop, LoopPool<Session>[] sessions) 
     private void EvictImmediately()
     {
         RankCandidates();
-        while (Budget.ChargedMemory > Budget.Memory / 16 * 15 && _candidates.TryDequeue(out var session, out _))
+        while (Budget.ChargedMemory > Budget.Memory / 16 * 15 && TryTakeCandidate(out var session, out _))
             Evict(session);
         _candidates.Clear();
     }
@@ -152,11 +153,11 @@ internal sealed class LoadShedder(EventLoop loop, LoopPool<Session>[] sessions) 
         var pressure = Budget.Pressure;
         var target = pressure >= MemoryPressure.Evicting ? Budget.Memory / 16 * 11 : long.MaxValue;
         RankCandidates();
-        while ((Budget.UsedMemory > target || _wantedSockets > 0) && _candidates.TryDequeue(out var session, out var rank))
+        while ((Budget.UsedMemory > target || _wantedSockets > 0) && TryTakeCandidate(out var session, out var since))
         {
-            if (rank.IsLight)
+            if (!IsHeavy(session.Frontend))
                 break;
-            if (IsPastGrace(session, pressure))
+            if (IsPastGrace(session.Wait, loop.Now - since, pressure))
                 Evict(session);
             else if (session.Wait == SessionWait.Transfer)
                 ShrinkSocketBuffers(session);
@@ -174,25 +175,36 @@ internal sealed class LoadShedder(EventLoop loop, LoopPool<Session>[] sessions) 
                 if (session.Wait is not SessionWait.None and var wait)
                 {
                     var kind = IsStalled(wait) ? SessionWait.Transfer : wait;
-                    _candidates.Enqueue(session, (!IsHeavy(session.Frontend), kind, session.WaitingSince));
+                    _candidates.Enqueue(session, (!IsHeavy(session.Frontend), kind, session.WaitingSince, wait != SessionWait.Transfer));
                 }
             }
         }
     }
 
-    private bool IsPastGrace(Session session, MemoryPressure pressure)
+    /// <param name="since">When the session last made progress.</param>
+    private bool TryTakeCandidate([MaybeNullWhen(false)] out Session session, out long since)
     {
-        var waited = loop.Now - session.WaitingSince;
-        return waited > GraceMilliseconds && session.Wait switch
+        while (_candidates.TryDequeue(out session, out var rank))
         {
-            SessionWait.Head => true,
-            SessionWait.Transfer => !session.Client.HasTransferredWithin(GraceMilliseconds)
-                && session.Exchange.Connection?.HasTransferredWithin(GraceMilliseconds) != true,
-            SessionWait.NextRequest => pressure >= MemoryPressure.Evicting && !session.Client.HasTransferredWithin(GraceMilliseconds),
-            SessionWait.Server => pressure >= MemoryPressure.Queueing && waited > ServerGraceMilliseconds,
-            _ => false,
-        };
+            since = rank.Since;
+            if (rank.IsExact)
+                return true;
+            // Only the kernel can distinguish a slow reader from a stalled one. It is queried only for the first candidates.
+            since = Math.Max(session.Client.GetLastProgress(), session.Exchange.Connection?.GetLastProgress() ?? 0);
+            _candidates.Enqueue(session, rank with { Since = since, IsExact = true });
+        }
+
+        since = 0;
+        return false;
     }
+
+    private static bool IsPastGrace(SessionWait wait, long waited, MemoryPressure pressure) => wait switch
+    {
+        SessionWait.Head or SessionWait.Transfer => waited > GraceMilliseconds,
+        SessionWait.NextRequest => waited > GraceMilliseconds && pressure >= MemoryPressure.Evicting,
+        SessionWait.Server => waited > ServerGraceMilliseconds && pressure >= MemoryPressure.Queueing,
+        _ => false,
+    };
 
     private void Evict(Session session)
     {
@@ -208,7 +220,7 @@ internal sealed class LoadShedder(EventLoop loop, LoopPool<Session>[] sessions) 
     private static bool IsStalled(SessionWait wait) => wait is SessionWait.Head or SessionWait.Transfer;
 
     private static int GetSocketBufferBytes(Session session) =>
-        session.Client.SocketBufferBytes + (session.Exchange.Connection?.SocketBufferBytes ?? 0);
+        session.Client.MeasureSocketBuffers() + (session.Exchange.Connection?.MeasureSocketBuffers() ?? 0);
 
     private static void ShrinkSocketBuffers(Session session)
     {

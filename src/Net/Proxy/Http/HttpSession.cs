@@ -126,8 +126,9 @@ internal class HttpSession : Session
 
     public override void Kill(SessionOutcome outcome)
     {
+        // An evicted keep-alive client may still be receiving its last response, which a reset would discard.
         if (_phase != Phase.Free)
-            End(outcome, abort: true);
+            End(outcome, abort: !(outcome == SessionOutcome.OverBudget && Wait == SessionWait.NextRequest));
     }
 
     public override void OnEvent(EpollEvents events)

@@ -1,8 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Http2;
+using HaActors.Net.Tests.Proxy.Tls;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Frontends;
@@ -125,10 +128,54 @@ public sealed class LoadShedderTests : IDisposable
         Assert.InRange(Usage.MemoryUsed, 0, Budget - 1);
     }
 
+    [Fact]
+    public void Idle_keep_alive_clients_are_closed_without_a_reset()
+    {
+        Start(memory: 1 << 20);
+        for (var i = 0; i < 200; i++)
+            AssertServed(Connect("GET /up HTTP/1.1\r\nHost: a\r\n\r\n"));
+
+        Assert.NotEqual(0, Usage.Evictions);
+        Assert.DoesNotContain(_sockets, client => client.Poll(0, SelectMode.SelectError));
+    }
+
+    [Fact]
+    public void ClientHello_is_charged_with_the_length_that_it_announces()
+    {
+        using var authority = new TestCa();
+        var issued = authority.Issue("localhost");
+        var tls = TlsTestSite.Settings(new TlsCertificate(issued.Certificate, issued.Key, ["localhost"], ""));
+        _proxy = new ProxyFixture(loops: 1, http: new HttpSettings(), tls: tls);
+
+        // One record with the start of a ClientHello of 131,072 bytes.
+        Connect("").Send([22, 3, 1, 0, 6, 1, 2, 0, 0, 3, 3]);
+
+        WaitUntil(() => Usage.MemoryUsed > 200_000, "the message is charged");
+    }
+
+    [Fact]
+    public void Charges_cover_the_objects_of_waiting_requests()
+    {
+        Start(memory: 1 << 30, serverSlots: 1);
+        var before = (Allocated: 0L, Charged: 0L);
+        var after = before;
+        for (var round = 0; round < 2; round++)
+        {
+            var client = new Http2TestPeer(Connect(""));
+            for (var stream = 1; stream < 200; stream += 2)
+                client.SendRequest(stream, isEnd: false);
+            client.Ping();
+            before = after;
+            _proxy.Plane.RunOnEveryLoop((loop, _) => after = (GC.GetAllocatedBytesForCurrentThread(), loop.Memory.Charged));
+        }
+
+        Assert.InRange(after.Allocated - before.Allocated, 1, after.Charged - before.Charged);
+    }
+
     private void Start(int memory = Budget, int? descriptors = null, int serverSlots = 0)
     {
         var http = new HttpSettings { MonitorUri = "/up", RequestTimeout = 2 * TestTimeout };
-        _proxy = new ProxyFixture(loops: 1, http: http, descriptors: descriptors, memory: memory);
+        _proxy = new ProxyFixture(loops: 1, http: http, logSampling: 1, descriptors: descriptors, memory: memory);
         _server = _proxy.Listen();
         _proxy.Plane.ReplacePool(Pool(serverSlots, _server) with { Balancing = new() { QueueTimeout = TestTimeout } });
     }
