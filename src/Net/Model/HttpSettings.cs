@@ -14,6 +14,9 @@ public abstract record HttpRuleSettings
     /// <summary>Sends the client's address to servers in Forwarded, RFC 7239 (HAProxy <c>option forwarded</c>).</summary>
     public bool Forwarded { get; init; }
 
+    /// <summary>The maximum size of a request body in bytes. The backend's takes precedence; 0 if not set.</summary>
+    public long MaxBodySize { get; init; }
+
     /// <summary>The response compression settings. The backend's take precedence over the frontend's.</summary>
     public CompressionSettings Compression { get; init; } = CompressionSettings.None;
 

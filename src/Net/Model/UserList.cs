@@ -51,6 +51,14 @@ public sealed class UserList
         return user.Name;
     }
 
+    /// <summary>Returns a salted hash that identifies the credentials without revealing them.</summary>
+    internal UInt128 Fingerprint(ReadOnlySpan<byte> credentials)
+    {
+        Span<byte> digest = stackalloc byte[SHA256.HashSizeInBytes];
+        ComputeDigest(credentials, digest);
+        return BitConverter.ToUInt128(digest);
+    }
+
     private User? Find(ReadOnlySpan<byte> credentials)
     {
         var colon = credentials.IndexOf((byte)':');

@@ -8,8 +8,7 @@ namespace HaActors.Net.Passwords;
 /// </summary>
 internal sealed class PasswordVerifier
 {
-    // The limit is high because, after a failover, a browser may send requests on all its HTTP/2 streams before the first password has been
-    // verified.
+    // The limit is high because, after a failover, many users behind one address may log in at the same time.
     public const int MaxWaitingPerClient = 256;
 
     private const int MaxWaiting = 4096;

@@ -137,7 +137,7 @@ public sealed class DataPlane : IDataPlane
             var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, Certificates);
             // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
-            ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Create(frontend, loop))];
+            ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Create(frontend, loop.Rules))];
             var added = OpenMissingBinds(frontend);
             // A reload may give one frontend's port to another frontend. The listening sockets are then moved, so that their accept queues
             // and pending handshakes survive.

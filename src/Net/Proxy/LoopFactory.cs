@@ -1,5 +1,6 @@
 using HaActors.Net.Certificates;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http;
@@ -7,6 +8,10 @@ using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Messages;
+using HaActors.Net.Proxy.Pipeline;
+using HaActors.Net.Proxy.Rules;
+using HaActors.Net.Proxy.Stages;
 using HaActors.Net.Proxy.Tcp;
 
 namespace HaActors.Net.Proxy;
@@ -30,7 +35,16 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
         loop.Layers.Add(new Http2LoopState(loop, Windows, Violations));
-        loop.Layers.Add(new HttpWorkspace(bufferSize));
+        loop.Layers.Add(new HttpWorkspace());
+        loop.Layers.Add(new EncodingBuffer(2 * bufferSize));
+        loop.Layers.Add(new SharedCompressors());
+        loop.Layers.Add(new RuleEnvironment(loop.Memory)
+        {
+            Rates = _rates,
+            GetBackend = name => loop.Backends.Get(name),
+            IsNodeStopping = () => loop.Frontends.IsNodeStopping,
+        });
+        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates)));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop));
         loop.Layers.Add(new FrontendLoopState(loop, log)
@@ -38,8 +52,6 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
             HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
-            Rates = _rates,
-            Certificates = Certificates,
         });
         loop.OnMemoryShort = loop.Frontends.Shedder.OnMemoryShort;
         return loop;

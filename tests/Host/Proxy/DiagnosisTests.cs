@@ -55,6 +55,29 @@ public sealed class DiagnosisTests : ConfiguredProxyTest
         Assert.Equal(200, await StatusAsync("/"));
     }
 
+    [Theory]
+    [InlineData("limits.few { over = \"src http-req-rate 2/1h\", then = deny }")]
+    [InlineData("rules = [\"track-src seen 1h\", \"deny 429 if { src-rate(seen,1h) gt 2 }\"]")]
+    public async Task Route_trace_predicts_which_request_is_the_first_over_a_rate(string settings)
+    {
+        Configure(settings);
+
+        foreach (var status in new[] { 200, 200, 429 })
+        {
+            Assert.Contains(status == 200 ? "backend app" : "status 429", Trace("/")[^1]);
+            Assert.Equal(status, await StatusAsync("/"));
+        }
+    }
+
+    [Fact]
+    public void Route_trace_reports_a_ban()
+    {
+        Configure(Rules());
+        Plane.Guard.ApplyLists(new([], [IPNetwork.Parse("127.0.0.1/32")]));
+
+        Assert.Contains("is banned", Trace("/")[^1]);
+    }
+
     private string[] Trace(string target) =>
     [
         .. Plane.TraceRoute(new RouteQuery("www", IPAddress.Loopback, Endpoint, "", $"GET {target} HTTP/1.1\r\nHost: a\r\n\r\n"))

@@ -88,6 +88,59 @@ public sealed class ForwardAuthTests : ConfiguredProxyTest
         Assert.Empty(App.Requests);
     }
 
+    [Fact]
+    public async Task Auth_service_receives_the_URL_as_sent_and_the_real_client_address()
+    {
+        await using var login = new TestServer(VerifyAsync);
+        Configure(Rules(Rule), Backend(login.Endpoint));
+
+        await GetAsync("/group%2Fname//a%3ab?c=%41", "X-Real-IP: 192.0.2.1");
+
+        var headers = Assert.Single(login.Requests).Headers;
+        Assert.Equal(("/group%2Fname//a%3ab?c=%41", "127.0.0.1"), (headers["X-Forwarded-Uri"], headers["X-Real-IP"]));
+    }
+
+    [Theory]
+    [InlineData(false, "/", 200)]
+    [InlineData(true, "/", 200)]
+    [InlineData(false, "/denied", 403)]
+    public async Task Large_cookies_and_identity_headers_of_the_auth_service_pass(bool usesHttp2, string path, int status)
+    {
+        UsesHttp2 = usesHttp2;
+        await using var login = RespondWithHeaders(7000, HttpProtocols.Http1, "Set-Cookie", "Remote-Groups");
+        Configure(Rules(Rule, "deny if { path /denied }"), Backend(login.Endpoint));
+
+        var response = await SendAsync("POST", path, new string('x', 20_000));
+
+        Assert.Equal((status, 7000), ((int)response.StatusCode, response.Headers.GetValues("Set-Cookie").Single().Length));
+        Assert.All(App.Requests, request => Assert.Equal(7000, request.Headers["Remote-Groups"].Length));
+    }
+
+    [Theory]
+    [InlineData(12_000, HttpProtocols.Http1)]
+    [InlineData(17_000, HttpProtocols.Http1)]
+    [InlineData(17_000, HttpProtocols.Http2)]
+    public async Task Headers_that_exceed_the_buffer_do_not_count_against_a_server(int length, HttpProtocols protocol)
+    {
+        await using var server = RespondWithHeaders(length, protocol, "Set-Cookie");
+        Configure(Rules(Rule, "use-backend login"), Backend(server.Endpoint, protocol == HttpProtocols.Http2 ? "proto = h2" : ""));
+
+        Assert.Equal(502, await StatusAsync("/"));
+
+        await NextLogLineAsync();
+        Assert.Equal("headers-too-large", Assert.Single(Plane.TakeFailures()).Kind.Explain().Cause);
+        Assert.All(Plane.ReadCounters().Servers, each => Assert.Equal(0, each.BadAnswersInARow));
+    }
+
+    private static TestServer RespondWithHeaders(int length, HttpProtocols protocol, params string[] names) => new(
+        context =>
+        {
+            foreach (var name in names)
+                context.Response.Headers[name] = new string('a', length);
+            return Task.CompletedTask;
+        },
+        protocol);
+
     private static string Backend(IPEndPoint server, string keys = "") =>
         $"ha.backends.login {{ servers.a.address = \"{server}\"\n{keys} }}\n";
 

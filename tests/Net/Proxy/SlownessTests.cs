@@ -225,10 +225,13 @@ public sealed class SlownessTests
         var chunk = new byte[10_000];
         server.SendText(begin);
         var sent = begin.Length;
-        while (plane.GetHeldResources() == (0, 0))
+        // A request holds a buffer for its head even while nothing is blocked.
+        WaitUntil(() => plane.ReadCounters().Servers[0].BytesOut >= sent, "the beginning");
+        var held = plane.GetHeldResources();
+        while (plane.GetHeldResources() == held)
         {
             sent += server.Send(chunk);
-            WaitUntil(() => plane.ReadCounters().Servers[0].BytesOut >= sent || plane.GetHeldResources() != (0, 0), "the proxy to take it");
+            WaitUntil(() => plane.ReadCounters().Servers[0].BytesOut >= sent || plane.GetHeldResources() != held, "the proxy to take it");
         }
 
         return sent;

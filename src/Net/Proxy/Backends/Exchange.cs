@@ -143,10 +143,10 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         Connect(Server, SessionOutcome.NoServer, forceNew: true);
     }
 
-    /// <summary>True if the backend's retry limit allows another attempt after the one that uses the open connection.</summary>
-    public bool HasRetriesLeft => RequestAttempts <= Backend!.Settings.Balancing.Retries;
+    /// <summary>True if the request on the open connection may safely be sent again, and the retries are not used up.</summary>
+    public bool CanRetryRequest => reuse!.IsRepeatable && RequestAttempts <= Backend!.Settings.Balancing.Retries;
 
-    /// <summary>Abandons the open connection and makes the next attempt. Requires <see cref="HasRetriesLeft"/>.</summary>
+    /// <summary>Abandons the open connection and makes the next attempt. Requires <see cref="CanRetryRequest"/>.</summary>
     public void RetryRequest(SessionOutcome outcome)
     {
         _attempts = (ushort)RequestAttempts;

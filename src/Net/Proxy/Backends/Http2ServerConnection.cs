@@ -190,7 +190,8 @@ internal sealed class Http2ServerConnection(EventLoop loop) : Http2Connection(lo
         if (!TryDecode(response))
             return;
         response.End(hasBody: !isEnd, stream.IsHeadRequest);
-        var isValid = !response.IsMalformed && !response.IsTooLong && !(response.IsInterim && isEnd);
+        // A head that is too long is delivered truncated, so that it is reported as the proxy's limit, not as a fault of the server.
+        var isValid = !response.IsMalformed && !(response.IsInterim && isEnd);
         var error = isValid ? stream.ReceiveHead(response, isEnd, response.IsInterim) : Http2Error.Protocol;
         if (error != Http2Error.None)
             FailStream(stream, error);

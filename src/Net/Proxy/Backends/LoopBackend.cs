@@ -1,18 +1,21 @@
 using System.Text;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Backends.Balance;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Backends;
 
 /// <summary>
 /// A backend's state on one loop: its servers, queues and balancers. Used by sessions of both modes; changed only on the loop's thread.
 /// </summary>
-internal sealed class LoopBackend(EventLoop loop, string name)
+internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 {
     // Picking a server is retried, because another event loop may take a connection slot that appeared to be free.
     private const int MaxPickAttempts = 4;
@@ -47,7 +50,7 @@ internal sealed class LoopBackend(EventLoop loop, string name)
     public CookiePersistence? Cookie { get; private set; }
 
     /// <summary>The backend's HTTP processing, or null if it has none.</summary>
-    public HttpStage? Http { get; private set; }
+    public HttpRules? Http { get; private set; }
 
     /// <summary>The stick table, or null if there is none.</summary>
     public StickTable? Stick { get; private set; }
@@ -153,6 +156,15 @@ internal sealed class LoopBackend(EventLoop loop, string name)
             return sum;
         }
     }
+
+    /// <summary>Hashes the balancing key of a request. Returns 0 if the algorithm has no key.</summary>
+    public ulong HashRequest(in SocketName client, RequestHead head, ReadOnlySpan<byte> bytes) => Settings.Balance switch
+    {
+        BalanceAlgorithm.Uri => StableHash.Compute(head.Path(bytes)),
+        BalanceAlgorithm.Header when head.TryGetValue(bytes, HashHeader, out var value) => StableHash.Compute(value),
+        BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Compute(client),
+        _ => 0,
+    };
 
     /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
     /// <param name="failed">The servers that have failed for this session, which are skipped.</param>

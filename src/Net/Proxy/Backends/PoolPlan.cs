@@ -28,7 +28,7 @@ internal sealed record PoolPlan(
     TlsConnector? Tls,
     MaglevTable? Table,
     MaglevTable? OverflowTable,
-    ImmutableArray<HttpStage?> Http)
+    ImmutableArray<HttpRules?> Http)
 {
     /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];

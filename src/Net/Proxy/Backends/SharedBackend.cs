@@ -28,7 +28,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly RateMeter _rate = new();
     private long _plans;
     private TlsConnector? _tls;
-    private (HttpPoolSettings? Settings, ImmutableArray<HttpStage?> Loops) _http;
+    private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
     private readonly SharedQueueState _waiting = new(loops.Length);
     private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
 
@@ -44,7 +44,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _tls = pool.Tls is null ? null : new TlsConnector(pool.Name, pool.Tls);
         // Rebuild the HTTP rules only if their settings have changed, because compiling regular expressions is slow.
         if (!ReferenceEquals(pool.Http, _http.Settings))
-            _http = (pool.Http, [.. loops.Select(loop => HttpStage.Create(pool.Http, loop))]);
+            _http = (pool.Http, [.. loops.Select(loop => HttpRules.Create(pool.Http, loop.Rules))]);
         ImmutableArray<PlannedServer> servers =
         [
             .. pool.Servers.Select(server => PlanServer(server, stick, false)),

@@ -93,8 +93,6 @@ internal sealed class Compression
     /// <summary>Writes the headers of a compressed response and drops those that no longer apply.</summary>
     public static void WriteHeaders(scoped ref HeadWriter writer, ContentCoding coding, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        head.DropFields(FieldName.ContentLength);
-        head.DropFields(FieldName.TransferEncoding);
         foreach (ref var field in head.Fields)
         {
             if (field.Removed || !MessageHead.IsNamed(bytes, field, "etag"u8) || head.GetValue(bytes, field)[0] != '"')
@@ -105,7 +103,7 @@ internal sealed class Compression
             writer.Add("\r\n"u8);
         }
 
-        writer.Add("Transfer-Encoding: chunked\r\nVary: Accept-Encoding\r\n"u8);
+        writer.Add("Vary: Accept-Encoding\r\n"u8);
         writer.AddField("Content-Encoding"u8, NameOf(coding));
     }
 

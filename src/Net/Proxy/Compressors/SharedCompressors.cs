@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using HaActors.Net.Native;
+using HaActors.Net.Proxy.Messages;
 
 namespace HaActors.Net.Proxy.Compressors;
 
@@ -19,12 +20,19 @@ internal sealed class SharedCompressors : IDisposable
     /// <summary>ISLAST and ISLASTEMPTY, RFC 7932 section 9.2.</summary>
     private const byte BrotliLastBlock = 0b11;
 
+    // The growth of incompressible input, beyond one bit per byte.
+    private const int MaxOverhead = 1024;
+
+    private readonly EncodingBuffer _output = new(0);
     private Zlib? _deflate;
     private BrotliEncoder _brotli;
     private byte[]? _brotliHeader;
 
     /// <summary>The response whose bytes are in the deflate window.</summary>
     private object? _windowOwner;
+
+    /// <summary>Returns room for the compressed form of an input. It is overwritten by the next response that is compressed.</summary>
+    public Span<byte> GetOutputBuffer(int inputLength) => _output.GetSpan(inputLength + (inputLength / 8) + MaxOverhead);
 
     /// <summary>Writes raw deflate blocks. They use the history of the same response if no other response came in between.</summary>
     /// <param name="isFirst">

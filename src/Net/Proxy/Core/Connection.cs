@@ -158,6 +158,9 @@ internal class Connection(EventLoop loop)
     /// <summary>True if the payload is sent unchanged, so splice can move it.</summary>
     public bool IsPlain => _tls == 0 && _stream is null;
 
+    /// <summary>True if each write is encrypted and sent at once, so that large writes are cheaper.</summary>
+    public bool Encrypts => _tls != 0;
+
     /// <summary>True if the connection, or the transport of a stream, uses TLS.</summary>
     public bool IsSecure => Tls != 0;
 
@@ -236,13 +239,15 @@ internal class Connection(EventLoop loop)
     /// <summary>
     /// Reads and discards a bounded amount of the available data. Returns true if the peer has closed or the connection has failed.
     /// </summary>
-    public bool DiscardInput()
+    public bool DiscardInput(out int count)
     {
+        count = 0;
         for (var turn = 0; Readable && turn < MaxDiscardReads; turn++)
         {
             var received = Receive(loop.Memory.Input);
             if (received == 0 || (received < 0 && !WouldBlock()))
                 return true;
+            count += Math.Max(received, 0);
         }
 
         return false;

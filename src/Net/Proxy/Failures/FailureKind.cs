@@ -33,6 +33,8 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         SessionOutcome.BadHeader => ("bad-proxy-header", "The client did not send the PROXY header that accept-proxy requires."),
         SessionOutcome.RequestTimeout => ("request-timeout", "The client did not send a complete request in time."),
         SessionOutcome.HandshakeFailed => ("client-tls", "The TLS handshake with the client failed."),
+        SessionOutcome.HeadersTooLarge =>
+            ("headers-too-large", "The response headers, with those from rules or a login service, exceed node.bufsize or 101 fields."),
         SessionOutcome.NoResources => ("no-resources", "The node ran out of file descriptors, memory or queue space."),
         SessionOutcome.Killed => ("killed", "An operator or a shutdown closed the session."),
         SessionOutcome.Evicted => ("evicted", "The frontend was nearly full and closed a client that had sent no complete request."),

@@ -31,13 +31,13 @@ internal sealed class ClientLimits
     /// <param name="entered">
     /// Receives a bit mask of the limits that now count this connection as open. Pass it to <see cref="OnConnectionClosed"/>.
     /// </param>
-    public LimitDecision OnConnection(Session session, out uint entered)
+    public LimitDecision OnConnection(IRuleClient session, out uint entered)
     {
         entered = 0;
-        var client = session.Endpoints.Source;
+        var client = session.Source;
         if (_guard.IsBanned(client.AddressBytes))
             return LimitDecision.Banned;
-        var now = session.Client.Loop.Now;
+        var now = session.Connection.Loop.Now;
         var decision = default(LimitDecision);
         for (var i = 0; i < _limits.Length; i++)
         {
@@ -45,12 +45,14 @@ internal sealed class ClientLimits
             if (!limit.IsForConnections || !limit.Applies(new MessageView(default, null!, null, 0, session, null)))
                 continue;
             var source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
-            if (limit.Settings.Count == LimitCount.Connections)
+            if (session.Trace is { } trace && limit.Settings.Count is LimitCount.Connections or LimitCount.OpenConnections)
+                trace.Count(limit);
+            else if (limit.Settings.Count == LimitCount.Connections)
                 limit.Table.Count(source, now, 1);
             else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
                 entered |= 1u << i;
-            if (!decision.Blocks && limit.Table.IsExceeded(source, now) && !_guard.IsAllowed(client.AddressBytes))
-                decision = limit.Refuse(source, now);
+            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now, session.Trace);
         }
 
         return decision;
@@ -67,24 +69,27 @@ internal sealed class ClientLimits
     }
 
     /// <summary>Counts a request and checks its client against the limits.</summary>
-    public LimitDecision OnRequest(Session session, RequestHead head, ReadOnlySpan<byte> bytes)
+    public LimitDecision OnRequest(scoped in MessageView request)
     {
-        var client = session.Endpoints.Source;
-        var now = session.Client.Loop.Now;
+        var session = request.Client;
+        var client = session.Source;
+        var now = session.Connection.Loop.Now;
         var decision = default(LimitDecision);
         foreach (var limit in _limits)
         {
             LimitSource source;
-            if (!limit.IsForRequests || !limit.Applies(new MessageView(bytes, head, head, 0, session, null)))
+            if (!limit.IsForRequests || !limit.Applies(request))
                 continue;
             if (limit.Settings.Key.On == StickKey.Source)
                 source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
-            else if (!LimitSource.TryRead(head, bytes, limit.Table.Key, out source))
+            else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
                 continue;
-            if (limit.Settings.Count == LimitCount.Requests)
+            if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
+                trace.Count(limit);
+            else if (limit.Settings.Count == LimitCount.Requests)
                 limit.Table.Count(source, now, 1);
-            if (!decision.Blocks && limit.Table.IsExceeded(source, now) && !_guard.IsAllowed(client.AddressBytes))
-                decision = limit.Refuse(source, now);
+            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now, session.Trace);
         }
 
         return decision;
@@ -121,7 +126,7 @@ internal sealed class ClientLimits
         public Limit(LimitTable table, bool isHttp, EventLoop loop)
         {
             (Table, Settings) = (table, table.Settings);
-            _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop);
+            _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop.Rules);
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
             IsForConnections = !IsForRequests
@@ -138,8 +143,14 @@ internal sealed class ClientLimits
 
         public bool Applies(in MessageView message) => _when is null || _when.Evaluate(message);
 
-        public LimitDecision Refuse(in LimitSource source, long now) =>
-            new(Settings.Then, ShouldLog: Table.RecordRefusal(source, now), Settings.RetryAfter);
+        public bool IsExceeded(in LimitSource source, long now, RouteTrace? trace) =>
+            Table.IsExceeded(source, now, trace?.CountIn(this) ?? 0);
+
+        public LimitDecision Refuse(in LimitSource source, long now, RouteTrace? trace)
+        {
+            trace?.Add("limit", $"{Settings.Name}: over {Settings.Text}, then {Settings.ThenText}");
+            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now), Settings.RetryAfter);
+        }
     }
 }
 

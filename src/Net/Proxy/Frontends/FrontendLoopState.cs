@@ -1,9 +1,7 @@
 using System.Collections.Concurrent;
-using HaActors.Net.Certificates;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
-using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Stats;
 
@@ -31,12 +29,6 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     /// <summary>The requests that have failed since the failures were last collected.</summary>
     public FailureRecorder Failures { get; set; } = new();
-
-    /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
-    public RateTableRegistry Rates { get; init; } = new();
-
-    /// <summary>The renewed or ACME-issued certificates that have replaced configured ones. Shared by all loops.</summary>
-    public LiveCertificates Certificates { get; init; } = new();
 
     /// <summary>True while the node is draining or stopping.</summary>
     public bool IsNodeStopping { get; set; }

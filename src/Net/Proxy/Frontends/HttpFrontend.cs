@@ -4,7 +4,6 @@ using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Rules;
-using HaActors.Net.Proxy.Rules.Auth;
 
 namespace HaActors.Net.Proxy.Frontends;
 
@@ -12,10 +11,10 @@ namespace HaActors.Net.Proxy.Frontends;
 /// The <see cref="HttpSettings"/> of a frontend, compiled for the sessions of one loop. May be created on any thread, but is used only on
 /// the loop's.
 /// </summary>
-internal sealed class HttpFrontend : HttpStage
+internal sealed class HttpFrontend : HttpRules
 {
     public HttpFrontend(HttpSettings settings, EventLoop loop)
-        : base(settings, loop, settings.RulesSeeChanges)
+        : base(settings, loop.Rules, settings.RulesSeeChanges)
     {
         Settings = settings;
         RequestIdHeader = Encoding.ASCII.GetBytes(settings.RequestIdHeader);
@@ -24,7 +23,7 @@ internal sealed class HttpFrontend : HttpStage
             .Append(settings.RequestIdHeader)
             .Where(name => name.Length > 0));
         MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
-        MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop);
+        MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop.Rules);
         RequestCaptures = new HeaderCaptures(settings.RequestCaptures);
         ResponseCaptures = new HeaderCaptures(settings.ResponseCaptures);
     }

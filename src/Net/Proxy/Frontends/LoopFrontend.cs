@@ -81,6 +81,9 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
     }
 
+    /// <summary>True if a new connection is rejected immediately, rather than with a response to its first request.</summary>
+    public bool RejectsConnection(in LimitDecision decision) => decision.Blocks && !(decision.NeedsResponse && Http is not null);
+
     /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
     public bool TryAcquireSlot() => limit.TryAcquire(Settings.MaxConnections);
 

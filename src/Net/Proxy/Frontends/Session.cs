@@ -12,7 +12,7 @@ using HaActors.Net.Proxy.Stats;
 namespace HaActors.Net.Proxy.Frontends;
 
 /// <summary>A client connection in either mode. Times are loop time in milliseconds. Reused for successive clients.</summary>
-internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchangeClient
+internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchangeClient, IRuleClient
 {
     /// <summary>The client's addresses, which are also reported to servers.</summary>
     public ClientEndpoints Endpoints;
@@ -48,17 +48,20 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     public bool IsAcceptedByRule { get; set; }
 
     /// <summary>True if the proxy terminates TLS for the client.</summary>
-    public virtual bool IsTls => Client.IsSecure;
+    public bool IsTls => Client.IsSecure;
 
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
-    public virtual ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
+    public ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
 
-    /// <summary>The names that rules can read. The backend and the server are valid only after they have been selected.</summary>
-    public virtual (string Frontend, string? Backend, string? Server) Names =>
-        (Frontend.Name, Exchange.Backend?.Name, Exchange.Server?.Name);
+    string IRuleClient.FrontendName => Frontend.Name;
 
-    /// <summary>The current request. Only for mode http.</summary>
-    public virtual IRequestState RequestState => (IRequestState)Exchange.Owner;
+    Connection IRuleClient.Connection => Client;
+
+    SocketName IRuleClient.Source => Endpoints.Source;
+
+    SocketName IRuleClient.Destination => Endpoints.GetDestination(Client.Fd);
+
+    RouteTrace? IRuleClient.Trace => null;
 
     protected EventLoop Loop => Client.Loop;
 
@@ -152,17 +155,17 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
         _limits = Frontend.Limits;
         LimitDecision = _limits.OnConnection(this, out _entered);
-        if (LimitDecision.Blocks && !(LimitDecision.NeedsResponse && Frontend.Http is not null))
+        if (Frontend.RejectsConnection(LimitDecision))
         {
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
             return false;
         }
 
-        var backend = Exchange.Backend;
+        IRuleBackend? backend = Exchange.Backend;
         if (Frontend.Rules is not { } rules)
             return true;
         var isAdmitted = rules.TryAdmit(this, preface, ref backend);
-        Exchange.Backend = backend;
+        Exchange.Backend = (LoopBackend?)backend;
         if (!isAdmitted)
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
         return isAdmitted;

@@ -1,5 +1,6 @@
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Messages;
 using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
@@ -146,7 +147,7 @@ internal sealed class Tunnel(Session session, Exchange exchange, Pump up, Pump d
         _firstClosed = first;
         // A browser ends its HTTP/2 stream together with its WebSocket Close frame, to which the HTTP/1 server must reply. Many servers
         // treat a FIN as a disconnect and send nothing more, so delay the FIN.
-        if (first == SessionOutcome.ClientClosed && session.Client.IsStream && !sink.IsStream)
+        if (first == SessionOutcome.ClientClosed && !session.Client.Protocol.IsPersistent && sink.Protocol.IsPersistent)
             _serverShutdownAt = session.Client.Loop.Now + CloseDelayMilliseconds;
         else
             sink.ShutdownSend();

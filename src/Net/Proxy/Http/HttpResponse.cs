@@ -1,11 +1,9 @@
-using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Messages;
+using HaActors.Net.Proxy.Pipeline;
 using HaActors.Net.Proxy.Relay;
-using HaActors.Net.Proxy.Rules;
-using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http;
@@ -31,8 +29,11 @@ internal enum ResponseState
     /// <summary>The client connection has failed.</summary>
     ClientFailed,
 
-    /// <summary>A forward-auth service has accepted the request. Its response is not forwarded.</summary>
-    Granted,
+    /// <summary>A stage has used the response to its subrequest. It is not forwarded.</summary>
+    Consumed,
+
+    /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
+    TooLarge,
 
     /// <summary>
     /// The status is listed in the <c>retry-on</c> setting, and the request can be sent again. The response is not forwarded.
@@ -44,7 +45,7 @@ internal enum ResponseState
 /// Forwards a server's response to the client: the rewritten head, then the body. Reused for successive responses. Used only on the loop's
 /// thread.
 /// </summary>
-internal sealed class HttpResponse(Session session)
+internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exchange exchange, RequestAccounting accounting)
 {
     public const string MalformedChunk = "the chunked encoding of the body is malformed";
 
@@ -52,7 +53,6 @@ internal sealed class HttpResponse(Session session)
     private const int TurnsBeforeYield = 8;
 
     private PendingInput _pending = new(session.Client.Loop);
-    private ReadOnlyMemory<byte> _file;     // the unsent part of a local response
 
     /// <summary>Forwards the body.</summary>
     public Pump Body { get; } = new();
@@ -61,42 +61,46 @@ internal sealed class HttpResponse(Session session)
     public bool HasBegun { get; private set; }
 
     /// <summary>True if the server connection may carry another request.</summary>
-    public bool ServerKeepAlive { get; set; }
+    public bool ServerKeepAlive { get; private set; }
 
-    /// <summary>
-    /// True if the response is a stream of gRPC messages or server-sent events. It is always false unless a tunnel timeout is configured.
-    /// </summary>
+    /// <summary>True if the head has announced that the client connection stays open.</summary>
+    public bool ClientKeepAlive { get; private set; }
+
+    /// <summary>True if a tunnel timeout is configured and the response is a stream of gRPC messages or server-sent events.</summary>
     public bool IsStreaming { get; private set; }
 
     private EventLoop Loop => session.Client.Loop;
 
-    /// <summary>Prepares for the response to a new request.</summary>
-    public void Reset() => (HasBegun, ServerKeepAlive, IsStreaming) = (false, false, false);
+    private RequestContext Context => request.Context!;
+
+    // Unread body bytes would be mistaken for the next request.
+    private bool CanKeepClient =>
+        Context.Head.KeepsAlive && request.Body.IsAllRead && session.Client.Protocol.IsPersistent && session.AllowsKeepAlive;
+
+    /// <summary>Prepares for the response to a request that is being sent.</summary>
+    public void Reset()
+    {
+        HasBegun = ServerKeepAlive = false;
+        // A gRPC call counts as streaming from the start, because servers send the head only together with the first message.
+        IsStreaming = exchange.Backend!.Settings.Http.UsesHttp2 && exchange.TunnelTimeout() > 0 && !request.IsSubrequest
+            && StreamingContent.IsGrpc(Context.Head, Context.Bytes);
+    }
 
     /// <summary>Reads the head and forwards it with the body bytes received so far.</summary>
-    /// <param name="transaction">A transaction that has a server connection.</param>
-    public ResponseState ReadHead(HttpTransaction transaction)
+    public ResponseState ReadHead(ServerConnection server)
     {
-        var server = transaction.Server!;
-        var head = Loop.Messages.Response;
-        for (var turn = 0; ; turn++)
+        for (var turn = 0; turn < TurnsBeforeYield; turn++)
         {
             // An interim response may still be partly unsent.
             if (Body.IsBlocked && Body.Run() == PumpState.SinkBroken)
                 return ResponseState.ClientFailed;
             if (Body.IsBlocked)
                 return ResponseState.Pending;
-            if (turn == TurnsBeforeYield)
-            {
-                session.ScheduleResume();
-                return ResponseState.Pending;
-            }
-
             var result = _pending.Receive(server, out var available);
             if (result != ReceiveResult.Bytes)
                 return result == ReceiveResult.Nothing ? ResponseState.Pending : ResponseState.ServerClosed;
             HasBegun = true;
-            var request = transaction.Request;
+            var head = Loop.Messages.Response;
             var bytes = Loop.Memory.Input[..available];
             var error = head.Parse(bytes, request.IsHead);
             if (error == HeadError.Incomplete && available < Loop.Memory.BufferSize)
@@ -106,47 +110,30 @@ internal sealed class HttpResponse(Session session)
                 continue;
             }
 
-            if (error != HeadError.None)
-                return ReportBadResponse(server, error.DescribeResponse());
-            if (head.Status == 101 && (!request.Upgrades || request.Body.IsBlocked))
-                return ReportBadResponse(server, "status 101 without a complete upgrade request");
-            if (head.HadAmbiguousLength)
-                server.Server.Load.CountInvalidResponse(HeadError.AmbiguousLength.DescribeResponse());
-            // RFC 8441 section 5: an HTTP/2 client would treat any 2xx status as an established WebSocket.
-            if (request.Upgrades && session.Client.IsStream && head.Status is >= 200 and < 300)
-                return ResponseState.Invalid;
-            if (!head.IsInterim)
+            if (error is HeadError.Incomplete or HeadError.TooLarge)
             {
-                _pending.Clear();
-                if (transaction.Authentication is { AwaitedLogin: not null } authentication && head.Status is >= 200 and < 300)
-                    return AcceptAuthResponse(authentication, server, head, bytes);
-                if (head.Status >= 400 && server.Server.Backend.Settings.Http.RetryStatuses.Contains(head.Status) && transaction.CanRetry)
-                {
-                    server.Server.RecordResponse(head.Status);
-                    return ResponseState.Retryable;
-                }
-
-                return Forward(transaction, head, bytes);
+                // This only logs the reason. The server's health is not affected.
+                server.Server.Load.CountInvalidResponse(error.DescribeResponse());
+                return ResponseState.TooLarge;
             }
 
-            if (ForwardInterim(transaction, head, bytes) is var state and not ResponseState.Started)
+            if (error != HeadError.None)
+                return ReportBadResponse(server, error.DescribeResponse());
+            if (!head.IsInterim)
+                return OnFinalHead(server, head, bytes);
+            if (ForwardInterim(server, head, bytes) is var state and not ResponseState.Started)
                 return state;
-            request.AwaitsContinue &= head.Status != 100;
             _pending.Store(head.Length, available - head.Length, isUnread: true);
         }
+
+        session.ScheduleResume();
+        return ResponseState.Pending;
     }
 
     /// <summary>Forwards the available body data.</summary>
-    public PumpState Forward(Exchange exchange)
+    public PumpState Forward()
     {
         var state = Body.Run();
-        while (state == PumpState.Finished && !_file.IsEmpty)
-        {
-            var length = Math.Min(_file.Length, Loop.Memory.BufferSize);
-            exchange.CountBytes(0, SendLocal(_file.Span[..length], isLast: false, _file[length..]));
-            state = Body.Run();
-        }
-
         exchange.CountBytes(0, Body.TakeByteCount());
         // Do not reuse the server connection if extra bytes follow the response, because they would be mistaken for the next response.
         if (Body.ExcessLength > 0)
@@ -156,46 +143,97 @@ internal sealed class HttpResponse(Session session)
         return state;
     }
 
-    /// <summary>Sends a response that the proxy generated.</summary>
-    /// <param name="isLast">True if the client connection closes after it.</param>
-    /// <param name="file">The rest of the body, which <see cref="Forward(Exchange)"/> sends.</param>
-    /// <returns>The length of the response.</returns>
-    public int SendLocal(ReadOnlySpan<byte> response, bool isLast, ReadOnlyMemory<byte> file)
+    /// <summary>Sends the message with which a stage has responded. Returns false if its head is too large.</summary>
+    public bool TrySendMessage()
     {
-        Body.Release();
-        Body.Begin(BodyKind.None, 0, session.Client, session.Client);
-        (Body.IsLast, _file) = (isLast && file.IsEmpty, file);
-        Body.Deliver(response);
-        return response.Length;
+        var message = Context.Outgoing;
+        var headLength = HeadLengthOf(message);
+        ClientKeepAlive = CanKeepClient;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        writer.Add(message[..(headLength - 2)]);
+        writer.Add(Context.ResponseHeaders.All);
+        WriteConnectionHeader(ref writer);
+        writer.Add("\r\n"u8);
+        if (!writer.Overflowed)
+            SendLocal(writer.Written, message[headLength..], Context.Response.Content);
+        return !writer.Overflowed;
     }
 
-    /// <summary>Writes the Connection header that announces whether the client connection stays open.</summary>
-    public static void WriteConnectionHeader(scoped ref HeadWriter writer, HttpTransaction transaction)
+    /// <summary>Sends a complete response after which the client connection closes.</summary>
+    public void SendErrorPage(ReadOnlySpan<byte> page)
     {
-        if (!transaction.ClientKeepAlive)
-            writer.Add("Connection: close\r\n"u8);
-        else if (transaction.Request.IsHttp10)
-            writer.Add("Connection: keep-alive\r\n"u8);
+        ClientKeepAlive = false;
+        var headLength = HeadLengthOf(page);
+        SendLocal(page[..headLength], page[headLength..], default);
     }
 
-    public void ReleaseBuffer()
+    public void Release()
     {
         _pending.Clear();
-        _file = default;
+        Body.Release();
     }
 
-    private ResponseState AcceptAuthResponse(
-        RequestAuthentication authentication, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private static int HeadLengthOf(ReadOnlySpan<byte> message) => message.IndexOf("\r\n\r\n"u8) + 4;
+
+    private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
     {
-        if (!authentication.TryStoreAuthResponse(head, bytes))
-            return ReportBadResponse(server, "the response headers from the login service (forward-auth) are too large for the buffer");
+        if (request.IsHead)
+        {
+            body = default;
+            content = default;
+        }
+
+        Release();
+        Body.BeginContent(content, session.Client);
+        Body.IsLast = !ClientKeepAlive;
+        Body.Deliver(body, head);
+        exchange.CountBytes(0, head.Length + body.Length);
+    }
+
+    private ResponseState OnFinalHead(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        var upgrades = ForwardedRequest.Upgrades(Context);
+        if (head.Status == 101 && !upgrades)
+            return ReportBadResponse(server, "status 101 without a complete upgrade request");
+        // The new protocol begins after the request body (RFC 9110 section 7.8).
+        if (head.Status == 101 && !request.Body.IsDone)
+        {
+            _pending.Store(0, bytes.Length, isUnread: true);
+            return ResponseState.Pending;
+        }
+
+        _pending.Clear();
+        if (upgrades && head.Status != 101 && session.Client.Protocol.IsUpgradeStatus(head.Status))
+            return ResponseState.Invalid;
+        if (head.HadAmbiguousLength)
+            server.Server.Load.CountInvalidResponse(HeadError.AmbiguousLength.DescribeResponse());
+        if (ConnectionAuth.IsChallenge(head, bytes))
+            server.PinToClient();
+        var settings = server.Server.Backend.Settings.Http;
+        ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !settings.ServerClose;
+        if (head.Status >= 400 && settings.RetryStatuses.Contains(head.Status) && exchange.CanRetryRequest)
+        {
+            server.Server.RecordResponse(head.Status);
+            return ResponseState.Retryable;
+        }
+
+        if (!request.IsSubrequest)
+            return ForwardFinal(server, head, bytes);
+        if (Loop.Pipeline.StageOf(Context).OnSubresponse(Context, head, bytes))
+            return Discard(server, head, bytes);
+        Context.SelectBackend(server.Server.Backend);
+        return ForwardFinal(server, head, bytes);
+    }
+
+    private ResponseState Discard(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
         server.Server.RecordResponse(head.Status);
-        // Discard the response body. If it did not arrive with the head, close the connection, which is quicker than waiting for the rest.
+        // If the body did not arrive with the head, close the connection, which is quicker than waiting for the rest.
         Body.Begin(head.Body, head.ContentLength, server, null);
-        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length, out _, out _);
-        ServerKeepAlive = head.KeepsAlive && Body.IsAllRead && Body.ExcessLength == 0 && !server.Server.Backend.Settings.Http.ServerClose;
+        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
+        ServerKeepAlive &= Body.IsAllRead && Body.ExcessLength == 0;
         Body.Begin(BodyKind.None, 0, session.Client, null);
-        return ResponseState.Granted;
+        return ResponseState.Consumed;
     }
 
     private static ResponseState ReportBadResponse(ServerConnection server, string reason)
@@ -205,132 +243,111 @@ internal sealed class HttpResponse(Session session)
         return ResponseState.Invalid;
     }
 
-    private ResponseState ForwardInterim(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private ResponseState ForwardInterim(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         // HTTP/1.0 does not support interim responses (RFC 9110 section 15.2).
-        if (transaction.Request.IsHttp10)
+        if (Context.Head.IsHttp10 || request.IsSubrequest)
             return ResponseState.Started;
-        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
-        var changes = ApplyRules(transaction, head, bytes);
-        if (!TryWriteHead(ref writer, transaction, head, bytes, changes, ContentCoding.None) || writer.Length > Loop.Memory.BufferSize)
-            return ResponseState.Invalid;
-        Body.Begin(BodyKind.None, 0, transaction.Server!, session.Client);
-        Body.Deliver(writer.Written);
+        request.AwaitsContinue &= head.Status != 100;
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        RunStages(server, ref response);
+        if (!TryCompleteHead(server.Server, ref response))
+            return ResponseState.TooLarge;
+        Body.BeginContent(default, session.Client);
+        Body.Deliver(default, response.Writer.Written);
         return Body.State == PumpState.SinkBroken ? ResponseState.ClientFailed : ResponseState.Started;
     }
 
-    private ResponseState Forward(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private ResponseState ForwardFinal(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        var (server, request) = (transaction.Server!, transaction.Request);
-        var decodes = request.IsHttp10 && head.Body == BodyKind.Chunked;
         // The proxy decodes only "chunked" for an HTTP/1.0 client and cannot announce other transfer codings to it.
-        if (decodes && head.HasOtherTransferCoding)
+        if (Context.Head.IsHttp10 && head.Body == BodyKind.Chunked && head.HasOtherTransferCoding)
             return ResponseState.Invalid;
-
-        // Keep-alive cannot be promised until the whole request has been read.
-        if (!request.Body.IsAllRead || head.Body == BodyKind.UntilClose || decodes || !transaction.AllowsKeepAlive)
-            transaction.ClientKeepAlive = false;
-        transaction.Accounting.OnResponse(head, bytes);
-        IsStreaming = transaction.Exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
-        ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !server.Server.Backend.Settings.Http.ServerClose;
-        if (ConnectionAuth.IsChallenge(head, bytes))
-            server.PinToClient();
-        // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
-        if (request.IsHttp10)
-            head.DropFields(FieldName.TransferEncoding);
+        accounting.OnResponse(head, bytes);
+        IsStreaming |= exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
         if (!AdvertisesUpgrade(head))
             head.DropFields(FieldName.Upgrade);
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        RunStages(server, ref response);
+        var framing = SelectFraming(ref response);
+        ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
+        if (!TryCompleteHead(server.Server, ref response))
+            return ResponseState.TooLarge;
 
-        var compression = request.Coding == ContentCoding.None
-            ? null
-            : server.Server.Backend.Http?.Compression ?? transaction.Http.Compression;
-        var changes = ApplyRules(transaction, head, bytes);
-        var coding = compression?.CanCompress(head, bytes, changes is null ? default : changes.Headers.All) == true
-            ? request.Coding
-            : ContentCoding.None;
-        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
-        var isWritten = TryWriteHead(ref writer, transaction, head, bytes, changes, coding);
         var upgrades = head.Status == 101;
-        Body.Begin(
-            upgrades ? BodyKind.UntilClose : head.Body,
-            head.ContentLength,
-            server,
-            session.Client,
-            decodes || coding != ContentCoding.None);
-        Body.IsLast = !transaction.ClientKeepAlive && request.Body.IsDone;
-        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length, out var start, out var length);
-        if (!isWritten
-            || writer.Length + (coding == ContentCoding.None ? 0 : BodyEncoder.MaxOverhead) > start
-            || Body.State == PumpState.Malformed)
-        {
-            return ReportBadResponse(
-                server, Body.State == PumpState.Malformed ? MalformedChunk : "the response headers are too large for the buffer after the "
-                    + "response rules were applied");
-        }
-
+        Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client);
+        Body.SetOutput(framing, Context.ResponseFilters);
+        Body.IsLast = !ClientKeepAlive && request.Upstream.IsDone;
+        var data = Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
+        if (Body.State == PumpState.Malformed)
+            return ReportBadResponse(server, MalformedChunk);
         if (!Body.IsAllRead)
             server.AckPartialResponse();
         server.Server.RecordResponse(head.Status);
-        if (Body.ExcessLength > 0)
-            ServerKeepAlive = false;
-        // Copy the head directly before the body bytes that arrived with it, so that one call sends both. A compressed response needs no
-        // copy, because the encoder reads the head from the head buffer.
-        var whole = Loop.Memory.InputWithMargin[(coding == ContentCoding.None ? start - writer.Length : start)..(start + length)];
-        if (coding == ContentCoding.None)
-            writer.Written.CopyTo(whole);
-        else
-            Body.Encoder = Loop.Messages.RentEncoder(Loop, coding, headLength: writer.Length);
-        Body.Deliver(whole);
-        transaction.Exchange.CountBytes(0, head.Length + Body.TakeByteCount());
+        ServerKeepAlive &= Body.ExcessLength == 0;
+        Body.Deliver(data, response.Writer.Written);
+        exchange.CountBytes(0, head.Length + Body.TakeByteCount());
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;
     }
 
-    /// <summary>Runs the response rules. Returns null if there are none.</summary>
-    private MessageChanges? ApplyRules(HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private void RunStages(ServerConnection server, ref ResponseEditor response)
     {
-        MessageChanges? changes = null;
-        if (transaction.Server!.Server.Backend.Http is { } backend)
-            ApplyRuleSet(backend.ResponseRules, ref changes, transaction.Request, head, bytes);
-        ApplyRuleSet(transaction.Http.ResponseRules, ref changes, transaction.Request, head, bytes);
-        return changes;
+        response.Writer.Add("HTTP/1.1"u8);
+        response.Writer.Add(response.Head.StatusLine(response.Bytes)[8..]);
+        response.Writer.Add("\r\n"u8);
+        Context.ServerName = server.Server.Name;
+        Loop.Pipeline.OnResponse(Context, ref response);
     }
 
-    /// <returns>False if the server's headers or those added by rules do not fit.</returns>
-    private bool TryWriteHead(
-        scoped ref HeadWriter writer, HttpTransaction transaction, ResponseHead head, ReadOnlySpan<byte> bytes, MessageChanges? changes,
-        ContentCoding coding)
+    /// <summary>Determines how the client recognizes the end of the body, and adjusts the headers that declare it.</summary>
+    private BodyKind SelectFraming(ref ResponseEditor response)
     {
-        var cookie = head.IsInterim ? null : transaction.Server!.Server.Backend.Cookie;
-        cookie?.DropFromResponse(bytes, head);
-        writer.Add("HTTP/1.1"u8);
-        writer.Add(head.StatusLine(bytes)[8..]);
-        writer.Add("\r\n"u8);
-        if (coding != ContentCoding.None)
-            Compression.WriteHeaders(ref writer, coding, head, bytes);
-        writer.AddFields(bytes, head);
-        if (!head.HasDate && !head.IsInterim && changes is not { SetsDate: true })
+        var head = response.Head;
+        var losesLength = head.Body == BodyKind.Length && Context.ResponseFilters.ChangesLength;
+        if (losesLength)
+            head.DropFields(FieldName.ContentLength);
+        if (Context.Head.IsHttp10)
+        {
+            // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
+            head.DropFields(FieldName.TransferEncoding);
+            return losesLength || head.Body == BodyKind.Chunked ? BodyKind.UntilClose : head.Body;
+        }
+
+        if (!losesLength)
+            return head.Body;
+        response.Writer.Add("Transfer-Encoding: chunked\r\n"u8);
+        return BodyKind.Chunked;
+    }
+
+    /// <returns>False if the head does not fit.</returns>
+    private bool TryCompleteHead(LoopServer server, ref ResponseEditor response)
+    {
+        ref var writer = ref response.Writer;
+        var head = response.Head;
+        var cookie = head.IsInterim ? null : server.Backend.Cookie;
+        cookie?.DropFromResponse(response.Bytes, head);
+        writer.AddFields(response.Bytes, head);
+        if (!head.HasDate && !head.IsInterim && response.Changes is not { SetsDate: true })
             writer.Add(Loop.Messages.Date.Get(Loop.Now));
-        if (changes is not null)
+        if (response.Changes is { } changes)
             writer.Add(changes.Headers.All);
         if (!head.IsInterim)
-            transaction.Authentication?.WriteCookies(ref writer);
-        cookie?.WriteSetCookie(ref writer, transaction.Request.CookieServer, transaction.Server!.Server, ref transaction.Accounting.Record);
+            writer.Add(Context.ResponseHeaders.All);
+        cookie?.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record);
         if (AdvertisesUpgrade(head))
             writer.Add("Connection: upgrade\r\n"u8);
         if (head.Status != 101 && !head.IsInterim)
-            WriteConnectionHeader(ref writer, transaction);
+            WriteConnectionHeader(ref writer);
         writer.Add("\r\n"u8);
-        return !writer.Overflowed && changes is not { Failed: true };
+        return !writer.Overflowed && response.Changes is not { Failed: true };
     }
 
-    private void ApplyRuleSet(RuleSet rules, ref MessageChanges? changes, HttpRequest request, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private void WriteConnectionHeader(scoped ref HeadWriter writer)
     {
-        if (rules.IsEmpty)
-            return;
-        if (changes is null)
-            (changes = Loop.Messages.Changes).Begin(request.Variables);
-        LoopBackend? none = null;
-        rules.Apply(changes, new MessageView(bytes, head, null, head.Status, session, rules.VisibleChanges(changes)), ref none);
+        if (!ClientKeepAlive)
+            writer.Add("Connection: close\r\n"u8);
+        else if (Context.Head.IsHttp10)
+            writer.Add("Connection: keep-alive\r\n"u8);
     }
 
     // A 426 response lists the supported protocols in Upgrade (RFC 9110 section 15.5.22).

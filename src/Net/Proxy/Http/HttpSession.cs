@@ -4,9 +4,12 @@ using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Proxy.Messages;
+using HaActors.Net.Proxy.Pipeline;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Proxy.Tls;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http;
@@ -26,7 +29,7 @@ namespace HaActors.Net.Proxy.Http;
 /// <item>Lingering, on close or timeout: Free.</item>
 /// </list>
 /// </remarks>
-internal class HttpSession : Session
+internal class HttpSession : Session, IPipelineClient
 {
     // The consecutive requests of one client to process before yielding to other sessions.
     private const int TurnsBeforeYield = 8;
@@ -34,6 +37,12 @@ internal class HttpSession : Session
     // How long to keep reading from a client that got its response before it finished sending. Closing immediately would send an RST, which
     // can overtake the response (RFC 9112 section 9.6).
     private const long LingerMilliseconds = 2000;
+
+    // An upload that has already been responded to is discarded while it pauses no longer than this (nginx: lingering_timeout), but not
+    // endlessly. Many clients read the response only after they have sent the whole body.
+    private const long MaxUploadPauseMilliseconds = 5000;
+    private const long MaxDiscardMilliseconds = 10 * 60 * 1000;
+    private const long MaxDiscardBytes = 1L << 30;
 
     private const long IdleGraceMilliseconds = 500;
 
@@ -55,6 +64,7 @@ internal class HttpSession : Session
     private bool _headBegun;
     private SessionOutcome _outcome;        // reported when lingering ends
     private long _deadline;                 // applies in Idle and Lingering
+    private long _discarded;                // the bytes read while lingering
     private long _timerDeadline = long.MaxValue;    // the time that the timer is set to
 
     public HttpSession(EventLoop loop)
@@ -70,8 +80,10 @@ internal class HttpSession : Session
     /// </summary>
     public HttpFrontend Http => Frontend.Http ?? _transaction.Http;
 
-    /// <summary>See <see cref="HttpTransaction.AllowsKeepAlive"/>.</summary>
-    public bool AllowsKeepAlive => _transaction.AllowsKeepAlive;
+    /// <summary>True if clients may stay connected: the frontend is open and still in mode http, and the node is not draining.</summary>
+    public bool AllowsKeepAlive => Frontend is { IsClosed: false, Http: not null } && !Loop.Frontends.IsNodeStopping;
+
+    public ClientAuthPolicy? ClientAuth => Client.ClientAuth;
 
     public override SessionPhase? CurrentPhase => _phase switch
     {
@@ -101,6 +113,7 @@ internal class HttpSession : Session
         Phase.Transaction => _transaction.Deadline,
         Phase.Tunnel => _tunnel!.Deadline,
         Phase.Streams => _streams!.Deadline,
+        Phase.Lingering => Math.Min(_deadline, Client.LastActive + Math.Min(MaxUploadPauseMilliseconds, Frontend.ClientTimeout)),
         _ => _deadline,
     };
 
@@ -124,6 +137,8 @@ internal class HttpSession : Session
         _deadline = Loop.Now + http.RequestTimeout;
     }
 
+    public void ResumeRequest() => _transaction.Resume();
+
     public override void Kill(SessionOutcome outcome)
     {
         // An evicted keep-alive client may still be receiving its last response, which a reset would discard.
@@ -139,6 +154,8 @@ internal class HttpSession : Session
         // A half-closed client may still be waiting for its response. A client whose connection has failed is not.
         if ((events & EpollEvents.Error) != 0 && _phase == Phase.Transaction)
             End(SessionOutcome.ClientReset, abort: true);
+        else if ((events & EpollEvents.Error) != 0 && _phase == Phase.Lingering)
+            End(_outcome, abort: false);
         else
             Process();
     }
@@ -250,7 +267,7 @@ internal class HttpSession : Session
             Frontend.Pending.Remove(this);
             (_phase, _headBegun) = (Phase.Transaction, false);
             if (error == HeadError.None)
-                RequestRouting.Route(_transaction, this, available, isFirst: ++_requests == 1 && !Client.IsStream);
+                _transaction.Begin(available, isFirst: ++_requests == 1 && Client.Protocol.IsPersistent);
             else
                 _transaction.Fail(error.ToStatusCode(), SessionOutcome.BadRequest);
             return true;
@@ -296,10 +313,11 @@ internal class HttpSession : Session
     private bool TryStartHttp2(int available)
     {
         var received = Loop.Memory.Input[..available];
-        if (Client.IsStream || !(received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.NegotiatedProtocol.SequenceEqual("h2"u8)))
+        var isSelected = received.StartsWith("PRI * HTTP/2.0\r\n"u8) || Client.NegotiatedProtocol.SequenceEqual("h2"u8);
+        if (!isSelected || !Client.Protocol.IsPersistent)
             return false;
         _phase = Phase.Streams;
-        _transaction.ReleaseBuffers();
+        _transaction.Request.Unread.Clear();
         (_streams = Loop.Http2Clients.Rent()).Begin(this, received);
         return true;
     }
@@ -353,20 +371,17 @@ internal class HttpSession : Session
     /// <summary>Processes the request and its response. Returns true if the session entered another phase.</summary>
     private bool ProcessTransaction()
     {
-        switch (_transaction.Process())
+        if (!_transaction.Process())
+            return false;
+        switch (_transaction.Next)
         {
-            case TransactionState.InProgress:
-                return false;
-            case TransactionState.Aborted:
-                End(_transaction.Outcome, _transaction.Aborts);
-                return false;
-            case TransactionState.Upgraded:
+            case AfterTransaction.Tunnel:
                 _phase = Phase.Tunnel;
                 (_tunnel ??= new Tunnel(this, Exchange, _transaction.Request.Body, _transaction.Response.Body))
                     .Begin(hasPendingResponse: true);
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);
                 return true;
-            case TransactionState.Completed when _transaction.ClientKeepAlive:
+            case AfterTransaction.NextRequest:
                 _phase = Phase.Idle;
                 _deadline = Loop.Now + _transaction.Http.KeepAliveTimeout;
                 // The frontend may have been closed while the response was being sent, after the response head had already announced
@@ -374,11 +389,17 @@ internal class HttpSession : Session
                 if (Frontend.IsClosed)
                     _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
                 return true;
-            case TransactionState.Completed when _transaction.MayHaveUnreadInput:
-                _transaction.ReleaseBuffers();
+            case AfterTransaction.Linger:
                 return StartLingering(_transaction.Outcome);
+            case AfterTransaction.DiscardUpload:
+                StartLingering(_transaction.Outcome);
+                _deadline = Loop.Now + MaxDiscardMilliseconds;
+                // Rejected clients must not be able to fill the frontend in this way.
+                if (Client.Protocol.IsPersistent)
+                    Frontend.Pending.Add(this);
+                return true;
             default:
-                End(_transaction.Outcome, abort: false);
+                End(_transaction.Outcome, abort: _transaction.Next == AfterTransaction.Reset);
                 return false;
         }
     }
@@ -386,6 +407,8 @@ internal class HttpSession : Session
     private bool StartLingering(SessionOutcome outcome)
     {
         Client.ShutdownSend();
+        Client.LastActive = Loop.Now;
+        _discarded = 0;
         (_phase, _outcome) = (Phase.Lingering, outcome);
         _deadline = Loop.Now + Math.Min(LingerMilliseconds, Frontend.ClientTimeout);
         return true;
@@ -394,7 +417,11 @@ internal class HttpSession : Session
     /// <summary>Discards input from a client that already has its response, until the client closes.</summary>
     private bool Linger()
     {
-        if (Client.DiscardInput())
+        var isClosed = Client.DiscardInput(out var count);
+        _discarded += count;
+        if (_discarded > MaxDiscardBytes)
+            _deadline = Math.Min(_deadline, Loop.Now + LingerMilliseconds);
+        if (isClosed)
             End(_outcome, abort: false);
         else if (Client.Readable)
             ScheduleResume();

@@ -1,43 +1,48 @@
-using HaActors.Net.Model;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Compressors;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
-using HaActors.Net.Proxy.Http2;
-using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Messages;
+using HaActors.Net.Proxy.Pipeline;
 using HaActors.Net.Proxy.Relay;
 using HaActors.Net.Proxy.Rules;
-using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http;
 
 /// <summary>
-/// One HTTP request and its response, from a server or from the proxy itself. Forwards both and reports the outcome. Reused for successive
-/// requests. Used only on the loop's thread.
+/// One HTTP request and its response. Runs the <see cref="RequestPipeline"/>, performs its decision and reports the outcome. Reused for
+/// successive requests. Used only on the loop's thread.
 /// </summary>
-internal sealed class HttpTransaction : IExchangeOwner, IRequestState
+/// <remarks>
+/// Transitions:
+/// <list type="bullet">
+/// <item>Ended, on a valid head: Routing.</item>
+/// <item>Routing: Connecting after the last stage or for a subrequest; otherwise Suspended, Tarpit or Responding.</item>
+/// <item>Suspended, on Resume: Routing.</item>
+/// <item>Connecting, once connected: AwaitingResponse.</item>
+/// <item>AwaitingResponse: Responding; Connecting for a retry; Routing after a subrequest; Ended on status 101.</item>
+/// <item>Any phase: Responding with an error page on Fail; Ended when the response is complete or on Abort.</item>
+/// </list>
+/// </remarks>
+internal sealed class HttpTransaction : IExchangeOwner
 {
-    // The status for a tarpitted request. HAProxy uses 500, which monitors would count as a service failure.
-    private const int TarpitStatus = 429;
-
-    private readonly Session _session;
+    private readonly HttpSession _session;
     private readonly ConnectionReuse _reuse = new();
-    private bool _awaitsResponse;
-    private bool _hasFailed;
-    private bool _wasRefused;   // an HTTP/2 server has already refused the request once
-    private long _tarpitUntil;    // when the tarpit ends; 0 if the request is not tarpitted
+    private TransactionPhase _phase;
+    private SessionPhase _abortedIn;
+    private int _refusals;     // how often servers have refused the request without processing it
 
     /// <param name="session">The owning session. It must call <see cref="Process"/> from its own <c>Process</c> method.</param>
-    public HttpTransaction(Session session)
+    public HttpTransaction(HttpSession session)
     {
         _session = session;
         Exchange = new Exchange(session, this, _reuse);
-        Accounting = new RequestAccounting(session, Exchange, this);
+        Accounting = new RequestAccounting(session, Exchange);
         Request = new HttpRequest(session);
-        Response = new HttpResponse(session);
+        Response = new HttpResponse(session, Request, Exchange, Accounting);
     }
-
-    public Session Session => _session;
 
     public Exchange Exchange { get; }
 
@@ -47,182 +52,130 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
 
     public HttpResponse Response { get; }
 
-    public ref RequestId Id => ref Accounting.Record.Id;
-
-    public RequestAuthentication? Authentication { get; private set; }
-
-    /// <summary>True if the request may safely be sent again, and the backend's retries are not used up.</summary>
-    public bool CanRetry => _reuse.IsRepeatable && Exchange.HasRetriesLeft;
-
     public HttpFrontend Http { get; set; } = null!;
-
-    /// <summary>The server connection once it is ready. Null before that, or if the proxy generates the response.</summary>
-    public ServerConnection? Server { get; private set; }
-
-    public TransactionState State { get; private set; }
 
     /// <summary>The session's outcome if it ends with this transaction.</summary>
     public SessionOutcome Outcome { get; private set; }
 
-    /// <summary>In <see cref="TransactionState.Aborted"/>: true if the client connection is closed with RST.</summary>
-    public bool Aborts { get; private set; }
+    /// <summary>Valid once <see cref="Process"/> has returned true.</summary>
+    public AfterTransaction Next { get; private set; }
 
-    /// <summary>True if the client connection stays open for the next request.</summary>
-    public bool ClientKeepAlive { get; set; }
+    /// <summary>True if the transaction holds data that a peer has not accepted, or the upload is incomplete.</summary>
+    public bool IsStalled => Response.Body.IsBlocked || Request.Upstream.IsBlocked || !Request.Body.IsAllRead;
 
-    /// <summary>True if clients may stay connected: the frontend is open and still in mode http, and the node is not draining.</summary>
-    public bool AllowsKeepAlive => _session.Frontend is { IsClosed: false, Http: not null } && !_session.Client.Loop.Frontends.IsNodeStopping;
-
-    /// <summary>True if the client may have sent more than was read, so closing the socket now would send an RST.</summary>
-    public bool MayHaveUnreadInput => !_session.Client.IsStream && ((_hasFailed && !_session.Client.HungUp) || Request.MayHaveMore);
-
-    public bool IsStalled => Request.Body.IsBlocked || Response.Body.IsBlocked || !Request.Body.IsAllRead;
-
-    public SessionPhase Phase => IsAcquiringServer ? Exchange.Phase : _awaitsResponse ? SessionPhase.Response : SessionPhase.Data;
+    /// <summary>The phase for logs and session listings.</summary>
+    public SessionPhase Phase => _phase switch
+    {
+        TransactionPhase.Ended => _abortedIn,
+        TransactionPhase.Routing => SessionPhase.Request,
+        TransactionPhase.Connecting => Exchange.Phase,
+        TransactionPhase.Suspended or TransactionPhase.AwaitingResponse => SessionPhase.Response,
+        _ => SessionPhase.Data,
+    };
 
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
-    public long Deadline =>
-        _tarpitUntil > 0 ? _tarpitUntil
-        : Authentication is { AwaitsPassword: true } ? Authentication.Deadline
-        : IsAcquiringServer || Authentication is { CanResume: true } ? long.MaxValue
-        : IsTunnel ? Math.Max(_session.Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout()
-        : Math.Min(ClientDeadline, ServerDeadline);
+    public long Deadline => _phase switch
+    {
+        TransactionPhase.Suspended or TransactionPhase.Tarpit => Context.Deadline,
+        TransactionPhase.Ended or TransactionPhase.Routing or TransactionPhase.Connecting => long.MaxValue,
+        _ when UsesTunnelTimeout => Math.Max(Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout(),
+        _ => Math.Min(ClientDeadline, ServerDeadline),
+    };
 
-    // True if the tunnel timeout applies. For a gRPC call it applies even before the response has begun, because gRPC servers send the
-    // response head only together with the first message.
-    private bool IsTunnel =>
-        Server is not null && (Request.IsGrpc || Response.IsStreaming) && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
+    private Connection Client => _session.Client;
 
-    /// <summary>True while the exchange is selecting or connecting to a server.</summary>
-    private bool IsAcquiringServer => Server is null && Exchange.State != ExchangeState.None;
+    private RequestContext Context => Request.Context!;
 
-    /// <summary>True once the whole response has been sent to the client.</summary>
-    private bool IsResponseComplete => !_awaitsResponse && Response.Body.IsDone;
+    /// <summary>Null if the proxy generates the response.</summary>
+    private ServerConnection? Server => Exchange.Connection;
+
+    private bool UsesTunnelTimeout => Response.IsStreaming && Server is not null && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
+
+    private bool IsResponseComplete => _phase == TransactionPhase.Responding && Response.Body.IsDone;
+
+    private bool AwaitsUpload =>
+        Server is not null
+        && Request.Upstream is { IsDone: false, IsBlocked: false } and ({ IsAllRead: false } or { AwaitsTrailers: true });
 
     // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the proxy is
     // not waiting for the server to accept earlier data. The server's timeout works the same way.
     private long ClientDeadline =>
-        Response.Body.IsBlocked
-        || ((!Request.Body.IsAllRead || Request.Body.AwaitsTrailers) && !Request.Body.IsDone && !Request.Body.IsBlocked)
-            ? _session.Client.LastActive + _session.Frontend.ClientTimeout
-            : long.MaxValue;
+        Response.Body.IsBlocked || AwaitsUpload ? Client.LastActive + _session.Frontend.ClientTimeout : long.MaxValue;
 
     private long ServerDeadline =>
-        Server is not null && (Request.Body.IsBlocked || (!IsResponseComplete && Request.Body.IsAllRead && !Response.Body.IsBlocked))
+        Server is not null && (Request.Upstream.IsBlocked || AwaitsServerData)
             ? Server.LastActive + Exchange.ServerTimeout()
             : long.MaxValue;
+
+    private bool AwaitsServerData =>
+        !IsResponseComplete && !Response.Body.IsBlocked && Request.Upstream is { IsAllRead: true } or { IsDone: true };
 
     /// <summary>Prepares for the first request of a new client.</summary>
     public void Reset()
     {
-        (State, Outcome, _hasFailed, _awaitsResponse, _tarpitUntil) =
-            (TransactionState.Completed, SessionOutcome.ClientClosed, false, false, 0);
+        _phase = TransactionPhase.Ended;
+        _abortedIn = SessionPhase.Request;
+        Outcome = SessionOutcome.ClientClosed;
         Request.Reset();
-        Response.Body.Begin(BodyKind.None, 0, _session.Client, null);
+        Response.Body.Begin(BodyKind.None, 0, Client, null);
     }
 
-    public RequestAuthentication BeginAuthentication() => Authentication ??= new RequestAuthentication(_session);
+    /// <summary>Starts a request whose head has been read.</summary>
+    /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
+    /// <param name="isFirst">True for the first of a connection's successive requests.</param>
+    public void Begin(int available, bool isFirst)
+    {
+        // A reload applies to existing connections from their next request.
+        Http = _session.Http;
+        _phase = TransactionPhase.Routing;
+        _reuse.IsFirst = isFirst;
+        Context.Begin(_session, Http, Client.Loop.Memory.Input);
+        Accounting.Begin(Http, Context.Head, Context.Bytes);
+        Request.BeginBody(available);
+    }
+
+    /// <summary>Continues a suspended request, unless it has timed out.</summary>
+    public void Resume()
+    {
+        if (_phase != TransactionPhase.Suspended)
+            return;
+        _phase = TransactionPhase.Routing;
+        _session.ScheduleResume();
+    }
 
     void IExchangeOwner.Process() => _session.Process();
 
-    /// <summary>Makes as much progress as possible.</summary>
-    public TransactionState Process()
+    /// <summary>Makes as much progress as possible. Returns true once the transaction has ended.</summary>
+    public bool Process()
     {
-        if (_tarpitUntil > 0)
-        {
-            if (_session.Client.HungUp)
-                Abort(SessionOutcome.ClientReset);
-            return State;
-        }
-
-        if (Authentication is { CanResume: true })
-            RequestRouting.Resume(this, _session);
-        if (Authentication is { AwaitsPassword: true })
-            return State;
-        if (State == TransactionState.InProgress && IsAcquiringServer && Exchange.Failure is { } failure)
-            Fail(failure == SessionOutcome.NoResources ? 500 : 503, failure);
-        if (State == TransactionState.InProgress && IsAcquiringServer && Exchange.IsAbandoned)
+        if (_phase == TransactionPhase.Routing)
+            Route();
+        if (_phase == TransactionPhase.Tarpit && Client.HungUp)
             Abort(SessionOutcome.ClientReset);
-        if (State != TransactionState.InProgress || IsAcquiringServer)
-            return State;
-        if (Server is not null && !Request.Body.IsDone)
+        if (_phase == TransactionPhase.Connecting && Exchange.Failure is { } failure)
+            Fail(failure == SessionOutcome.NoResources ? 500 : 503, failure);
+        if (_phase == TransactionPhase.Connecting && Exchange.IsAbandoned)
+            Abort(SessionOutcome.ClientReset);
+        if (_phase is TransactionPhase.AwaitingResponse or TransactionPhase.Responding && Server is not null && !Request.Upstream.IsDone)
             ForwardRequest();
-        if (Server is not null && _awaitsResponse && State == TransactionState.InProgress)
+        if (_phase == TransactionPhase.AwaitingResponse)
             ReadResponse();
-        if (State == TransactionState.InProgress && !_awaitsResponse)
+        if (_phase == TransactionPhase.Responding)
             ForwardResponse();
-        return State;
+        return _phase == TransactionPhase.Ended;
     }
 
     /// <summary>Handles the deadline. Call <see cref="Process"/> afterwards for the resulting state.</summary>
     public void OnTimeout()
     {
-        if (_tarpitUntil > 0)
-        {
-            _tarpitUntil = 0;
-            Fail(TarpitStatus, SessionOutcome.BadRequest);
-            return;
-        }
-
-        if (Authentication is { AwaitsPassword: true })
-        {
+        if (_phase == TransactionPhase.Tarpit)
+            Fail(Context.Response.Status, Context.Response.Outcome);
+        else if (_phase == TransactionPhase.Suspended)
             Fail(503, SessionOutcome.NoResources);
-            return;
-        }
-
-        var isClient = ClientDeadline <= ServerDeadline;
-        var outcome = isClient ? SessionOutcome.ClientTimeout : SessionOutcome.ServerTimeout;
-        if (!isClient && !IsResponseComplete)
-            Server!.Server.RecordBadResponse();
-        if (isClient && !Request.Body.IsDone && !Request.Body.IsAllRead && !Response.Body.IsBlocked)
-            _session.Frontend.Counters.Add(FrontendCounter.BodyTimeouts, 1);
-        if (IsResponseComplete)
-            AbortUpload(outcome);
-        else if (_awaitsResponse && !isClient && !Response.HasBegun && Exchange.Backend!.Settings.Http.RetriesResponseTimeout && CanRetry)
-            Retry(outcome);
-        else if (_awaitsResponse)
-            Fail(isClient ? 408 : 504, outcome);
+        else if (ClientDeadline <= ServerDeadline)
+            OnClientTimeout();
         else
-            Abort(outcome);
-    }
-
-    /// <summary>Prepares for a response from a server. The caller must then acquire the server through the exchange.</summary>
-    public void AwaitResponse(bool isRepeatable, bool isFirst)
-    {
-        (State, _awaitsResponse, _wasRefused) = (TransactionState.InProgress, true, false);
-        (_reuse.IsRepeatable, _reuse.IsFirst) = (isRepeatable, isFirst);
-    }
-
-    /// <summary>Sends a response that the proxy generated.</summary>
-    /// <param name="file">A body that follows the response and may be larger than a buffer.</param>
-    public void SendLocalResponse(ReadOnlySpan<byte> response, ReadOnlyMemory<byte> file = default)
-    {
-        (State, _awaitsResponse) = (TransactionState.InProgress, false);
-        if (Request.IsHead)
-            response = response[..(response.IndexOf("\r\n\r\n"u8) + 4)];
-        Exchange.CountBytes(0, Response.SendLocal(response, isLast: !ClientKeepAlive, Request.IsHead ? default : file));
-    }
-
-    /// <summary>Rejects or tarpits a request that exceeded a limit.</summary>
-    public void RejectByLimit(in LimitDecision decision)
-    {
-        Accounting.LimitDecision = decision;
-        switch (decision.Then)
-        {
-            case LimitAction.Tarpit tarpit when !_session.Frontend.IsHalfFull:
-                (State, _awaitsResponse, _tarpitUntil) =
-                    (TransactionState.InProgress, false, _session.Client.Loop.Now + (long)tarpit.Time.TotalMilliseconds);
-                break;
-            case LimitAction.Tarpit:
-                Fail(TarpitStatus, SessionOutcome.BadRequest, decision.RetryAfter);
-                break;
-            case LimitAction.Deny deny:
-                Fail(deny.Status, SessionOutcome.BadRequest, decision.RetryAfter);
-                break;
-            default:
-                Abort(SessionOutcome.BadRequest);
-                break;
-        }
+            OnServerTimeout();
     }
 
     /// <summary>Sends an error response, after which the client connection closes.</summary>
@@ -236,53 +189,129 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             return;
         }
 
-        Accounting.Fail(status, State == TransactionState.InProgress ? Phase : SessionPhase.Request);
+        Accounting.Fail(status, Phase);
         Exchange.Release();
-        (Server, Outcome, ClientKeepAlive, _hasFailed) = (null, outcome, false, true);
-        ReleaseBuffers();
+        Outcome = outcome;
         var page = Http.GetErrorPage(status, Exchange.Backend);
         if (page.IsEmpty)
         {
-            Abort(outcome, abort: false);
+            Abort(outcome, AfterTransaction.Close);
             return;
         }
 
-        // The input buffer can be used to build the error page, because the rest of the request is discarded.
-        var memory = _session.Client.Loop.Memory;
+        var memory = Client.Loop.Memory;
+        ref var id = ref Request.Context is null ? ref Accounting.Record.Id : ref Context.Id;
         if (Http.RequestIdHeader.Length > 0)
-            page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref Id, memory.InputWithMargin);
-        SendLocalResponse(retryAfter > 0 ? ErrorResponses.WithRetryAfter(page, retryAfter, memory.HeadBuffer) : page);
+            page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
+        var added = Request.Context is null ? default : Context.ResponseHeaders.All;
+        Response.SendErrorPage(ErrorResponses.WithHeaders(page, added, retryAfter, memory.HeadBuffer));
+        OnResponseStarted();
     }
 
     /// <summary>Cleans up when the session ends, in any state.</summary>
     public void End(SessionOutcome outcome, SessionPhase phase)
     {
+        _phase = TransactionPhase.Ended;
+        Request.Unread.Clear();
+        Response.Release();
+        ReleaseRequest();
+        _session.UntrackRequest();
         Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
+        Exchange.Release();
         // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)
             phase = SessionPhase.Data;
-        Exchange.Release();
-        (Server, _tarpitUntil) = (null, 0);
         Accounting.End(outcome, phase);
-        Authentication?.Reset();
-        _session.UntrackRequest();
-        Request.Body.Release();
-        Response.Body.Release();
-        ReleaseBuffers();
     }
 
     /// <summary>Sends the available part of the request once the server is connected.</summary>
     public void OnConnected()
     {
-        Server = Exchange.Connection!;
-        _session.Client.LastActive = _session.Client.Loop.Now;
+        _phase = TransactionPhase.AwaitingResponse;
+        Client.LastActive = Client.Loop.Now;
         Response.Reset();
-        Request.SendTo(Server);
+        Request.SendTo(Server!);
+        if (Request.Upstream.State != PumpState.SinkBroken)
+            return;
         // A failed write on a reused connection means that it was stale. Any data received on it earlier is not a response to this request.
-        if (Request.Body.State == PumpState.SinkBroken && Server.Uses > 0)
+        if (Server!.Uses > 0)
             OnServerClosed();
-        else if (Request.Body.State == PumpState.SinkBroken)
+        else
             OnServerWriteFailed();
+    }
+
+    private void Route()
+    {
+        var result = Client.Loop.Pipeline.Run(Context);
+        Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
+        if (result == StageResult.Continue)
+            SendToBackend();
+        else if (result == StageResult.Respond)
+            Respond(Context.Response);
+        else if (Request.IsSubrequest)
+            SendSubrequest();
+        else
+            _phase = TransactionPhase.Suspended;
+    }
+
+    private void Respond(in LocalResponse response)
+    {
+        Accounting.LimitDecision = response.Limit;
+        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        switch (response.Kind)
+        {
+            case LocalResponseKind.ErrorPage:
+                Fail(response.Status, response.Outcome, response.Limit.RetryAfter);
+                return;
+            case LocalResponseKind.Tarpit:
+                _phase = TransactionPhase.Tarpit;
+                return;
+            case LocalResponseKind.Reset:
+                Abort(response.Outcome);
+                return;
+            case LocalResponseKind.UnloggedMessage:
+                Accounting.Discard();
+                break;
+        }
+
+        Accounting.Record.IsLocal = true;
+        Accounting.Record.Status = response.Status;
+        if (Response.TrySendMessage())
+            OnResponseStarted();
+        else
+            Fail(500, SessionOutcome.BadRequest);
+    }
+
+    private void SendToBackend()
+    {
+        // Before the head is rewritten, which may drop the cookie that is the key.
+        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        if (Request.Serialize(ref Accounting.Record) is not 0 and var status)
+        {
+            Fail(status, SessionOutcome.BadRequest);
+            return;
+        }
+
+        // A client may hold back its body until the head is acknowledged (Nagle's algorithm).
+        if (_reuse.IsFirst && !Request.Body.IsAllRead)
+            Client.QuickAck();
+        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        AcquireServer(isRepeatable: Context.Head.IsIdempotent && Request.Body.IsAllRead);
+    }
+
+    private void SendSubrequest()
+    {
+        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        AcquireServer(isRepeatable: true);
+    }
+
+    private void AcquireServer(bool isRepeatable)
+    {
+        _phase = TransactionPhase.Connecting;
+        _refusals = 0;
+        _reuse.IsRepeatable = isRepeatable;
+        _reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
+        Exchange.AcquireServer(Exchange.Backend!.HashRequest(_session.Endpoints.Source, Context.Head, Context.Bytes), Request.CookieServer);
     }
 
     private void ForwardRequest()
@@ -290,32 +319,30 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
         var state = Request.Forward(Exchange);
         if (state == PumpState.SinkBroken)
             OnServerWriteFailed();
-        if (state is not (PumpState.SourceBroken or PumpState.Malformed))
-            return;
-        var outcome = state == PumpState.SourceBroken ? SessionOutcome.ClientReset : SessionOutcome.BadRequest;
-        if (IsResponseComplete)
-            AbortUpload(outcome);
-        else if (state == PumpState.Malformed && _awaitsResponse)
-            Fail(400, outcome);
-        else
-            Abort(outcome);
+        else if (state == PumpState.SourceBroken)
+            Interrupt(SessionOutcome.ClientReset, status: 0);
+        else if (HttpRequest.StatusOf(state) is not 0 and var status)
+            Interrupt(SessionOutcome.BadRequest, status);
     }
 
     private void ReadResponse()
     {
-        switch (Response.ReadHead(this))
+        switch (Response.ReadHead(Server!))
         {
             case ResponseState.Started:
-                _awaitsResponse = false;
-                Request.OnResponse();
-                Authentication?.Release();
+                OnResponseStarted();
                 break;
             case ResponseState.Upgraded:
-                State = TransactionState.Upgraded;
-                Authentication?.Release();
+                _phase = TransactionPhase.Ended;
+                Next = AfterTransaction.Tunnel;
+                ReleaseRequest();
                 break;
-            case ResponseState.Granted:
-                FinishForwardAuth();
+            case ResponseState.Consumed:
+                ReleaseServer(keepsClient: true);
+                Exchange.Reset();
+                Request.Upstream.Release();
+                _phase = TransactionPhase.Suspended;
+                Context.Resume();
                 break;
             case ResponseState.Retryable:
                 Retry(SessionOutcome.NoServer);
@@ -326,157 +353,215 @@ internal sealed class HttpTransaction : IExchangeOwner, IRequestState
             case ResponseState.Invalid:
                 Fail(502, SessionOutcome.BadResponse);
                 break;
+            case ResponseState.TooLarge:
+                Fail(502, SessionOutcome.HeadersTooLarge);
+                break;
             case ResponseState.ServerClosed:
                 OnServerClosed();
                 break;
         }
     }
 
-    /// <summary>Releases the connection to the forward-auth service. The client's request is then routed again.</summary>
-    private void FinishForwardAuth()
+    private void OnResponseStarted()
     {
-        if (Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
-            Exchange.Finish(clientKeepAlive: true);
-        else
-            Exchange.Release();
-        Exchange.Reset();
-        Server = null;
-        Request.Body.Release();
-        Request.ReleaseBuffers();
-        _session.ScheduleResume();
-    }
-
-    /// <summary>Sends the request again because of <c>retry-on</c>.</summary>
-    /// <param name="outcome">Reported if there is no server for the next attempt.</param>
-    private void Retry(SessionOutcome outcome)
-    {
-        Server = null;
-        Request.Body.Rewind();
-        Exchange.RetryRequest(outcome);
-        _session.ScheduleResume();
+        _phase = TransactionPhase.Responding;
+        Request.OnResponse();
     }
 
     private void ForwardResponse()
     {
-        var state = Response.Forward(Exchange);
-        // A response may end before its request. HAProxy also forwards the rest of the upload (http_ana.c).
-        if (state == PumpState.Finished && (Request.Body.IsDone || Request.AwaitsContinue || Server is not { HungUp: false }))
-            Finish();
-        else if (state == PumpState.SinkBroken)
-            Abort(SessionOutcome.ClientReset);
-        if (state is not (PumpState.SourceBroken or PumpState.Malformed))
-            return;
-        Server?.Server.RecordBadResponse();
-        if (state == PumpState.Malformed)
-            Server?.Server.Load.CountInvalidResponse(HttpResponse.MalformedChunk);
-        Abort(state == PumpState.Malformed ? SessionOutcome.BadResponse : SessionOutcome.ServerReset);
+        var state = Response.Forward();
+        switch (state)
+        {
+            // A response may end before its request. HAProxy also forwards the rest of the upload (http_ana.c).
+            case PumpState.Finished when Request.Upstream.IsDone || Request.AwaitsContinue || Server is not { HungUp: false }:
+                Finish();
+                break;
+            case PumpState.Waiting when !Request.Body.IsAllRead && (Server is null || Request.Upstream.IsDone):
+                // No server takes the upload, and the client may not read a long response until it has sent everything.
+                if (Client.DiscardInput(out _))
+                    Client.HungUp = true;
+                else if (Client.Readable)
+                    _session.ScheduleResume();
+                break;
+            case PumpState.SinkBroken:
+                Abort(SessionOutcome.ClientReset);
+                break;
+            case PumpState.SourceBroken:
+                Server!.Server.RecordBadResponse();
+                Abort(SessionOutcome.ServerReset);
+                break;
+            case PumpState.Malformed:
+                Server!.Server.RecordBadResponse();
+                Server.Server.Load.CountInvalidResponse(HttpResponse.MalformedChunk);
+                Abort(SessionOutcome.BadResponse);
+                break;
+        }
+    }
+
+    private void OnClientTimeout()
+    {
+        if (Request.Upstream is { IsDone: false, IsAllRead: false } && !Response.Body.IsBlocked)
+            _session.Frontend.Counters.Add(FrontendCounter.BodyTimeouts, 1);
+        Interrupt(SessionOutcome.ClientTimeout, 408);
+    }
+
+    private void OnServerTimeout()
+    {
+        if (!IsResponseComplete)
+            Server!.Server.RecordBadResponse();
+        if (!Response.HasBegun && Exchange.Backend!.Settings.Http.RetriesResponseTimeout && Exchange.CanRetryRequest)
+            Retry(SessionOutcome.ServerTimeout);
+        else
+            Interrupt(SessionOutcome.ServerTimeout, 504);
     }
 
     /// <summary>Handles a server connection that closed before the response head was complete.</summary>
     private void OnServerClosed()
     {
-        if (Server!.IsWebSocketDenied)
-        {
+        var server = Server!;
+        var wasRefused = server.WasRefused && !Response.HasBegun;
+        if (server.IsWebSocketDenied)
             Fail(502, SessionOutcome.ServerReset);
-            return;
-        }
-
-        if (Server.WasRefused && !Response.HasBegun && Request.CanReplay)
-        {
+        else if (wasRefused && Request.CanReplay)
             Resend();
-            return;
-        }
-
-        // The proxy cannot replay the body, but an HTTP/2 client can retry the request after REFUSED_STREAM.
-        if (Server.WasRefused && !Response.HasBegun && _session.Client.Stream is { } stream)
-        {
-            stream.ResetAsRefused();
+        // The proxy cannot replay the body, but the client can.
+        else if (wasRefused && Client.Protocol.TryRefuse())
             Abort(SessionOutcome.ServerReset);
-            return;
-        }
+        else if (!Response.HasBegun && server.Uses > 0)
+            OnStaleConnection();
+        else
+            OnServerFailed(server.Server);
+    }
 
-        // An idle connection may close just as it is reused. That is not a server error.
-        var wasStale = !Response.HasBegun && Server!.Uses > 0;
-        if (wasStale && _reuse.IsRepeatable)
+    /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
+    private void OnStaleConnection()
+    {
+        if (_reuse.IsRepeatable)
         {
-            Server = null;
-            Request.Body.Rewind();
+            Rewind();
             Exchange.Reconnect();
-            _session.ScheduleResume();
         }
-        else if (wasStale && !_reuse.IsFirst && !_session.Client.IsStream)
+        else if (!_reuse.IsFirst && Client.Protocol.IsPersistent)
         {
             // Close the client connection: the client sees a stale keep-alive connection and knows how to recover, whereas a 502 would be
             // shown to the user. HAProxy does the same (http_ana.c, abort_keep_alive).
-            Abort(SessionOutcome.ServerReset, abort: false);
+            Abort(SessionOutcome.ServerReset, AfterTransaction.Close);
         }
         else
         {
-            if (!Response.HasBegun && !wasStale)
-                Server!.Server.RecordConnectionError();
-            if (!wasStale)
-                Server!.Server.RecordBadResponse();
-            if (!Response.HasBegun && Exchange.Backend!.Settings.Http.RetriesEmptyResponse && CanRetry)
-                Retry(SessionOutcome.ServerReset);
-            else
-                Fail(502, SessionOutcome.ServerReset);
+            Fail(502, SessionOutcome.ServerReset);
         }
     }
 
-    /// <summary>
-    /// Resends a request that an HTTP/2 server refused without processing it, which is safe for any method (RFC 9113 section 8.7). After
-    /// the first refusal, which is routine, the request is sent on a new connection. Later refusals count as failed connection attempts.
-    /// </summary>
-    private void Resend()
+    private void OnServerFailed(LoopServer server)
     {
-        var isFirst = !_wasRefused;
-        (Server, _wasRefused) = (null, true);
-        Request.Body.Rewind();
-        if (isFirst)
-            Exchange.Reconnect();
+        if (!Response.HasBegun)
+            server.RecordConnectionError();
+        server.RecordBadResponse();
+        if (!Response.HasBegun && server.Backend.Settings.Http.RetriesEmptyResponse && Exchange.CanRetryRequest)
+            Retry(SessionOutcome.ServerReset);
         else
-            Exchange.ContinueConnect(ConnectResult.Refused);
-        _session.ScheduleResume();
+            Fail(502, SessionOutcome.ServerReset);
+    }
+
+    /// <summary>The server may have responded before the write failed. Marks the connection readable, so that this is noticed.</summary>
+    private void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
+
+    /// <summary>Sends the request again because of <c>retry-on</c>.</summary>
+    /// <param name="outcome">Reported if there is no server for the next attempt.</param>
+    private void Retry(SessionOutcome outcome)
+    {
+        Rewind();
+        Exchange.RetryRequest(outcome);
     }
 
     /// <summary>
-    /// A write to the server has failed, but the server may already have responded. Mark the connection readable, so that the response is
-    /// read.
+    /// Resends a request that a server refused without processing it, which is safe for any method (RFC 9113 section 8.7). After the first
+    /// refusal, which is routine, the request is sent on a new connection. Later refusals count as failed connection attempts.
     /// </summary>
-    private void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
-
-    /// <summary>Ends the transaction when the response is complete but the rest of the request cannot be forwarded.</summary>
-    private void AbortUpload(SessionOutcome outcome)
+    private void Resend()
     {
-        (Outcome, ClientKeepAlive) = (outcome, false);
-        Finish();
+        Rewind();
+        if (_refusals++ == 0)
+            Exchange.Reconnect();
+        else
+            Exchange.ContinueConnect(ConnectResult.Refused);
+    }
+
+    private void Rewind()
+    {
+        _phase = TransactionPhase.Connecting;
+        Request.Upstream.Rewind();
+        _session.ScheduleResume();
+    }
+
+    /// <summary>Ends a transaction that cannot continue, without harming a response that is already complete.</summary>
+    /// <param name="status">The error to send if no response has begun; 0 for none.</param>
+    private void Interrupt(SessionOutcome outcome, int status)
+    {
+        Outcome = outcome;
+        if (IsResponseComplete)
+            Finish();
+        else if (_phase == TransactionPhase.AwaitingResponse && status != 0)
+            Fail(status, outcome);
+        else
+            Abort(outcome);
     }
 
     private void Finish()
     {
-        Exchange.CountBytes(0, Response.Body.TakeByteCount());
-        if (Server is not null && Response.ServerKeepAlive && Request.Body.State == PumpState.Finished)
-            Exchange.Finish(ClientKeepAlive || _session.Client is { IsStream: true, IsBroken: false });
-        else
-            Exchange.Release();
-        (Server, State) = (null, TransactionState.Completed);
+        Next = SelectNext();
+        ReleaseServer(keepsClient: Client.Protocol.IsPersistent ? Next == AfterTransaction.NextRequest : !Client.IsBroken);
+        _phase = TransactionPhase.Ended;
+        ReleaseRequest();
         Accounting.End(Outcome, Accounting.FailedPhase);
-        Authentication?.Reset();
         _session.UntrackRequest();
-        Request.Body.Release();
-        Request.ReleaseBuffers();
-        if (ClientKeepAlive)
+        if (Next == AfterTransaction.NextRequest)
             Request.Reset();
+        else
+            Request.Unread.Clear();
     }
 
-    private void Abort(SessionOutcome outcome, bool abort = true) => (State, Outcome, Aborts) = (TransactionState.Aborted, outcome, abort);
-
-    /// <summary>Discards data that was read but not used.</summary>
-    public void ReleaseBuffers()
+    private AfterTransaction SelectNext()
     {
-        Authentication?.Release();
-        Request.Unread.Clear();
-        Request.ReleaseBuffers();
-        Response.ReleaseBuffer();
+        var hasFailed = Outcome != SessionOutcome.ClientClosed;
+        if (Response.ClientKeepAlive && !hasFailed)
+            return AfterTransaction.NextRequest;
+        var isUploading = Request.Body is { IsAllRead: false, State: not (PumpState.Malformed or PumpState.SourceBroken) }
+            && !Client.HungUp && Outcome != SessionOutcome.ClientTimeout;
+        // A gRPC client reads while it sends, and its request may never end.
+        if (isUploading && !StreamingContent.IsGrpc(Context.Head, Context.Bytes))
+            return AfterTransaction.DiscardUpload;
+        var mayHaveMore = (hasFailed && !Client.HungUp) || Request.MayHaveMore;
+        return mayHaveMore && Client.Protocol.IsPersistent ? AfterTransaction.Linger : AfterTransaction.Close;
+    }
+
+    /// <param name="keepsClient">True if the client connection may send another request.</param>
+    private void ReleaseServer(bool keepsClient)
+    {
+        if (Server is not null && Response.ServerKeepAlive && Request.Upstream.State == PumpState.Finished)
+            Exchange.Finish(keepsClient);
+        else
+            Exchange.Release();
+    }
+
+    private void ReleaseRequest()
+    {
+        if (Request.Context is { } context)
+        {
+            Accounting.Record.Id = context.Id;
+            Accounting.User = context.User;
+        }
+
+        Request.Release();
+    }
+
+    private void Abort(SessionOutcome outcome, AfterTransaction next = AfterTransaction.Reset)
+    {
+        _abortedIn = Phase;
+        _phase = TransactionPhase.Ended;
+        Outcome = outcome;
+        Next = next;
     }
 }

@@ -3,7 +3,6 @@ using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Log;
-using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Wire.Http1;
 
@@ -13,7 +12,7 @@ namespace HaActors.Net.Proxy.Http;
 /// Counts and logs the successive requests of a session. Times are loop time in milliseconds; -1 means that the step was not reached. Used
 /// only on the loop's thread.
 /// </summary>
-internal sealed class RequestAccounting(Session session, Exchange exchange, IRequestState request)
+internal sealed class RequestAccounting(Session session, Exchange exchange)
 {
     private HttpFrontend _http = null!;
     // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
@@ -33,6 +32,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange, IReq
 
     /// <summary>The result of applying the client limits to the request.</summary>
     public LimitDecision LimitDecision { get; set; }
+
+    /// <summary>The name that a basic-auth rule has verified, or null.</summary>
+    public byte[]? User { private get; set; }
 
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
@@ -141,6 +143,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange, IReq
     private void Begin()
     {
         (_isOpen, LimitDecision) = (true, default);
+        User = null;
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };
@@ -170,7 +173,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange, IReq
         ReadOnlySpan<byte> text = default;
         if (_logText is not null)
         {
-            text = _logText.Complete(request.Authentication?.User);
+            text = _logText.Complete(User);
             (http.DetailsLength, record.HttpSettings) = (_logText.DetailsLength, _http.Settings);
             (http.CapturesRequest, http.CapturesResponse) = (!_http.RequestCaptures.IsEmpty, !_http.ResponseCaptures.IsEmpty);
             (http.LineLength, http.RequestHeadersLength, http.ResponseHeadersLength) =

@@ -30,10 +30,4 @@ internal static class Http2Extensions
     {
         public Http2LoopState Streams => loop.Layers.Get<Http2LoopState>();
     }
-
-    extension(Connection connection)
-    {
-        /// <summary>The HTTP/2 stream that the connection represents; null if the connection has its own socket.</summary>
-        public Http2Stream? Stream => connection.Channel as Http2Stream;
-    }
 }

@@ -3,6 +3,8 @@ using HaActors.Net.Native;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Http2.Translation;
+using HaActors.Net.Proxy.Messages;
+using HaActors.Net.Wire.Http1;
 using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Net.Proxy.Http2;
@@ -15,10 +17,10 @@ internal interface IStreamOwner : IFaultScope
 }
 
 /// <summary>
-/// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and the stream's owner reads and writes HTTP/1
-/// text, which is converted from and to frames. Reused for successive streams. Used only on the loop's thread.
+/// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and as the protocol of its
+/// messages. Reused for successive streams. Used only on the loop's thread.
 /// </summary>
-internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : IStreamChannel
+internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : IStreamChannel, IMessageProtocol
 {
     private StreamInput _input = new(memory);
     private StreamOutput _output;
@@ -72,28 +74,29 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
     /// <summary>True if either side has reset the stream. It stays open until its owner closes it.</summary>
     public bool IsReset => _isReset;
 
-    /// <summary>True if the stream was reset before the peer had sent its whole message.</summary>
-    public bool IsTruncated => _isReset && !_input.IsEnded;
+    public MessageEnd InputEnd => _input switch
+    {
+        { IsEnded: true, UnreadBody: 0 } => MessageEnd.Complete,
+        { IsEnded: false } when _isReset => MessageEnd.Truncated,
+        _ => MessageEnd.Pending,
+    };
 
-    /// <summary>
-    /// The HTTP/2 stream whose message this stream forwards, or null if the message does not come from HTTP/2. Trailers and the end of the
-    /// message are read directly from that stream, because the proxy passes messages between streams as HTTP/1 text, which cannot carry
-    /// trailers if the body has a Content-Length.
-    /// </summary>
-    public Http2Stream? Source { get; set; }
+    public ReadOnlySpan<byte> InputTrailers => _input.Trailers;
 
-    /// <summary>See <see cref="StreamInput.Trailers"/>.</summary>
-    public ReadOnlySpan<byte> Trailers => _input.Trailers;
+    public bool AwaitsEnd => !_isReset && _output.AwaitsEnd;
 
-    /// <summary>True if the whole body has been written but <see cref="Source"/> has not ended yet, so trailers may still follow.</summary>
-    public bool AwaitsSource => !_isReset && _output.AwaitsSource;
+    public bool IsPersistent => false;
+
+    public bool UsesChunkedCoding => false;
+
+    public bool SupportsRefusal => true;
 
     /// <summary>Opens the stream. The owner's connection object must be attached to it.</summary>
     /// <param name="kind">The kind of message that will be written.</param>
     public void Open(Http2Connection parent, int id, OutgoingMessageKind kind)
     {
         (Parent, Id, SendWindow, OpenedAt, _remainingBody) = (parent, id, parent.InitialSendWindow, parent.Socket.Loop.Now, -1);
-        (_isDetached, _isReset, _isStalled, HasHead, WasRefused, WebSocketAccept, Source) = (false, false, false, false, false, null, null);
+        (_isDetached, _isReset, _isStalled, HasHead, WasRefused, WebSocketAccept) = (false, false, false, false, false, null);
         _window.Begin(Http2Sender.Microseconds);
         _input.Begin();
         _output.Begin(kind);
@@ -112,7 +115,7 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
         if (!_input.HasRoomForHead(head.Length))
             return Http2Error.EnhanceYourCalm;
         (HasHead, _remainingBody) = (!isInterim, isEnd ? -1 : head.ContentLength);
-        _input.AddHead(memory.Text.AsMemory(0, head.Length), head.IsChunked, isEnd);
+        _input.AddHead(memory.Text.AsMemory(0, head.Length), isEnd);
         Notify(EpollEvents.In);
         return Http2Error.None;
     }
@@ -200,18 +203,29 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
     }
 
     /// <summary>Resets a request that no server has processed, so that the client may send it again (RFC 9113 section 8.7).</summary>
-    public void ResetAsRefused()
+    public bool TryRefuse()
     {
         if (!_isReset)
             Parent.SendReset(Id, Http2Error.RefusedStream);
         _isReset = true;
+        return true;
     }
 
-    /// <summary>If <see cref="Source"/> has ended, forwards its trailers or its end of stream.</summary>
-    public void ForwardEndOfStream()
+    // RFC 8441 section 5.
+    public bool IsUpgradeStatus(int status) => status is 101 or (>= 200 and < 300);
+
+    public HeadError ParseRequestHead(RequestHead head, Span<byte> received) => head.Parse(received, isStream: true);
+
+    public ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop)
     {
-        if (AwaitsSource && _output.TryForwardEnd(this))
-            Parent.ScheduleFlush();
+        _output.IsFinalPart = part.IsEnd && part.Trailers.IsEmpty;
+        return part.JoinHeadAndData(loop);
+    }
+
+    public void WriteEnd(ReadOnlySpan<byte> trailers)
+    {
+        _output.WriteEnd(this, trailers);
+        Parent.ScheduleFlush();
     }
 
     /// <summary>Waits for window or buffer space, after a write that would block.</summary>
@@ -288,7 +302,7 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
 
         _input.Clear();
         _window.End();
-        (Id, Source) = (0, null);
+        Id = 0;
     }
 
     private void LeaveConnection()

@@ -1,26 +1,19 @@
-using System.Buffers;
-using System.Buffers.Text;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
-using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http2;
 
 /// <summary>
-/// Presents the data received on a stream as HTTP/1: the head as text, the body plain or chunked, then the trailers. Bytes are read
+/// The message received on a stream: its heads as text, then the content of the body. The trailers are kept separately. Bytes are read
 /// directly from the receive buffer and are queued only if not read immediately. Used only on the loop's thread.
 /// </summary>
 internal struct StreamInput(StreamMemory memory)
 {
-    // Four size digits and CRLF before a chunk, and CRLF after it.
-    private const int ChunkOverhead = 4 + 2 + 2;
-
     private SegmentQueue _queue = new(memory.Buffers);
     private ReadOnlyMemory<byte> _borrowed;    // uncopied bytes that follow the queued ones; valid only during the current event
     private int _headBytes;          // unread bytes that belong to heads
     private PooledBuffer _trailers;
     private int _trailersLength;
-    private bool _isChunked;
     private bool _isEnded;
     private bool _isEndDelivered;       // the reader has seen the end
 
@@ -49,17 +42,15 @@ internal struct StreamInput(StreamMemory memory)
     {
         _borrowed = default;
         _headBytes = _trailersLength = 0;
-        _isChunked = _isEnded = _isEndDelivered = false;
+        _isEnded = _isEndDelivered = false;
     }
 
     /// <summary>Adds a head.</summary>
-    /// <param name="isChunked">True if the head declares a chunked body.</param>
     /// <param name="isEnd">True if there is no body.</param>
-    public void AddHead(ReadOnlyMemory<byte> bytes, bool isChunked, bool isEnd)
+    public void AddHead(ReadOnlyMemory<byte> bytes, bool isEnd)
     {
         Add(bytes);
         _headBytes += bytes.Length;
-        _isChunked = isChunked;
         // A message without a body is complete with its head, so no separate end of stream is delivered.
         _isEnded = _isEndDelivered = isEnd;
     }
@@ -94,7 +85,7 @@ internal struct StreamInput(StreamMemory memory)
         _borrowed = default;
     }
 
-    /// <summary>Reads HTTP/1 text.</summary>
+    /// <summary>Reads heads or content, never both at once.</summary>
     /// <param name="consumed">
     /// Receives the number of body bytes among those read. The sender's window is replenished by this amount.
     /// </param>
@@ -111,42 +102,11 @@ internal struct StreamInput(StreamMemory memory)
             return part;
         }
 
-        if (!_isChunked)
-        {
-            consumed = Math.Min(Unread, size);
-            Dequeue(buffer[..consumed]);
-            // Treat the end of the stream as delivered only after a read has returned 0. A reader that forwards until close needs that
-            // empty read.
-            _isEndDelivered = _isEnded && consumed == 0;
-            return consumed;
-        }
-
-        var count = 0;
-        if (UnreadBody > 0 && size > ChunkOverhead)
-        {
-            consumed = Math.Min(Math.Min(UnreadBody, size - ChunkOverhead), 0xFFFF);
-            Utf8Formatter.TryFormat(consumed, buffer, out count, new StandardFormat('x'));
-            "\r\n"u8.CopyTo(buffer[count..]);
-            Dequeue(buffer.Slice(count + 2, consumed));
-            count += 2 + consumed;
-            "\r\n"u8.CopyTo(buffer[count..]);
-            count += 2;
-        }
-
-        // Long trailers are omitted from the HTTP/1 text. An HTTP/2 destination still gets them, because it reads the Trailers property
-        // directly.
-        var trailers = _trailersLength + 2 <= ChunkFilter.MaxTrailerBytes ? Trailers : default;
-        if (_isEnded && !_isEndDelivered && UnreadBody == 0 && size - count >= 5 + trailers.Length)
-        {
-            "0\r\n"u8.CopyTo(buffer[count..]);
-            trailers.CopyTo(buffer[(count + 3)..]);
-            count += 3 + trailers.Length;
-            "\r\n"u8.CopyTo(buffer[count..]);
-            count += 2;
-            _isEndDelivered = true;
-        }
-
-        return count;
+        consumed = Math.Min(Unread, size);
+        Dequeue(buffer[..consumed]);
+        // The end counts as delivered only after a read has returned 0. A reader that forwards until close needs that empty read.
+        _isEndDelivered = _isEnded && consumed == 0;
+        return consumed;
     }
 
     /// <summary>Discards unread data.</summary>

@@ -65,7 +65,9 @@ internal sealed class LimitTable
     public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number, now, amount);
 
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
-    public bool IsExceeded(in LimitSource source, long now) => Counters.GetClusterTotal(source.Number, now) > Settings.Max;
+    /// <param name="uncounted">An amount to add to the counted one.</param>
+    public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) =>
+        Counters.GetClusterTotal(source.Number, now) + uncounted > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
     /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>

@@ -16,22 +16,6 @@ internal struct RequestId
         return text;
     }
 
-    /// <summary>
-    /// Formats another UUID for this request. The same salt yields the same UUID, which matters because rules run again after
-    /// authentication.
-    /// </summary>
-    /// <param name="salt">16 random bytes.</param>
-    /// <param name="text">A buffer of <see cref="Length"/> bytes.</param>
-    public ReadOnlySpan<byte> FormatDerived(scoped ReadOnlySpan<byte> salt, Span<byte> text)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        GetOrCreate().TryWriteBytes(bytes, bigEndian: true, out _);
-        for (var i = 0; i < bytes.Length; i++)
-            bytes[i] ^= salt[i];
-        ToVersion4(bytes).TryFormat(text, out _);
-        return text;
-    }
-
     public Guid GetOrCreate()
     {
         if (_value == Guid.Empty)

@@ -28,6 +28,7 @@ internal static class TerminationCode
         SessionOutcome.Killed => 'K',
         SessionOutcome.ServerDown => 'D',
         SessionOutcome.BadHeader or SessionOutcome.HandshakeFailed or SessionOutcome.BadRequest or SessionOutcome.BadResponse => 'P',
+        SessionOutcome.HeadersTooLarge => 'P',
         SessionOutcome.RequestTimeout => 'c',
         _ => 'I',
     };

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2.FlowControl;
 
@@ -6,8 +5,7 @@ namespace HaActors.Net.Proxy.Relay;
 
 /// <summary>
 /// A copy of the request body that has been sent to an HTTP/2 server. If the server refuses the request without processing it, as it does
-/// with an orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). The copy keeps the boundaries of the original writes, because the
-/// HTTP/2 converter cannot parse a chunk-size line that is split across writes. Used by the loop's thread.
+/// with an orderly GOAWAY, the copy is sent again (RFC 9113 section 8.7). Used by the loop's thread.
 /// </summary>
 internal sealed class BodyReplay(StreamMemory memory)
 {
@@ -18,13 +16,15 @@ internal sealed class BodyReplay(StreamMemory memory)
     // window is at most 1 MB.
     private const int MaxBytes = 2 * 1024 * 1024;
 
-    private PooledBuffer _writes;   // each write is stored as its length and its bytes
+    private PooledBuffer _bytes;
     private int _unsent;            // the bytes at the end that still have to be replayed
     private int _size;
     private int _reserved;
 
     /// <summary>True if the copy contains everything that has been sent so far.</summary>
     public bool IsComplete { get; private set; }
+
+    public bool HasUnsent => _unsent > 0;
 
     public void Begin() => IsComplete = true;
 
@@ -34,7 +34,7 @@ internal sealed class BodyReplay(StreamMemory memory)
         if (!IsComplete)
             return;
         var budget = memory.Budget;
-        var size = _size + sizeof(int) + bytes.Length;
+        var size = _size + bytes.Length;
         var needed = Math.Max(size - FreeBytes, 0) - _reserved;
         if (needed > 0 && (size > MaxBytes || _reserved + needed > budget.FairShare(_reserved) || !budget.TryReserve(needed)))
         {
@@ -43,9 +43,8 @@ internal sealed class BodyReplay(StreamMemory memory)
         }
 
         _reserved += needed;
-        memory.Buffers.EnsureSize(ref _writes, size, keep: _size);
-        MemoryMarshal.Write(_writes.Span[_size..], bytes.Length);
-        bytes.CopyTo(_writes.Span[(_size + sizeof(int))..]);
+        memory.Buffers.EnsureSize(ref _bytes, size, keep: _size);
+        bytes.CopyTo(_bytes.Span[_size..]);
         _size = size;
     }
 
@@ -58,10 +57,10 @@ internal sealed class BodyReplay(StreamMemory memory)
     {
         if (_unsent == 0)
             return false;
-        var rest = _writes.Span[(_size - _unsent).._size];
-        var length = MemoryMarshal.Read<int>(rest);
-        _unsent -= sizeof(int) + length;
-        pump.Deliver(rest.Slice(sizeof(int), length));
+        var rest = _bytes.Span[(_size - _unsent).._size];
+        var length = Math.Min(rest.Length, memory.Buffers.BufferSize);
+        _unsent -= length;
+        pump.Deliver(rest[..length]);
         if (!IsComplete)
             StopRecording();
         return true;
@@ -77,7 +76,7 @@ internal sealed class BodyReplay(StreamMemory memory)
 
     public void Clear()
     {
-        _writes.Return();
+        _bytes.Return();
         memory.Budget.Release(_reserved);
         _size = _unsent = _reserved = 0;
         IsComplete = false;

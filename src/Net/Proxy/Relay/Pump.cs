@@ -1,8 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Proxy.Messages;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Relay;
@@ -27,10 +26,30 @@ internal sealed class Pump
     private const int MinSpliceLength = 2 * NodeSettings.MinBufferSize;
     private const int MinSpliceResult = NodeSettings.MinBufferSize / 2;
 
+    /// <summary>How the body arrives, and how its end is recognized.</summary>
+    private enum Input : byte
+    {
+        None,
+        Length,
+
+        /// <summary>In chunked coding, which is forwarded as it is unless a filter or the sink needs the plain content.</summary>
+        Chunks,
+
+        /// <summary>As plain content, until the source's protocol reports the end.</summary>
+        Frames,
+        UntilClose,
+
+        /// <summary>From memory instead of a connection.</summary>
+        Content,
+    }
+
     private Connection _source = null!;
     private Connection? _sink;
-    private BodyKind _kind;
-    private long _remaining;
+    private Input _input;
+    private bool _isOutputChunked;
+    private long _remaining;            // the rest of a known length, or of the limit for an unknown one
+    private BodyFilterChain? _filters;
+    private ReadOnlyMemory<byte> _content;
     private ChunkedBody? _chunked;      // created for the first chunked body
     private PooledBuffer _buffer;              // rented while it holds bytes, which lie between _start and _end
     private int _start, _end;
@@ -54,16 +73,11 @@ internal sealed class Pump
     /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
     public bool IsLast { get; set; }
 
-    /// <summary>Compresses the body; null forwards it unchanged. Set after <see cref="Begin"/>.</summary>
-    public BodyEncoder? Encoder { get; set; }
-
     /// <summary>Records the body, so it can be resent after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
     public BodyReplay? Replay { get; set; }
 
-    /// <summary>
-    /// True if the whole body has been forwarded from one HTTP/2 stream to another, and the source may still send trailers.
-    /// </summary>
-    public bool AwaitsTrailers => _sink?.Stream is { AwaitsSource: true };
+    /// <summary>True if all data has been forwarded, and the sink waits for the source's trailers or end.</summary>
+    public bool AwaitsTrailers => _allRead && _sink?.Protocol.AwaitsEnd == true;
 
     /// <summary>Returns the number of bytes read since the last call.</summary>
     public int TakeByteCount()
@@ -82,24 +96,65 @@ internal sealed class Pump
 
     /// <summary>Begins a body.</summary>
     /// <param name="length">The length for <see cref="BodyKind.Length"/>.</param>
-    /// <param name="decodes">For <see cref="BodyKind.Chunked"/>: true to forward only the content.</param>
-    public void Begin(BodyKind kind, long length, Connection source, Connection? sink, bool decodes = false)
+    public void Begin(BodyKind kind, long length, Connection source, Connection? sink)
     {
-        (_kind, _remaining, _source, Replay) = (kind, length, source, null);
-        SetSink(sink);
+        _input = kind switch
+        {
+            BodyKind.None => Input.None,
+            BodyKind.Length => Input.Length,
+            BodyKind.Chunked => source.Protocol.UsesChunkedCoding ? Input.Chunks : Input.Frames,
+            _ => Input.UntilClose,
+        };
+        _source = source;
+        _sink = sink;
+        _remaining = kind == BodyKind.Length ? length : long.MaxValue;
+        _isOutputChunked = kind == BodyKind.Chunked;
         _allRead = kind == BodyKind.None;
-        (State, IsLast, _moved, ExcessLength) = (PumpState.Waiting, false, 0, 0);
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
-        if (kind == BodyKind.Chunked)
-            (_chunked ??= new ChunkedBody()).Begin(decodes);
+        _moved = ExcessLength = 0;
+        _promisedMore = false;
+        Replay = null;
+        State = PumpState.Waiting;
+        IsLast = false;
+        if (_input == Input.Chunks)
+            (_chunked ??= new ChunkedBody()).Begin(decodes: sink?.Protocol.UsesChunkedCoding == false);
     }
 
-    /// <summary>Sets the connection that receives the data from now on.</summary>
-    public void SetSink(Connection? sink)
+    /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
+    public void BeginContent(ReadOnlyMemory<byte> content, Connection sink)
+    {
+        Begin(BodyKind.None, 0, sink, sink);
+        _input = Input.Content;
+        _content = content;
+        _allRead = content.IsEmpty;
+    }
+
+    /// <summary>Passes the body through filters, or changes its framing. Call it before any input is consumed.</summary>
+    /// <param name="kind">The framing that the forwarded head declares.</param>
+    public void SetOutput(BodyKind kind, BodyFilterChain filters)
+    {
+        _isOutputChunked = kind == BodyKind.Chunked;
+        _filters = filters.IsEmpty ? null : filters;
+        if (_input == Input.Chunks && (_filters is not null || !_isOutputChunked))
+            _chunked!.Filter.Decodes = true;
+    }
+
+    /// <summary>Limits the content of a chunked body. Call it before the first <see cref="Run"/>.</summary>
+    public void Limit(long maxLength)
+    {
+        if (_input is not (Input.Chunks or Input.Frames))
+            return;
+        _remaining = maxLength;
+        CheckLimit();
+    }
+
+    /// <summary>Sets the sink of a body that began without one.</summary>
+    /// <param name="consumed">The output of <see cref="ConsumeInput"/> so far. It is converted in place if the sink requires that.</param>
+    /// <returns>Its new length.</returns>
+    public int SetSink(Connection sink, Span<byte> consumed)
     {
         _sink = sink;
-        if (sink?.Stream is { } stream)
-            stream.Source = ReferenceEquals(sink, _source) ? null : _source.Stream;
+        return ForwardsChunks && !sink.Protocol.UsesChunkedCoding ? _chunked!.StartDecoding(consumed) : consumed.Length;
     }
 
     /// <summary>Prepares to send the body to another sink. What was read so far must be in <see cref="Replay"/>.</summary>
@@ -107,6 +162,7 @@ internal sealed class Pump
     {
         Release();
         (State, _sink) = (PumpState.Waiting, null);
+        _promisedMore = false;
         Replay?.Rewind();
     }
 
@@ -115,42 +171,65 @@ internal sealed class Pump
     /// <param name="count">
     /// Their length. Bytes after the end of the body are not forwarded, and are reported in <c>ExcessStart</c> and <c>ExcessLength</c>.
     /// </param>
-    /// <param name="start">The offset of the bytes to forward, in the same buffer.</param>
-    /// <param name="length">The length of the bytes to forward.</param>
-    public void ConsumeInput(int at, int count, out int start, out int length)
+    /// <returns>The bytes to forward, in the same buffer.</returns>
+    public ReadOnlySpan<byte> ConsumeInput(int at, int count)
     {
-        (var consumed, start, length) = (0, at, 0);
-        switch (_kind)
+        (var consumed, var start, var length) = (0, at, 0);
+        switch (_input)
         {
-            case BodyKind.UntilClose:
+            case Input.UntilClose:
                 consumed = length = count;
                 break;
-            case BodyKind.Length:
+            case Input.Length:
                 consumed = length = (int)Math.Min(count, _remaining);
                 _remaining -= consumed;
                 _allRead = _remaining == 0;
                 break;
-            case BodyKind.Chunked:
+            case Input.Frames:
+                consumed = length = count;
+                _remaining -= consumed;
+                _allRead = SourceEnd == MessageEnd.Complete;
+                CheckLimit();
+                break;
+            case Input.Chunks:
                 consumed = _chunked!.Filter.Process(Memory.InputWithMargin, at, count, out start, out length);
-                _allRead = _chunked!.Filter.IsComplete;
-                if (_chunked!.Filter.IsMalformed)
+                _allRead = _chunked.Filter.IsComplete;
+                CheckLimit();
+                if (_chunked.Filter.IsMalformed)
                     State = PumpState.Malformed;
                 break;
         }
 
-        if (length == 0)
-            start = at;
         _moved += consumed;
         (ExcessStart, ExcessLength) = ((ushort)(at + consumed), (ushort)(count - consumed));
+        return Memory.InputWithMargin.Slice(start, length);
     }
 
-    /// <summary>Sends bytes, or buffers them until the sink is writable.</summary>
-    /// <param name="isEnd">True if these are the last bytes, although end of stream has not been read yet.</param>
-    /// <param name="more">See <see cref="Connection.Send"/>.</param>
-    public void Deliver(ReadOnlySpan<byte> bytes, bool isEnd = false, bool more = false)
+    /// <summary>Sends the next part of the message, or buffers it until the sink is writable.</summary>
+    /// <param name="head">The message's head, with its first part.</param>
+    public void Deliver(ReadOnlySpan<byte> data, ReadOnlySpan<byte> head = default)
     {
-        Encoder?.Encode(ref bytes, _allRead, _allRead && _kind == BodyKind.Chunked ? _chunked!.Trailers : "\r\n"u8);
-        var sent = _sink!.Writable ? _sink.Send(bytes, IsLast && (isEnd || _allRead), more) : 0;
+        var isLastData = _allRead && Replay is not { HasUnsent: true };
+        var protocol = _sink!.Protocol;
+        // Chunked coding cannot add an end later, so it does not wait for trailers after a body of known length.
+        var isEnd = isLastData && (protocol.UsesChunkedCoding || SourceEnd == MessageEnd.Complete);
+        var part = new MessagePart
+        {
+            Head = head,
+            Data = _filters is null ? data : _filters.Transform(data, isLastData),
+            Trailers = isEnd ? Trailers : default,
+            IsEnd = isEnd,
+            NeedsFraming = _isOutputChunked && !ForwardsChunks,
+        };
+        Write(protocol.Encode(part, _source.Loop), IsLast && isLastData);
+    }
+
+    /// <param name="isLast">See <see cref="Connection.Send"/>.</param>
+    private void Write(ReadOnlySpan<byte> bytes, bool isLast)
+    {
+        if (bytes.IsEmpty)
+            return;
+        var sent = _sink!.Writable ? _sink.Send(bytes, isLast, _promisedMore) : 0;
         if (sent < 0)
         {
             if (!Connection.WouldBlock())
@@ -197,19 +276,20 @@ internal sealed class Pump
                 continue;
             if (_allRead)
             {
-                _sink?.Stream?.ForwardEndOfStream();
-                State = !AwaitsTrailers ? PumpState.Finished : _source.Stream!.IsTruncated ? PumpState.SourceBroken : PumpState.Waiting;
+                State = ForwardEnd();
                 break;
             }
 
-            if (!_source.Readable)
+            if (!_source.Readable && _input != Input.Content)
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
-            var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && Encoder is null;
-            if (isBulk && _sink!.IsPlain && (_pipe ??= Memory.RentPipe()) is { } pipe)
+            var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && IsVerbatim;
+            if (_input == Input.Content)
+                DeliverContent();
+            else if (isBulk && _sink!.IsPlain && (_pipe ??= Memory.RentPipe()) is { } pipe)
                 OnBulkRead(pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize)));
-            else if (isBulk && _sink is { IsSecure: true, IsStream: false } && Memory.CanRentBulkBuffer)
+            else if (isBulk && _sink!.Encrypts && Memory.CanRentBulkBuffer)
                 ReadIntoBulkBuffer();
             else
                 Copy();
@@ -220,30 +300,64 @@ internal sealed class Pump
         return State;
     }
 
-    /// <summary>Releases the buffer, pipe and encoder.</summary>
+    /// <summary>Releases the buffer and the pipe.</summary>
     public void Release()
     {
         ReleaseBuffer();
-        Encoder?.End();
-        Encoder = null;
+        _filters = null;
+        _content = default;
         ReleasePipe();
     }
 
     private LoopMemory Memory => _source.Loop.Memory;
 
-    /// <summary>The number of bytes that can be forwarded without parsing.</summary>
-    private long SpliceableBytes => _kind switch
+    private bool ForwardsChunks => _input == Input.Chunks && !_chunked!.Filter.Decodes;
+
+    /// <summary>True if content reaches the sink without being filtered or framed.</summary>
+    private bool IsVerbatim => _filters is null && (!_isOutputChunked || ForwardsChunks);
+
+    private MessageEnd SourceEnd => _input == Input.Content ? MessageEnd.Complete : _source.Protocol.InputEnd;
+
+    private ReadOnlySpan<byte> Trailers => _input switch
     {
-        BodyKind.Length => _remaining,
-        BodyKind.Chunked => _chunked!.Filter.DataRemaining,
-        _ => long.MaxValue,
+        Input.Content => default,
+        Input.Chunks => _chunked!.Trailers[..^2],
+        _ => _source.Protocol.InputTrailers,
     };
+
+    /// <summary>The number of bytes that can be forwarded without parsing.</summary>
+    private long SpliceableBytes => _input == Input.Chunks ? _chunked!.Filter.DataRemaining : _remaining;
+
+    private void CheckLimit()
+    {
+        if (_remaining < (_input == Input.Chunks ? _chunked!.Filter.ContentLength : 0))
+            State = PumpState.TooLarge;
+    }
+
+    private PumpState ForwardEnd()
+    {
+        if (!AwaitsTrailers)
+            return PumpState.Finished;
+        if (SourceEnd != MessageEnd.Complete)
+            return SourceEnd == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
+        _sink!.Protocol.WriteEnd(Trailers);
+        return PumpState.Finished;
+    }
+
+    private void DeliverContent()
+    {
+        var data = _content.Span[..Math.Min(_content.Length, Memory.BufferSize)];
+        _content = _content[data.Length..];
+        _allRead = _content.IsEmpty;
+        _moved += data.Length;
+        Deliver(data);
+    }
 
     private void Copy()
     {
         // Request one byte more than the body has. A short read then proves that nothing follows, which saves a system call before the next
         // message.
-        var max = _kind == BodyKind.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
+        var max = _input == Input.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
         var received = _source.Receive(Memory.Input[..max]);
         if (received <= 0)
         {
@@ -252,17 +366,19 @@ internal sealed class Pump
         }
 
         _fullReads = received == Memory.BufferSize ? _fullReads + 1 : 0;
-        ConsumeInput(LoopMemory.BufferMargin, received, out var start, out var length);
-        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
-        var isEnd = _kind == BodyKind.UntilClose && _source.HungUp && received < max && _source.IsPlain;
-        if (length > 0)
-            Replay?.Record(Memory.InputWithMargin.Slice(start, length));
-        if ((length == 0 && !(_allRead && Encoder is not null)) || IsDone)
+        var data = ConsumeInput(LoopMemory.BufferMargin, received);
+        if (IsDone)
             return;
+        Replay?.Record(data);
         // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
         // kB instead of 16 kB.
-        _promisedMore = _fullReads > 0 && !_allRead && Encoder is null;
-        Deliver(Memory.InputWithMargin.Slice(start, length), isEnd, _promisedMore);
+        if (!data.IsEmpty)
+            _promisedMore = _fullReads > 0 && !_allRead && _filters is null;
+        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
+        if (_input == Input.UntilClose && IsVerbatim)
+            Write(data, IsLast && _source.HungUp && received < max && _source.IsPlain);
+        else
+            Deliver(data);
     }
 
     // Each read may send a window update to the source, so large reads save packets as well as system calls.
@@ -289,9 +405,9 @@ internal sealed class Pump
             _fullReads = 0;
         _source.LastActive = _source.Loop.Now;
         _moved += received;
-        if (_kind == BodyKind.Length)
+        if (_input == Input.Length)
             _allRead = (_remaining -= received) == 0;
-        else if (_kind == BodyKind.Chunked)
+        else if (_input == Input.Chunks)
             _chunked!.Filter.SkipData(received);
     }
 
@@ -302,9 +418,11 @@ internal sealed class Pump
             State = PumpState.Waiting;
             _sink!.Uncork();
         }
-        else if (received == 0 && _kind == BodyKind.UntilClose)
+        else if (received == 0 && _input is Input.UntilClose or Input.Frames)
         {
             _allRead = true;
+            if (!IsVerbatim)
+                Deliver(default);
         }
         else
         {

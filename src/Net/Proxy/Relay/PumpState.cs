@@ -20,4 +20,7 @@ internal enum PumpState : byte
 
     /// <summary>The source sent invalid chunked coding.</summary>
     Malformed,
+
+    /// <summary>The body exceeds <see cref="Pump.Limit"/>. The excess has not been delivered.</summary>
+    TooLarge,
 }

@@ -37,7 +37,7 @@ internal struct ReadAheadBuffer
     {
         if (_length == 0)
             return;
-        pump.ConsumeInput(0, _length, out _, out _);
+        pump.ConsumeInput(0, _length);
         pump.Deliver(Content);
         Release();
     }

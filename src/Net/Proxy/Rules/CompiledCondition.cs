@@ -3,10 +3,6 @@ using System.Net;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends;
-using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Frontends;
-using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Proxy.Preface;
@@ -19,23 +15,22 @@ namespace HaActors.Net.Proxy.Rules;
 /// </summary>
 internal abstract class CompiledCondition
 {
-    /// <param name="loop">The loop that evaluates the condition.</param>
-    public static CompiledCondition Compile(HttpCondition condition, EventLoop loop) => condition switch
+    public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment) => condition switch
     {
-        HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Compile(part, loop))]),
-        HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Compile(part, loop))]),
-        HttpCondition.Not not => new Negation(Compile(not.Part, loop)),
-        HttpCondition.Text text => new TextCondition(text, loop.Messages.ConditionBuffer),
+        HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Compile(part, environment))]),
+        HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Compile(part, environment))]),
+        HttpCondition.Not not => new Negation(Compile(not.Part, environment)),
+        HttpCondition.Text text => new TextCondition(text, environment.ConditionBuffer),
         HttpCondition.HeaderCount count => new HeaderCountCondition(count),
-        HttpCondition.Percent percent => new PercentCondition(percent, loop.Messages.ConditionBuffer),
+        HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source.Networks),
-        HttpCondition.ServersBelow below => new ServerCountCondition(loop.Backends.Get(below.Backend), below.Count),
-        HttpCondition.Rate rate => new RateCondition(loop.Frontends.Rates.GetRates(rate.Table, rate.Period), rate.Above),
-        HttpCondition.Connections open => new ConnectionCountCondition(loop.Frontends.Rates.GetConnectionCounts(open.Table), open.Above),
-        HttpCondition.Stopping => new NodeStoppingCondition(loop),
+        HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
+        HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.Connections open => new ConnectionCountCondition(environment.Rates.GetConnectionCounts(open.Table), open.Above),
+        HttpCondition.Stopping => new NodeStoppingCondition(environment),
         HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
         HttpCondition.Payload payload => new PayloadCondition(payload),
-        HttpCondition.FirstRequest first => new FirstRequestCondition(first.Test is null ? null : Compile(first.Test, loop)),
+        HttpCondition.FirstRequest first => new FirstRequestCondition(first.Test is null ? null : Compile(first.Test, environment)),
         HttpCondition.Tls => new TlsCondition(),
         HttpCondition.Port port => new PortCondition(port.First, port.Last),
         HttpCondition.Status status => new StatusCondition(status.First, status.Last),
@@ -158,7 +153,7 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return rates.GetRate(source.AddressBytes, message.Now) > above;
+            return rates.GetRate(source.AddressBytes, message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
         }
     }
 
@@ -167,18 +162,18 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message)
         {
             var source = message.Source;
-            return open.GetCount(source.AddressBytes) > above;
+            return open.GetCount(source.AddressBytes) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
         }
     }
 
-    private sealed class ServerCountCondition(LoopBackend backend, int below) : CompiledCondition
+    private sealed class ServerCountCondition(IRuleBackend backend, int below) : CompiledCondition
     {
         public override bool Evaluate(in MessageView message) => backend.ServerCount < below;
     }
 
-    private sealed class NodeStoppingCondition(EventLoop loop) : CompiledCondition
+    private sealed class NodeStoppingCondition(RuleEnvironment environment) : CompiledCondition
     {
-        public override bool Evaluate(in MessageView message) => loop.Frontends.IsNodeStopping;
+        public override bool Evaluate(in MessageView message) => environment.IsNodeStopping();
     }
 
     private sealed class SourceAddressCondition(ImmutableArray<IPNetwork> networks) : CompiledCondition

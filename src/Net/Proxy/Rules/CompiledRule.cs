@@ -1,11 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends;
-using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Matching;
-using HaActors.Net.Proxy.Rules.Auth;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
@@ -13,10 +9,10 @@ namespace HaActors.Net.Proxy.Rules;
 /// <summary>A rule compiled for one loop.</summary>
 internal sealed class CompiledRule
 {
-    public CompiledRule(HttpRule rule, EventLoop loop)
+    public CompiledRule(HttpRule rule, RuleEnvironment environment)
     {
         (Source, Action) = (rule, rule.Action);
-        When = rule.When is null ? null : CompiledCondition.Compile(rule.When, loop);
+        When = rule.When is null ? null : CompiledCondition.Compile(rule.When, environment);
         (var name, var text) = rule.Action switch
         {
             HttpAction.SetHeader set => (set.Name, set.Value),
@@ -33,16 +29,16 @@ internal sealed class CompiledRule
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
         Field = FieldNames.Identify(Name);
         Text = TextFormat.Parse(text, hasGroups: rule.Action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
-        Backend = rule.Action is HttpAction.UseBackend use ? loop.Backends.Get(use.Backend) : null;
+        Backend = rule.Action is HttpAction.UseBackend use ? environment.GetBackend(use.Backend) : null;
         Pattern = rule.Action switch
         {
             HttpAction.ReplacePath path => new CapturePattern(path.Regex),
             HttpAction.ReplaceHeader header => new CapturePattern(header.Regex),
             _ => null,
         };
-        Rates = rule.Action is HttpAction.Track track ? loop.Frontends.Rates.GetRates(track.Table, track.Period) : null;
-        ConnectionCounts = rule.Action is HttpAction.Track connections ? loop.Frontends.Rates.GetConnectionCounts(connections.Table) : null;
-        Login = rule.Action is HttpAction.ForwardAuth login ? new ForwardAuthService(login, loop.Backends.Get(login.Backend)) : null;
+        Rates = rule.Action is HttpAction.Track track ? environment.Rates.GetRates(track.Table, track.Period) : null;
+        ConnectionCounts = rule.Action is HttpAction.Track connections ? environment.Rates.GetConnectionCounts(connections.Table) : null;
+        LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
         Response = LocalResponses.Serialize(rule.Action);
     }
 
@@ -60,7 +56,7 @@ internal sealed class CompiledRule
 
     public TextFormat Text { get; }
 
-    public LoopBackend? Backend { get; }
+    public IRuleBackend? Backend { get; }
 
     /// <summary>For replace rules: the pattern that the path or value must match.</summary>
     public CapturePattern? Pattern { get; }
@@ -72,8 +68,18 @@ internal sealed class CompiledRule
     public OpenConnections? ConnectionCounts { get; }
 
     /// <summary>For <see cref="HttpAction.ForwardAuth"/>: the service.</summary>
-    public ForwardAuthService? Login { get; }
+    public IRuleBackend? LoginBackend { get; }
 
     /// <summary>For rules with a fixed response: the response head, followed by the body unless the body comes from a file.</summary>
     public byte[] Response { get; }
+
+    /// <summary>For tracking rules: counts the client in <see cref="Rates"/>.</summary>
+    public void CountRate(scoped in MessageView message)
+    {
+        var source = message.Source;
+        if (message.Client.Trace is { } trace)
+            trace.Count(Rates!);
+        else
+            Rates!.Count(source.AddressBytes, message.Now);
+    }
 }

@@ -14,7 +14,7 @@ namespace HaActors.Net.Proxy.Rules;
 public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>> files)
 {
     private static readonly Dictionary<int, string> Reasons =
-        new[] { 400, 403, 404, 405, 408, 410, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505 }
+        new[] { 400, 403, 404, 405, 408, 410, 413, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505 }
             .ToDictionary(status => status, ReasonPhrases.Get);
 
     private static readonly FrozenDictionary<int, byte[]> BuiltIn =
@@ -32,16 +32,21 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
     /// <summary>Returns the built-in response, ignoring error files.</summary>
     public static ReadOnlySpan<byte> GetBuiltIn(int status) => BuiltIn[status];
 
-    /// <summary>Adds a Retry-After header to a response.</summary>
+    /// <summary>Adds header lines to a response, and Retry-After unless it is 0.</summary>
     /// <param name="buffer">The output buffer. If it is too small, the response is returned unchanged.</param>
-    public static ReadOnlySpan<byte> WithRetryAfter(ReadOnlySpan<byte> response, int seconds, Span<byte> buffer)
+    public static ReadOnlySpan<byte> WithHeaders(ReadOnlySpan<byte> response, ReadOnlySpan<byte> lines, int retryAfter, Span<byte> buffer)
     {
         var writer = new HeadWriter(buffer);
         var fields = response.IndexOf((byte)'\n') + 1;
         writer.Add(response[..fields]);
-        writer.Add("Retry-After: "u8);
-        writer.Add(seconds);
-        writer.Add("\r\n"u8);
+        if (retryAfter > 0)
+        {
+            writer.Add("Retry-After: "u8);
+            writer.Add(retryAfter);
+            writer.Add("\r\n"u8);
+        }
+
+        writer.Add(lines);
         writer.Add(response[fields..]);
         return writer.Overflowed ? response : buffer[..writer.Length];
     }

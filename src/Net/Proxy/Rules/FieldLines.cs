@@ -1,35 +1,35 @@
 using System.Text;
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Matching;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
 
-/// <summary>A buffer of <c>NAME: VALUE</c> lines in header format, modified without allocation.</summary>
-internal sealed class FieldLines(int capacity)
+/// <summary><c>NAME: VALUE</c> lines in header format, up to the size of a head. Holds a pooled buffer until it is cleared.</summary>
+internal sealed class FieldLines(RuleEnvironment environment)
 {
-    private readonly byte[] _bytes = new byte[capacity];
+    private PooledBuffer _bytes;
 
     public int Length { get; private set; }
 
-    public ReadOnlySpan<byte> All => _bytes.AsSpan(0, Length);
+    public ReadOnlySpan<byte> All => _bytes.Span[..Length];
 
-    public void Clear() => Length = 0;
+    public void Clear()
+    {
+        Length = 0;
+        _bytes.Return();
+    }
 
     /// <summary>Removes everything after an offset.</summary>
     public void Truncate(int before) => Length = before;
 
-    /// <summary>Replaces the content with the given lines. Returns false if they do not fit.</summary>
-    public bool TryCopyFrom(ReadOnlySpan<byte> lines)
-    {
-        Length = lines.TryCopyTo(_bytes) ? lines.Length : 0;
-        return Length == lines.Length;
-    }
-
     /// <summary>Appends complete lines. Returns false if they do not fit.</summary>
-    public bool TryAppend(ReadOnlySpan<byte> lines)
+    public bool TryAppend(scoped ReadOnlySpan<byte> lines)
     {
-        if (!lines.TryCopyTo(_bytes.AsSpan(Length)))
+        if (Length + lines.Length > environment.Memory.BufferSize)
             return false;
+        environment.Memory.EnsureSize(ref _bytes, Length + lines.Length, keep: Length);
+        lines.CopyTo(_bytes.Span[Length..]);
         Length += lines.Length;
         return true;
     }
@@ -45,15 +45,12 @@ internal sealed class FieldLines(int capacity)
     public bool TryAdd(
         CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default, UriForm form = default)
     {
-        var writer = new HeadWriter(_bytes.AsSpan(Length));
+        var writer = new HeadWriter(environment.ActionBuffer);
         writer.Add(rule.Name);
         writer.Add(": "u8);
         rule.Text.Write(ref writer, message, rule.Pattern, matched, form);
         writer.Add("\r\n"u8);
-        if (writer.Overflowed)
-            return false;
-        Length += writer.Length;
-        return true;
+        return !writer.Overflowed && TryAppend(writer.Written);
     }
 
     /// <summary>
@@ -120,11 +117,11 @@ internal sealed class FieldLines(int capacity)
 
     private void RemoveAt(int at, int length)
     {
-        _bytes.AsSpan((at + length)..Length).CopyTo(_bytes.AsSpan(at));
+        All[(at + length)..].CopyTo(_bytes.Span[at..]);
         Length -= length;
     }
 
-    private ReadOnlySpan<byte> LineAt(int at) => _bytes.AsSpan(at, _bytes.AsSpan(at..Length).IndexOf("\r\n"u8));
+    private ReadOnlySpan<byte> LineAt(int at) => All.Slice(at, All[at..].IndexOf("\r\n"u8));
 
     private static bool IsNamed(ReadOnlySpan<byte> line, ReadOnlySpan<byte> name) =>
         line.Length > name.Length && line[name.Length] == ':' && Ascii.EqualsIgnoreCase(line[..name.Length], name);

@@ -1,16 +1,21 @@
 using HaActors.Net.Proxy.Log;
-using HaActors.Net.Proxy.Rules.Auth;
 
 namespace HaActors.Net.Proxy.Rules;
 
-/// <summary>The state that rules keep with a request, from its head until the end of its response.</summary>
+/// <summary>The state of a request that rules can read, from its head until the end of its response.</summary>
 internal interface IRequestState
 {
-    /// <summary>Null until a request of the session reaches an authentication rule.</summary>
-    RequestAuthentication? Authentication { get; }
-
     ref RequestId Id { get; }
 
-    /// <summary>Returns <see cref="Authentication"/>, and creates it if necessary.</summary>
-    RequestAuthentication BeginAuthentication();
+    /// <summary>The name that a basic-auth rule has verified, or null.</summary>
+    byte[]? User { get; }
+
+    /// <summary>A random number that is the same for all rules, so that their percent ranges do not overlap.</summary>
+    uint Draw { get; }
+
+    /// <summary>Null until a backend has been selected.</summary>
+    string? BackendName { get; }
+
+    /// <summary>Null until a server responds.</summary>
+    string? ServerName { get; }
 }

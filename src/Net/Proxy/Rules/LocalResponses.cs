@@ -1,6 +1,5 @@
 using System.Text;
 using HaActors.Net.Model;
-using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Rules;
 
@@ -37,7 +36,7 @@ internal static class LocalResponses
     }
 
     /// <summary>The head of a redirect up to its location.</summary>
-    private static ReadOnlySpan<byte> RedirectHead(int code) => code switch
+    public static ReadOnlySpan<byte> RedirectHead(int code) => code switch
     {
         301 => "HTTP/1.1 301 Moved Permanently\r\nContent-Length: 0\r\nLocation: "u8,
         303 => "HTTP/1.1 303 See Other\r\nContent-Length: 0\r\nLocation: "u8,
@@ -45,33 +44,4 @@ internal static class LocalResponses
         308 => "HTTP/1.1 308 Permanent Redirect\r\nContent-Length: 0\r\nLocation: "u8,
         _ => "HTTP/1.1 302 Found\r\nContent-Length: 0\r\nLocation: "u8,
     };
-
-    /// <summary>The response head for the monitor URI while the proxy is healthy.</summary>
-    public static ReadOnlySpan<byte> Healthy => "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nCache-Control: no-cache\r\n"u8;
-
-    /// <summary>Writes the head of a rule's response, without the empty line.</summary>
-    /// <param name="rule">Null if applying the rules failed.</param>
-    /// <returns>0 on success, otherwise the error status for the client.</returns>
-    public static int Write(scoped ref HeadWriter writer, CompiledRule? rule, scoped in MessageView view, out ReadOnlySpan<byte> body)
-    {
-        body = default;
-        switch (rule?.Action)
-        {
-            case HttpAction.Deny deny:
-                return deny.Status;
-            case HttpAction.Return or HttpAction.ReturnFile or HttpAction.BasicAuth:
-                ReadOnlySpan<byte> reply = rule.Response;
-                var end = reply.IndexOf("\r\n\r\n"u8) + 2;
-                writer.Add(reply[..end]);
-                body = reply[(end + 2)..];
-                return 0;
-            case HttpAction.Redirect redirect:
-                writer.Add(RedirectHead(redirect.Code));
-                rule.Text.Write(ref writer, view);
-                writer.Add("\r\n"u8);
-                return writer.Overflowed ? 500 : 0;
-            default:
-                return 500;
-        }
-    }
 }

@@ -5,50 +5,45 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>
-/// The changes that rules have made to one message. Later rules see them, and they are applied when the message is forwarded. Each loop has
-/// one instance, because it processes one message at a time. Changes allocate nothing.
+/// The changes that rules have made to one message. Later rules see them, and they are applied when the message is forwarded.
+/// They are kept in pooled buffers until <see cref="Clear"/>.
 /// </summary>
-/// <param name="size">The maximum head length.</param>
-internal sealed class MessageChanges(int size)
+internal sealed class MessageChanges(RuleEnvironment environment)
 {
-    private byte[] _target = new byte[size];
-    private byte[] _next = new byte[size];
+    private PooledBuffer _target;
     private int _pathLength;
     private int _targetLength;
 
     /// <summary>Header lines appended after the message's own.</summary>
-    public FieldLines Headers { get; } = new(LoopMemory.BufferMargin);
+    public FieldLines Headers { get; } = new(environment);
 
     /// <summary>
     /// The <see cref="Headers"/> that came from forward-auth services. Rules always see these headers, even when they are configured to see
     /// the message as it was received.
     /// </summary>
-    public FieldLines Identity { get; } = new(LoopMemory.BufferMargin);
-
-    /// <summary>The number of tracking rules that have matched.</summary>
-    public int Tracks { get; set; }
+    public FieldLines Identity { get; } = new(environment);
 
     /// <summary>The variables set by rules. They last from the request to its response.</summary>
-    public FieldLines Variables { get; } = new(LoopMemory.BufferMargin / 2);
+    public FieldLines Variables { get; } = new(environment);
 
     /// <summary>
     /// The variables of <c>Variables</c>, but computed from the normalized path and host. Conditions and maps of request rules read them.
     /// </summary>
-    public FieldLines NormalizedVariables { get; } = new(LoopMemory.BufferMargin / 2);
+    public FieldLines NormalizedVariables { get; } = new(environment);
 
     /// <summary>The normalized form of a path that a rule has replaced. It is computed when a rule first reads it.</summary>
-    public NormalizedTarget Normalized { get; } = new(size);
+    public NormalizedTarget Normalized { get; } = new();
 
     /// <summary>True if a rule has replaced the path. The new target includes the query.</summary>
     public bool HasTarget => _targetLength > 0;
 
-    public ReadOnlySpan<byte> Path => _target.AsSpan(0, _pathLength);
+    public ReadOnlySpan<byte> Path => Target[.._pathLength];
 
     /// <summary>The query, including its question mark; empty if there is none.</summary>
-    public ReadOnlySpan<byte> Query => _target.AsSpan(_pathLength.._targetLength);
+    public ReadOnlySpan<byte> Query => Target[_pathLength..];
 
     /// <summary>Path and query.</summary>
-    public ReadOnlySpan<byte> Target => _target.AsSpan(0, _targetLength);
+    public ReadOnlySpan<byte> Target => _target.Span[.._targetLength];
 
     /// <summary>True if the added headers include Host.</summary>
     public bool SetsHost { get; private set; }
@@ -62,15 +57,15 @@ internal sealed class MessageChanges(int size)
     /// <summary>True if a rule's output was too long or was not a valid path.</summary>
     public bool Failed { get; private set; }
 
-    /// <summary>Resets the changes for a new message.</summary>
-    /// <param name="variables">For a response, the variables of its request.</param>
-    public void Begin(ReadOnlySpan<byte> variables)
+    /// <summary>Discards the changes and returns their buffers.</summary>
+    public void Clear()
     {
-        (_pathLength, _targetLength, SetsHost, SetsProtocol, SetsDate, Failed) = (0, 0, false, false, false, false);
-        Tracks = 0;
+        _pathLength = _targetLength = 0;
+        SetsHost = SetsProtocol = SetsDate = Failed = false;
+        _target.Return();
         Identity.Clear();
         Headers.Clear();
-        Variables.TryCopyFrom(variables);
+        Variables.Clear();
         NormalizedVariables.Clear();
     }
 
@@ -151,7 +146,7 @@ internal sealed class MessageChanges(int size)
     /// <param name="matched">The text that the rule's pattern has just matched.</param>
     public void SetPath(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
     {
-        var writer = new HeadWriter(_next);
+        var writer = new HeadWriter(environment.ActionBuffer);
         rule.Text.Write(ref writer, message, rule.Pattern, matched);
         var path = writer.Length;
         // The path may contain header values, which must not be able to split the request line.
@@ -159,7 +154,8 @@ internal sealed class MessageChanges(int size)
         Failed |= written.IsEmpty || written[0] != '/' || written.ContainsAnyExcept(HeadSyntax.Target) || written.Contains((byte)'?');
         writer.Add(HasTarget ? Query : message.Request!.Query(message.Bytes));
         Failed |= writer.Overflowed;
-        (_target, _next) = (_next, _target);
+        environment.Memory.EnsureSize(ref _target, writer.Length);
+        writer.Written.CopyTo(_target.Span);
         (_pathLength, _targetLength) = (path, writer.Length);
         Normalized.Reset();
     }

@@ -1,5 +1,4 @@
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Wire.Http1;
 
@@ -12,7 +11,7 @@ namespace HaActors.Net.Proxy.Rules;
 /// <param name="status">The status of a response; otherwise 0.</param>
 /// <param name="changes">The changes that rules have made so far; null to view the message as received.</param>
 internal readonly ref struct MessageView(
-    ReadOnlySpan<byte> bytes, MessageHead head, RequestHead? request, int status, Session session, MessageChanges? changes)
+    ReadOnlySpan<byte> bytes, MessageHead head, RequestHead? request, int status, IRuleClient client, MessageChanges? changes)
 {
     public ReadOnlySpan<byte> Bytes { get; } = bytes;
 
@@ -25,40 +24,37 @@ internal readonly ref struct MessageView(
     /// <summary>The headers that carry the authenticated user's identity, or null.</summary>
     public FieldLines? Identity { get; init; }
 
-    public Session Session => session;
+    public IRuleClient Client => client;
 
-    /// <summary>The request that is being processed. Not available to connection rules.</summary>
-    public IRequestState Transaction => session.RequestState;
+    /// <summary>The request that is being processed. Null for connection rules.</summary>
+    public IRequestState? State { get; init; }
 
     /// <summary>The name that a basic-auth rule has verified, or empty.</summary>
-    public ReadOnlySpan<byte> User => Transaction.Authentication?.User;
+    public ReadOnlySpan<byte> User => State?.User;
 
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
-    public ReadOnlySpan<byte> TlsServerName => session.TlsServerName;
+    public ReadOnlySpan<byte> TlsServerName => client.TlsServerName;
 
-    public ReadOnlySpan<byte> TlsProtocol => session.Client.TlsProtocol;
+    public ReadOnlySpan<byte> TlsProtocol => client.Connection.TlsProtocol;
 
-    public ReadOnlySpan<byte> TlsCipher => session.Client.TlsCipher;
+    public ReadOnlySpan<byte> TlsCipher => client.Connection.TlsCipher;
 
-    /// <inheritdoc cref="Session.Names"/>
-    public (string Frontend, string? Backend, string? Server) Names => session.Names;
-
-    /// <summary>A random number that stays the same for all request rules of one request, even if they run again.</summary>
-    public uint Draw => (uint)HashCode.Combine(session.Id, session.BytesIn);
+    /// <summary>A random number that is the same for all rules of one request or, without a request, of one connection.</summary>
+    public uint Draw => State?.Draw ?? (uint)HashCode.Combine(client.Id);
 
     /// <summary>The client's address.</summary>
-    public SocketName Source => session.Endpoints.Source;
+    public SocketName Source => client.Source;
 
     /// <summary>The address that the client connected to.</summary>
-    public SocketName Destination => session.Endpoints.GetDestination(session.Client.Fd);
+    public SocketName Destination => client.Destination;
 
     /// <summary>The loop time.</summary>
-    public long Now => session.Client.Loop.Now;
+    public long Now => client.Connection.Loop.Now;
 
     /// <summary>True if the proxy terminates TLS for the client.</summary>
-    public bool IsTls => session.IsTls;
+    public bool IsTls => client.IsTls;
 
-    public (bool Exist, bool IsClientHello) FirstBytes => session.FirstBytes;
+    public (bool Exist, bool IsClientHello) FirstBytes => client.FirstBytes;
 
     /// <summary>Available only to connection rules.</summary>
     public ClientPreface Preface { get; init; }

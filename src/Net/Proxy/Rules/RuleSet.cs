@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Backends;
-using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Rules;
 
@@ -18,9 +16,9 @@ internal sealed class RuleSet
     /// True if conditions and templates see the changes of earlier rules, including those of earlier sets. False if they see the message as
     /// received.
     /// </param>
-    public RuleSet(ImmutableArray<HttpRule> rules, EventLoop loop, bool seesChanges)
+    public RuleSet(ImmutableArray<HttpRule> rules, RuleEnvironment environment, bool seesChanges)
     {
-        _rules = [.. rules.Select(rule => new CompiledRule(rule, loop))];
+        _rules = [.. rules.Select(rule => new CompiledRule(rule, environment))];
         _index = new HostIndex(_rules.Select(rule => rule.When));
         _seesChanges = seesChanges;
     }
@@ -33,42 +31,28 @@ internal sealed class RuleSet
     /// <summary>
     /// Applies the rules to a message. Removed fields are marked as dropped; all other edits are collected in the changes.
     /// </summary>
-    /// <param name="backend">Set if a rule selects a backend, otherwise unchanged.</param>
-    /// <param name="trace">Makes this a dry run without side effects, and receives each rule that applies.</param>
-    /// <returns>The rule that responds in place of a server or must wait for an authentication result, or null.</returns>
-    public CompiledRule? Apply(
-        MessageChanges changes, scoped in MessageView message, ref LoopBackend? backend, Action<HttpRule>? trace = null)
+    /// <param name="cursor">Where to begin. Advanced past the returned rule, so that another call continues after it.</param>
+    /// <returns>The first rule that the caller must perform, because it responds or authenticates; null after the last rule.</returns>
+    public CompiledRule? Apply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor)
     {
-        var isAllowed = false;
-        for (var i = _index.FindNextRule(0, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
+        for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
-            if ((isAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
+            if ((cursor.IsAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
                 continue;
-            trace?.Invoke(rule.Source);
+            message.Client.Trace?.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
             switch (rule.Action)
             {
-                case HttpAction.Track or HttpAction.BasicAuth or HttpAction.ForwardAuth when trace is not null:
-                    break;
                 case HttpAction.UseBackend:
-                    backend ??= rule.Backend;
+                    cursor.Backend ??= rule.Backend;
                     break;
                 case HttpAction.Allow:
-                    isAllowed = true;
-                    break;
-                case HttpAction.BasicAuth or HttpAction.ForwardAuth:
-                    if (!message.Transaction.BeginAuthentication().TryAuthenticate(rule, message, changes))
-                        return rule;
+                    cursor.IsAllowed = true;
                     break;
                 case HttpAction.Track track:
-                    // The rules run a second time once an authentication result has arrived, but a tracking rule must count the request
-                    // only once.
-                    if (++changes.Tracks <= message.Transaction.Authentication?.CountedTracks)
-                        break;
-                    var source = message.Source;
-                    rule.Rates!.Count(source.AddressBytes, message.Now);
+                    rule.CountRate(message);
                     if (track.CountsAsConnection)
-                        message.Session.TrackRequest(rule.ConnectionCounts!);
+                        message.Client.TrackRequest(rule.ConnectionCounts!);
                     break;
                 case HttpAction.SetVariable:
                     changes.SetVariable(rule, message);
@@ -97,10 +81,23 @@ internal sealed class RuleSet
                 case HttpAction.ReplacePath:
                     break;
                 default:
+                    cursor.Next = i + 1;
                     return rule;
             }
         }
 
         return null;
     }
+}
+
+/// <summary>A message's progress through a <see cref="RuleSet"/>. The default value is the start.</summary>
+internal struct RuleCursor
+{
+    public int Next;
+
+    /// <summary>True after an <c>allow</c> rule. Only rules that select a backend still apply.</summary>
+    public bool IsAllowed;
+
+    /// <summary>The backend that a rule has selected, or null.</summary>
+    public IRuleBackend? Backend;
 }

@@ -146,14 +146,12 @@ public sealed class TextFormat
             WriteVariable(ref writer, message, name, form);
         else if (part == Part.User)
             writer.Add(message.User);
-        else if (part == Part.RequestId)
-            writer.Add(message.Transaction.Id.Format(stackalloc byte[RequestId.Length]));
+        else if (part is Part.RequestId or Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
+            WriteIdentifier(ref writer, part, message);
         else if (part is Part.Cookie or Part.Parameter)
             WriteNamedValue(ref writer, part, message, name);
         else if (part < Part.Variable)
             WriteConnectionSample(ref writer, part, message);
-        else if (part is Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
-            WriteIdentifier(ref writer, part, message, name);
         else if (message.Request is not null)
             WriteRequestSample(ref writer, part, message, form);
         if (form != UriForm.Forwarded && IsHost(part, name) && message.Request is { NormalizesHost: true } request)
@@ -189,16 +187,18 @@ public sealed class TextFormat
             writer.Add(parameter);
     }
 
-    private static void WriteIdentifier(scoped ref HeadWriter writer, Part part, scoped in MessageView message, ReadOnlySpan<byte> salt)
+    private static void WriteIdentifier(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
     {
         if (part == Part.Uuid)
-        {
-            writer.Add(message.Transaction.Id.FormatDerived(salt, stackalloc byte[RequestId.Length]));
-            return;
-        }
-
-        var (frontend, backend, server) = message.Names;
-        writer.AddLatin1(part switch { Part.Frontend => frontend, Part.Backend => backend, _ => server });
+            writer.Add(default(RequestId).Format(stackalloc byte[RequestId.Length]));
+        else if (part == Part.Frontend)
+            writer.AddLatin1(message.Client.FrontendName);
+        else if (part == Part.Backend)
+            writer.AddLatin1(message.State?.BackendName);
+        else if (part == Part.Server)
+            writer.AddLatin1(message.State?.ServerName);
+        else if (message.State is { } request)
+            writer.Add(request.Id.Format(stackalloc byte[RequestId.Length]));
     }
 
     private static void WriteConnectionSample(scoped ref HeadWriter writer, Part part, scoped in MessageView message)
@@ -262,9 +262,7 @@ public sealed class TextFormat
     {
         var calls = SplitAtCommas(text);
         var (part, name) = ParseVariable(calls[0]);
-        // Each uuid placeholder gets its own salt, so that two of them differ within a request, as in HAProxy.
-        var argument = part == Part.Uuid ? Guid.NewGuid().ToByteArray(bigEndian: true) : Encoding.ASCII.GetBytes(name);
-        return (part, argument, [.. calls.Skip(1).Select(TextConverter.Parse)]);
+        return (part, Encoding.ASCII.GetBytes(name), [.. calls.Skip(1).Select(TextConverter.Parse)]);
     }
 
     /// <summary>Splits at commas outside parentheses and brackets.</summary>

@@ -71,6 +71,9 @@ public enum SessionOutcome : byte
 
     /// <summary>An exception in the proxy ended the session.</summary>
     InternalError,
+
+    /// <summary>A response head exceeded a limit of the proxy. It does not count as a failure of the server.</summary>
+    HeadersTooLarge,
 }
 
 /// <summary>The phase of a session, also logged when it ends.</summary>

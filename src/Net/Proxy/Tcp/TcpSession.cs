@@ -237,7 +237,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             Protocols = protocols[..(protocol.IsEmpty ? 0 : protocols.Length)],
             Content = _readAhead.Content,
         };
-        var backend = _exchange.Backend;
+        IRuleBackend? backend = _exchange.Backend;
         if (!_deferredRules!.TryAdmitDecrypted(this, preface, ref backend))
         {
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
@@ -245,7 +245,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        _exchange.Backend = backend ?? Frontend.ServerNames?.Find(TlsServerName);
+        _exchange.Backend = (LoopBackend?)backend ?? Frontend.ServerNames?.Find(TlsServerName);
         AcquireServer();
     }
 

@@ -35,7 +35,6 @@ internal struct ChunkFilter
         Invalid,
     }
 
-    private readonly bool _decodes;
     private readonly TrailerFields? _trailers;
     private ParserState _state;
     private byte _digits;
@@ -48,10 +47,16 @@ internal struct ChunkFilter
     /// <param name="trailers">Collects the trailer fields.</param>
     public ChunkFilter(bool decodes, TrailerFields trailers)
     {
-        _decodes = decodes;
+        Decodes = decodes;
         _trailers = trailers;
         trailers.Clear();
     }
+
+    /// <summary>True to output only the content. May be turned on in the middle of a body.</summary>
+    public bool Decodes { readonly get; set; }
+
+    /// <summary>The sum of the chunk sizes so far, including the whole current chunk.</summary>
+    public long ContentLength { readonly get; private set; }
 
     /// <summary>True once the last chunk and the trailers have been processed.</summary>
     public readonly bool IsComplete => _state == ParserState.Done;
@@ -130,7 +135,7 @@ internal struct ChunkFilter
             case ParserState.DataLineFeed:
                 _state = next == '\n' ? ParserState.Size : ParserState.Invalid;
                 _digits = 0;
-                if (next == '\n' && !_decodes)
+                if (next == '\n' && !Decodes)
                     Emit(buffer, "\r\n"u8, position);
                 break;
             case ParserState.Trailer:
@@ -167,7 +172,7 @@ internal struct ChunkFilter
 
     private void EndSize(Span<byte> buffer, int position)
     {
-        if (!_decodes)
+        if (!Decodes)
         {
             Span<byte> line = stackalloc byte[MaxSizeDigits + 2];
             Utf8Formatter.TryFormat(_remaining, line, out var digits, new System.Buffers.StandardFormat('x'));
@@ -175,6 +180,7 @@ internal struct ChunkFilter
             Emit(buffer, line[..(digits + 2)], position);
         }
 
+        ContentLength += _remaining;
         _state = _remaining == 0 ? ParserState.Trailer : ParserState.Data;
     }
 
@@ -185,7 +191,7 @@ internal struct ChunkFilter
             case HeadError.Incomplete:
                 break;
             case HeadError.None:
-                if (!_decodes)
+                if (!Decodes)
                     Emit(buffer, _trailers.Forwarded, position);
                 _state = ParserState.Done;
                 break;
@@ -229,4 +235,23 @@ internal sealed class ChunkedBody
 
     /// <param name="decodes">See <see cref="ChunkFilter"/>.</param>
     public void Begin(bool decodes) => Filter = new ChunkFilter(decodes, _trailers);
+
+    /// <summary>Outputs only the content from now on.</summary>
+    /// <param name="output">All output so far, which is decoded in place.</param>
+    /// <returns>The length of the decoded output.</returns>
+    public int StartDecoding(Span<byte> output)
+    {
+        Filter.Decodes = true;
+        var length = 0;
+        for (var rest = output; Utf8Parser.TryParse(rest, out long size, out var digits, 'x') && size > 0;)
+        {
+            rest = rest[(digits + 2)..];
+            var count = (int)Math.Min(size, rest.Length);
+            rest[..count].CopyTo(output[length..]);
+            length += count;
+            rest = rest[Math.Min(count + 2, rest.Length)..];
+        }
+
+        return length;
+    }
 }

@@ -1,13 +1,14 @@
+using System.Numerics;
+
 namespace HaActors.Net.Wire.Http1;
 
 /// <summary>
-/// The normalized path and query of the request that a loop is routing. It is computed when the first rule reads the path, so a frontend
+/// The normalized path and query of a request. It is computed when the first rule reads the path, so a frontend
 /// without such rules does no extra work and forwards every path unchanged.
 /// </summary>
-/// <param name="maxLength">The size of the largest request head.</param>
-internal sealed class NormalizedTarget(int maxLength)
+internal sealed class NormalizedTarget
 {
-    private readonly byte[] _buffer = new byte[maxLength];
+    private byte[] _buffer = [];        // grows to the longest target that needed it, and is then reused
     private int _pathLength;
     private int _length;
     private bool _isLoaded;
@@ -39,6 +40,8 @@ internal sealed class NormalizedTarget(int maxLength)
         Differs = UriNormalizer.MayNeedNormalizing(path, query);
         if (!Differs)
             return;
+        if (_buffer.Length < path.Length + query.Length)
+            _buffer = new byte[BitOperations.RoundUpToPowerOf2((uint)(path.Length + query.Length))];
         _pathLength = UriNormalizer.NormalizePath(path, _buffer, out var hasDotSegments);
         _length = _pathLength + UriNormalizer.NormalizeQuery(query, _buffer.AsSpan(_pathLength));
         HasDotSegments = hasDotSegments;

@@ -16,10 +16,10 @@ internal enum RequestMethod : byte
 }
 
 /// <summary>The head of a request, RFC 9112 section 3. See <see cref="MessageHead"/>.</summary>
-/// <param name="maxLength">The size of the largest head.</param>
-internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isResponse: false)
+/// <param name="hostBuffer">For <see cref="NormalizeHost"/>; as large as the largest head. The heads of a thread may share it.</param>
+internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isResponse: false)
 {
-    private readonly byte[] _normalizedHost = new byte[maxLength];
+    private readonly byte[] _normalizedHost = hostBuffer ?? new byte[16 * 1024];
     private int _methodStart;
     private int _methodLength;
     private int _targetStart;
@@ -40,7 +40,7 @@ internal sealed class RequestHead(int maxLength = 16 * 1024) : MessageHead(isRes
     public bool NormalizesHost { get; set; }
 
     /// <summary>Empty until a rule reads the path.</summary>
-    public NormalizedTarget Normalized { get; } = new(maxLength);
+    public NormalizedTarget Normalized { get; } = new();
 
     /// <summary>True if the target is an absolute URI, whose host overrides the Host header (RFC 9112 section 3.2.2).</summary>
     public bool IsAbsolute => _authorityLength > 0;

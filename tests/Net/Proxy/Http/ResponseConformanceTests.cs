@@ -19,9 +19,11 @@ public sealed class ResponseConformanceTests
     [InlineData("X: \0\r\n\r\n")]
     [InlineData("X : 1\r\n\r\n")]
     [InlineData(" X: 1\r\n\r\n")]
-    [InlineData("X: {long}\r\n\r\n")]
-    public void Ambiguous_response_is_replaced_by_502(string rest) =>
-        AssertReplacedBy502(Head + rest.Replace("{long}", new string('x', 20_000)));
+    public void Ambiguous_response_is_replaced_by_502(string rest) => AssertReplacedBy502(Head + rest);
+
+    [Fact]
+    public void Oversized_response_head_is_replaced_by_502() =>
+        AssertReplacedBy502($"{Head}X: {new string('x', 20_000)}\r\n\r\n", SessionOutcome.HeadersTooLarge);
 
     [Theory]
     [InlineData("HTTP/1.0 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n")]
@@ -178,7 +180,7 @@ public sealed class ResponseConformanceTests
         return before > 0 && (Volatile.Read(ref sent) == before || before == all);
     }
 
-    private static void AssertReplacedBy502(string response)
+    private static void AssertReplacedBy502(string response, SessionOutcome outcome = SessionOutcome.BadResponse)
     {
         using var plane = new HttpProxyFixture();
         (var client, var server) = plane.StartRequest();
@@ -186,7 +188,7 @@ public sealed class ResponseConformanceTests
 
         Assert.StartsWith("HTTP/1.1 502 ", client.ReceiveToEnd());
         client.Dispose();
-        Assert.Contains(" 502 ", plane.AssertOutcome(SessionOutcome.BadResponse, "PH"));
+        Assert.Contains(" 502 ", plane.AssertOutcome(outcome, "PH"));
         Assert.Equal(1, plane.S1.InvalidResponses);
         Assert.NotNull(plane.S1.ResponseFault);
     }

@@ -92,14 +92,15 @@ public sealed class HeaderRuleTests
     [Fact]
     public void Response_is_replaced_by_502_when_headers_added_by_rules_exceed_the_size_limit()
     {
-        using var plane =
-            new HttpProxyFixture(new HttpSettings { ResponseRules = [new HttpRule(null, new HttpAction.SetHeader("X", "%[hdr(Y)]"))] });
+        var set = new HttpAction.SetHeader("X", new string('x', NodeSettings.MinBufferSize - 4096) + "%[hdr(Y)]");
+        using var plane = new HttpProxyFixture(new HttpSettings { ResponseRules = [new HttpRule(null, set)] });
         (var client, var server) = plane.StartRequest();
         server.SendText($"HTTP/1.1 200 OK\r\nY: {new string('y', 4096 - 3)}\r\nContent-Length: 2\r\n\r\nok");
 
         Assert.StartsWith("HTTP/1.1 502 ", client.ReceiveToEnd());
         client.Dispose();
-        plane.AssertOutcome(SessionOutcome.BadResponse, "PH");
+        plane.AssertOutcome(SessionOutcome.HeadersTooLarge, "PH");
+        Assert.Equal(0, plane.S1.BadAnswersInARow);
     }
 
     private static HttpSettings With(params HttpAction[] actions) =>

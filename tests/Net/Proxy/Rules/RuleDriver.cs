@@ -3,7 +3,6 @@ using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.FlowControl;
@@ -34,7 +33,7 @@ public sealed class RuleDriver : IDisposable
 
     /// <param name="headers">Header lines, separated by <c>|</c>.</param>
     internal bool Matches(HttpCondition condition, string target = "/", string headers = "Host: h", bool normalizes = true) =>
-        CompiledCondition.Compile(condition, _loop).Evaluate(View(target, headers, normalizes, null));
+        CompiledCondition.Compile(condition, _loop.Rules).Evaluate(View(target, headers, normalizes, null));
 
     internal string Expand(string template, string target, string headers)
     {
@@ -46,11 +45,10 @@ public sealed class RuleDriver : IDisposable
     /// <returns>The changes, the names of the received headers that remain, and the action that responds, if any.</returns>
     internal (MessageChanges Changes, string Kept, HttpAction? Response) Apply(string target, string headers, params HttpRule[] rules)
     {
-        var changes = new MessageChanges(BufferSize);
-        changes.Begin([]);
+        var changes = new MessageChanges(_loop.Rules);
         var view = View(target, headers, normalizes: true, changes);
-        LoopBackend? backend = null;
-        var response = new RuleSet([.. rules], _loop, seesChanges: true).Apply(changes, view, ref backend);
+        var cursor = default(RuleCursor);
+        var response = new RuleSet([.. rules], _loop.Rules, seesChanges: true).Apply(changes, view, ref cursor);
         var kept = new List<string>();
         foreach (var field in view.Head.Fields)
         {

@@ -63,13 +63,13 @@ public sealed class RuleSetTests(RuleDriver rules) : IClassFixture<RuleDriver>
     public void Request_stays_marked_as_failed_after_an_oversized_header_rewrite_even_if_later_rules_succeed()
     {
         var actions = Always(
-            new AddHeader("B", "%[fhdr(A)]"),
+            new AddHeader("B", "%[fhdr(A)]%[fhdr(A)]"),
             new AddHeader("C", "1"),
             new ReplaceHeader("Host", "h", "i"),
             new SetVariable("v", "1"),
             new SetPath("/a"));
 
-        Assert.True(rules.Apply("/", $"Host: h|A: {new string('a', 5000)}", actions).Changes.Failed);
+        Assert.True(rules.Apply("/", $"Host: h|A: {new string('a', 9000)}", actions).Changes.Failed);
     }
 
     [Theory]

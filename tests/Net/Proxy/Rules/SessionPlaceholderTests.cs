@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Authentication;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Log;
 using HaActors.Net.Tests.Proxy.Http;
 using HaActors.Net.Tests.Proxy.Tls;
 using HaActors.Tests.Shared;
@@ -37,14 +36,6 @@ public sealed class SessionPlaceholderTests : IDisposable
         var ids = (await GetLocationAsync(client, proxy) + await GetLocationAsync(client, proxy)).Split('/')[1..];
         Assert.Equal(6, ids.Distinct().Count());
         Assert.All(ids, id => Assert.Matches("^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$", id));
-    }
-
-    [Fact]
-    public void Uuid_stays_the_same_when_a_rule_runs_again()
-    {
-        var (id, salt) = (default(RequestId), Guid.NewGuid().ToByteArray());
-        var first = id.FormatDerived(salt, new byte[RequestId.Length]).ToArray();
-        Assert.Equal(first, id.FormatDerived(salt, new byte[RequestId.Length]).ToArray());
     }
 
     [Fact]

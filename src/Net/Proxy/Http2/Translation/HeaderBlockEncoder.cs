@@ -23,11 +23,8 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
 
     public bool Overflowed { get; private set; }
 
-    /// <summary>The body framing that the HTTP/1 head declares.</summary>
-    public BodyKind Body { get; private set; } = BodyKind.UntilClose;
-
-    /// <summary>Valid for <see cref="BodyKind.Length"/>.</summary>
-    public long ContentLength { get; private set; }
+    /// <summary>True if the head opens a tunnel.</summary>
+    public readonly bool IsUpgrade => _isUpgrade;
 
     /// <summary>True for a WebSocket upgrade request, which HTTP/2 expresses differently.</summary>
     public bool RequestsWebSocket { get; private set; }
@@ -54,7 +51,6 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
     /// <returns>Always 0, as a request has no status.</returns>
     public int AddRequest(ReadOnlySpan<byte> text, bool isSecure, bool isWebSocket = false)
     {
-        Body = isWebSocket ? BodyKind.UntilClose : BodyKind.None;
         (_isRequest, _isUpgrade) = (true, isWebSocket);
         var line = text[..text.IndexOf((byte)'\r')];
         var method = line.IndexOf((byte)' ');
@@ -104,8 +100,7 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
                 WebSocketKey = value;
             else if (!_isUpgrade || !lower[..colon].SequenceEqual("sec-websocket-accept"u8))
                 Add(lower[..colon], value);
-            // Cache only unrecognized fields and Date. The other recognized fields must be parsed every time, because parsing them also
-            // sets state such as the body length.
+            // Cache only unrecognized fields and Date. The other recognized fields are forwarded only in some messages.
             if (!_isUpgrade && name is FieldName.Other or FieldName.Date)
                 cache.Store(line, _buffer[start..Length]);
         }
@@ -140,18 +135,11 @@ internal ref struct HeaderBlockEncoder(Span<byte> buffer, EncodedFieldCache cach
             case FieldName.Upgrade:
                 RequestsWebSocket = _isRequest && Ascii.EqualsIgnoreCase(value, "websocket"u8);
                 return false;
-            case FieldName.Connection or FieldName.KeepAlive or FieldName.ProxyConnection:
-                return false;
-            case FieldName.TransferEncoding:
-                Body = BodyKind.Chunked;
+            case FieldName.Connection or FieldName.KeepAlive or FieldName.ProxyConnection or FieldName.TransferEncoding:
                 return false;
             // An upgrade request has no body; the data that follows is tunnel payload.
             case FieldName.ContentLength when _isRequest && _isUpgrade:
                 return false;
-            case FieldName.ContentLength:
-                HeadSyntax.TryParseDigits(value, out var length);
-                (Body, ContentLength) = (length > 0 ? BodyKind.Length : BodyKind.None, length);
-                return true;
             default:
                 return true;
         }

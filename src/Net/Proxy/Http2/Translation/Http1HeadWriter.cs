@@ -30,9 +30,6 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
     /// <summary>The declared body length, or -1.</summary>
     public long ContentLength { get; private set; }
 
-    /// <summary>True if the body is presented as chunked because it has no declared length.</summary>
-    public bool IsChunked { get; protected set; }
-
     /// <summary>True if the output did not fit.</summary>
     public bool IsTooLong { get; private set; }
 
@@ -50,7 +47,7 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
     protected void Begin()
     {
         (Length, _cookieEnd, ContentLength) = (0, 0, -1);
-        _hasFields = IsMalformed = IsTooLong = IsChunked = false;
+        _hasFields = IsMalformed = IsTooLong = false;
     }
 
     /// <summary>Processes a pseudo-header. Returns false if it is malformed.</summary>

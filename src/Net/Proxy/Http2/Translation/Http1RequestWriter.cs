@@ -35,14 +35,14 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         IsMalformed |= !hasBody && ContentLength > 0;
         if (IsMalformed)
             return;
-        IsChunked = hasBody && ContentLength < 0 && _protocol is null;
+        var isChunked = hasBody && ContentLength < 0 && _protocol is null;
         var method = GetPseudoHeader(_method);
         IsHead = method.SequenceEqual("HEAD"u8);
         // Many servers require a length for methods that can have a body (RFC 9110 section 8.6).
         var needsZeroLength = !hasBody
             && ContentLength < 0
             && (method.SequenceEqual("POST"u8) || method.SequenceEqual("PUT"u8) || method.SequenceEqual("PATCH"u8));
-        End(IsChunked ? "transfer-encoding: chunked\r\n"u8 : needsZeroLength ? "content-length: 0\r\n"u8 : default);
+        End(isChunked ? "transfer-encoding: chunked\r\n"u8 : needsZeroLength ? "content-length: 0\r\n"u8 : default);
     }
 
     protected override bool TryAddPseudoHeader(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

@@ -41,9 +41,9 @@ internal sealed class Http1ResponseWriter(StreamMemory memory, int maxLength) : 
 
         var forbidsBody = isHeadResponse || IsInterim || _status is 204 or 304;
         IsMalformed = !hasBody && !forbidsBody && ContentLength > 0;
-        IsChunked = hasBody && !forbidsBody && ContentLength < 0;
+        var isChunked = hasBody && !forbidsBody && ContentLength < 0;
         End(
-            IsChunked
+            isChunked
                 ? "transfer-encoding: chunked\r\n"u8
                 : hasBody || forbidsBody || ContentLength == 0 ? default : "content-length: 0\r\n"u8);
     }

@@ -21,10 +21,9 @@ public sealed class EncodedFieldCacheTests
         ];
         foreach (var head in heads.Concat(heads))
         {
-            var fresh = Write(head, new EncodedFieldCache(), out var length);
+            var fresh = Write(head, new EncodedFieldCache());
             Assert.Equal(
-                FieldList.Of(new HpackDecoder(4096), fresh), FieldList.Of(new HpackDecoder(4096), Write(head, _memo, out var same)));
-            Assert.Equal(length, same);
+                FieldList.Of(new HpackDecoder(4096), fresh), FieldList.Of(new HpackDecoder(4096), Write(head, _memo)));
         }
     }
 
@@ -32,7 +31,7 @@ public sealed class EncodedFieldCacheTests
     public void Cached_header_line_that_does_not_fit_the_buffer_reports_an_overflow()
     {
         const string Head = "HTTP/1.1 200 OK\r\nX-Known: value\r\n\r\n";
-        var whole = Write(Head, _memo, out _);
+        var whole = Write(Head, _memo);
 
         var block = new HeaderBlockEncoder(new byte[whole.Length - 1], _memo);
         block.AddResponse(Encoding.ASCII.GetBytes(Head));
@@ -40,22 +39,11 @@ public sealed class EncodedFieldCacheTests
         Assert.True(block.Overflowed);
     }
 
-    [Fact]
-    public void Content_length_is_parsed_each_time_despite_the_cache()
-    {
-        for (var i = 0; i < 2; i++)
-        {
-            Write("HTTP/1.1 200 OK\r\nContent-Length: 12345\r\n\r\n", _memo, out var length);
-            Assert.Equal(12345, length);
-        }
-    }
-
-    private static byte[] Write(string head, EncodedFieldCache memo, out long contentLength)
+    private static byte[] Write(string head, EncodedFieldCache memo)
     {
         var room = new byte[1000];
         var block = new HeaderBlockEncoder(room, memo);
         Assert.Equal(200, block.AddResponse(Encoding.ASCII.GetBytes(head)));
-        contentLength = block.ContentLength;
         return room[..block.Length];
     }
 }

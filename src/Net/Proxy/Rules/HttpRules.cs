@@ -1,7 +1,5 @@
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Compressors;
-using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Rules.Auth;
 
 namespace HaActors.Net.Proxy.Rules;
 
@@ -10,11 +8,11 @@ namespace HaActors.Net.Proxy.Rules;
 /// backend's; a response passes them in reverse order. May be created on any thread, but is used only on the loop's.
 /// </summary>
 /// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
-internal class HttpStage(HttpRuleSettings settings, EventLoop loop, bool seesChanges)
+internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment, bool seesChanges)
 {
-    public RuleSet Rules { get; } = new(settings.Rules, loop, seesChanges);
+    public RuleSet Rules { get; } = new(settings.Rules, environment, seesChanges);
 
-    public RuleSet ResponseRules { get; } = new(settings.ResponseRules, loop, seesChanges);
+    public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
     public ReservedHeaders? Reserved { get; protected init; } =
@@ -26,10 +24,10 @@ internal class HttpStage(HttpRuleSettings settings, EventLoop loop, bool seesCha
     public Compression? Compression { get; } = Compression.Create(settings.Compression);
 
     /// <summary>
-    /// Creates the stage of a backend. Returns null if nothing is configured, so that requests can skip the stage entirely.
+    /// Compiles the rules of a backend. Returns null if nothing is configured, so that requests can skip them entirely.
     /// </summary>
-    public static HttpStage? Create(HttpPoolSettings settings, EventLoop loop) =>
+    public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
             ? null
-            : new HttpStage(settings, loop, seesChanges: true);
+            : new HttpRules(settings, environment, seesChanges: true);
 }

@@ -2,12 +2,12 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Tests.Proxy.Http;
 
-namespace HaActors.Net.Tests.Proxy.Rules.Auth;
+namespace HaActors.Net.Tests.Proxy.Pipeline;
 
 public sealed class SuspendedRequestTests : IDisposable
 {
     private const string Login = "GET /verify HTTP/1.1\r\nHost: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: POST\r\n"
-        + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
+        + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
 
     private readonly HttpProxyFixture _proxy =
         new(new HttpSettings { Rules = [new(null, new HttpAction.ForwardAuth("app", "/verify", []))] });

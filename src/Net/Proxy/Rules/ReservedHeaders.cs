@@ -1,7 +1,7 @@
 using System.Text;
 using HaActors.Net.Wire.Http1;
 
-namespace HaActors.Net.Proxy.Rules.Auth;
+namespace HaActors.Net.Proxy.Rules;
 
 /// <summary>Request headers that only the proxy may set.</summary>
 internal sealed class ReservedHeaders(IEnumerable<string> names)
@@ -16,12 +16,20 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
     {
         foreach (ref var field in head.Fields)
         {
-            foreach (var name in _names)
-            {
-                if (IsSameName(bytes.Slice(field.Start, field.NameLength), name))
-                    (field.NameLength, field.Dropped, field.Removed) = (0, true, true);
-            }
+            if (Contains(bytes.Slice(field.Start, field.NameLength)))
+                (field.NameLength, field.Dropped, field.Removed) = (0, true, true);
         }
+    }
+
+    public bool Contains(ReadOnlySpan<byte> name)
+    {
+        foreach (var reserved in _names)
+        {
+            if (IsSameName(name, reserved))
+                return true;
+        }
+
+        return false;
     }
 
     private static bool IsSameName(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)

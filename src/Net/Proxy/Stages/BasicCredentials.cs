@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using HaActors.Net.Proxy.Rules;
 
-namespace HaActors.Net.Proxy.Rules.Auth;
+namespace HaActors.Net.Proxy.Stages;
 
 /// <summary>Reads the credentials of basic authentication (RFC 7617 section 2).</summary>
 internal static class BasicCredentials

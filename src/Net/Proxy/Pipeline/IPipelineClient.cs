@@ -1,0 +1,20 @@
+using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Rules;
+using HaActors.Net.Proxy.Tls;
+
+namespace HaActors.Net.Proxy.Pipeline;
+
+/// <summary>The sender of a request, as stages see it.</summary>
+internal interface IPipelineClient : IRuleClient
+{
+    LoopFrontend Frontend { get; }
+
+    /// <summary>The result of checking the connection against the client limits.</summary>
+    LimitDecision LimitDecision { get; }
+
+    /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
+    ClientAuthPolicy? ClientAuth { get; }
+
+    /// <summary>Schedules the suspended request to continue.</summary>
+    void ResumeRequest();
+}

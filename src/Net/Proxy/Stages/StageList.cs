@@ -1,0 +1,29 @@
+using HaActors.Net.Certificates;
+using HaActors.Net.Proxy.Compressors;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Pipeline;
+
+namespace HaActors.Net.Proxy.Stages;
+
+/// <summary>The order of the stages. A request passes them from the top, and a server's response from the bottom.</summary>
+internal static class StageList
+{
+    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates)
+    {
+        var passwords = new PasswordChecks(loop);
+        return
+        [
+            // First, so that it sees a response after all rules and other filters.
+            new CompressionStage(loop, loop.Layers.Get<SharedCompressors>()),
+            // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
+            new AcmeChallengeStage(certificates),
+            new MonitorStage(),
+            new LimitStage(),
+            new ClientCertificateStage(),
+            new RuleStage(RuleOwner.Frontend, passwords),
+            new BackendSelectionStage(),
+            new BodySizeStage(),
+            new RuleStage(RuleOwner.Backend, passwords),
+        ];
+    }
+}
