@@ -16,9 +16,13 @@ namespace HaActors.Actors.Providers;
 /// </summary>
 internal sealed class ProviderActor : ReceiveActor
 {
+    // Several report intervals.
+    private static readonly TimeSpan YieldTime = TimeSpan.FromSeconds(5);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IActorRef _self = Context.Self;
     private readonly Dictionary<string, string> _peerStates = [];       // by VIP
+    private readonly Dictionary<string, long> _claimantReports = [];    // by VIP: the version of the other owner's last report
     private readonly ServiceSettings _settings;
     private readonly ProviderRoutes _routes;
     private ImmutableArray<RouteStatus> _logged;
@@ -53,11 +57,39 @@ internal sealed class ProviderActor : ReceiveActor
         var peers = snapshot.View.Nodes.Values.Where(node => node.Name != _settings.Node.Name && snapshot.HasCurrentReport(node.Name));
         foreach (var vip in _routes.Current.Select(route => route.Vip))
         {
+            var isContested = Owns(_settings.Node.Name) && peers.Any(peer => Owns(peer.Name));
             var state = string.Join(' ', peers.Select(peer => (peer.Incarnation, snapshot.RouteOf(vip, peer.Name)?.Claims)));
-            if (_peerStates.GetValueOrDefault(vip) != state)
-                _routes.RecheckRoutes(vip);
+            var hasChanged = _peerStates.GetValueOrDefault(vip) != state;
             _peerStates[vip] = state;
+            if (isContested)
+            {
+                YieldToClaimant(snapshot, vip);
+                if (hasChanged)
+                    _routes.OnContested(vip);
+            }
+            else if (_claimantReports.Remove(vip) || hasChanged)
+            {
+                _routes.RecheckRoutes(vip);
+            }
+
+            bool Owns(string node) => snapshot.Reports.GetValueOrDefault(node)?.Owned.Any(owned => owned.Vip == vip) == true;
         }
+    }
+
+    /// <summary>
+    /// Members that receive no adverts from each other all own the VIP, but only the best-ranked one claims its route. The last report of
+    /// a dead owner looks the same, so only a new report makes this node yield.
+    /// </summary>
+    private void YieldToClaimant(ClusterSnapshot snapshot, string vip)
+    {
+        var claimant = snapshot.Owners()[vip];
+        if (claimant == _settings.Node.Name || snapshot.RouteOf(vip, claimant) is null or { IsRouted: false, Error.Length: > 0 })
+            return;
+
+        var version = snapshot.Reports[claimant].Version;
+        if (_claimantReports.GetValueOrDefault(vip, version) != version)
+            _routes.Yield(vip, YieldTime);
+        _claimantReports[vip] = version;
     }
 
     private void LogChanges()

@@ -12,16 +12,17 @@ internal sealed class CallBudget(int callsPerHour, TimeProvider time)
     private readonly double _capacity = callsPerHour / 2.0;
     private double _spent;
     private TimeSpan _updatedAt;
-    private TimeSpan _pausedUntil;
+    private TimeSpan _queriesPausedUntil;
+    private TimeSpan _claimsPausedUntil;
 
-    public bool TryAcquire(bool isUrgent)
+    public bool TryAcquire(bool isUrgent, bool isClaim = false)
     {
         lock (_lock)
         {
             var now = time.GetElapsedTime(_start);
             _spent = Math.Max(0, _spent - ((now - _updatedAt).TotalHours * _capacity));
             _updatedAt = now;
-            if (now < _pausedUntil || _spent + 1 > (isUrgent ? _capacity : _capacity / 2))
+            if (now < (isClaim ? _claimsPausedUntil : _queriesPausedUntil) || _spent + 1 > (isUrgent ? _capacity : _capacity / 2))
                 return false;
 
             _spent++;
@@ -29,10 +30,17 @@ internal sealed class CallBudget(int callsPerHour, TimeProvider time)
         }
     }
 
-    /// <summary>Refuses all calls for a time, after the provider has reported that its own limit is reached.</summary>
-    public void Pause(TimeSpan duration)
+    /// <summary>Refuses queries for a time, after the provider has reported that its own limit is reached.</summary>
+    public void PauseQueries(TimeSpan duration)
     {
         lock (_lock)
-            _pausedUntil = time.GetElapsedTime(_start) + duration;
+            _queriesPausedUntil = time.GetElapsedTime(_start) + duration;
+    }
+
+    /// <summary>Refuses queries and claims for a time.</summary>
+    public void PauseAll(TimeSpan duration)
+    {
+        lock (_lock)
+            _claimsPausedUntil = _queriesPausedUntil = time.GetElapsedTime(_start) + duration;
     }
 }

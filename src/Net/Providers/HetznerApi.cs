@@ -59,7 +59,12 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
         if (response.StatusCode == HttpStatusCode.TooManyRequests || code == "RATE_LIMIT_EXCEEDED")
         {
             var pause = response.Headers.RetryAfter?.Delta ?? (settings.Timings.RetryInterval * 4);
-            budget.Pause(pause < MaxRetryAfter ? pause : MaxRetryAfter);
+            pause = pause < MaxRetryAfter ? pause : MaxRetryAfter;
+            // The Robot API limits each operation separately.
+            if (settings.Type == ProviderType.HetznerDedicated && content is null)
+                budget.PauseQueries(pause);
+            else
+                budget.PauseAll(pause);
         }
 
         throw new ProviderException($"HTTP {(int)response.StatusCode} {code}".TrimEnd());

@@ -14,23 +14,29 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
 {
     private const int MaxPages = 20;
 
-    private readonly ConcurrentDictionary<IPAddress, long> _ids = [];
+    private readonly ConcurrentDictionary<IPAddress, (long Id, bool IsVerified)> _ids = [];
 
     public async Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel)
     {
-        // After a failure the ID is looked up again, because the floating IP may have been recreated.
-        var ip = _ids.TryRemove(address, out var id)
-            ? (await api.SendAsync($"/floating_ips/{id}", null, cancel).ConfigureAwait(false))["floating_ip"]!
+        // After a failure the ID is looked up again, because the floating IP may have been recreated. A claim still uses the last one.
+        if (_ids.TryGetValue(address, out var known))
+            _ids[address] = (known.Id, IsVerified: false);
+        var ip = known.IsVerified
+            ? (await api.SendAsync($"/floating_ips/{known.Id}", null, cancel).ConfigureAwait(false))["floating_ip"]!
             : await FindAsync(address, cancel).ConfigureAwait(false);
-        _ids[address] = (long)ip["id"]!;
+        _ids[address] = ((long)ip["id"]!, IsVerified: true);
         return new RouteTarget((long?)ip["server"] is { } server ? $"{server}" : null, IsBlocked: (bool?)ip["blocked"] == true);
     }
 
     public async Task ClaimAsync(IPAddress address, CancellationToken cancel)
     {
-        if (!_ids.TryGetValue(address, out var id))
-            throw new ProviderException($"the ID of {address} is not known yet");
+        if (!_ids.ContainsKey(address))
+        {
+            await QueryAsync(address, cancel).ConfigureAwait(false);
+            await AcquireCallAsync(cancel).ConfigureAwait(false);
+        }
 
+        var id = _ids[address].Id;
         using var content = new StringContent($$"""{"server":{{settings.Server}}}""", Encoding.UTF8, "application/json");
         var action = (await api.SendAsync($"/floating_ips/{id}/actions/assign", content, cancel).ConfigureAwait(false))["action"]!;
         // The request only starts an asynchronous action, which can still fail.
@@ -54,11 +60,16 @@ internal sealed class HetznerCloud(ProviderSettings settings, HetznerApi api, Ca
                 return found;
             if (list["meta"]?["pagination"]?["next_page"] is null)
                 break;
-            while (!budget.TryAcquire(isUrgent: true))
-                await Task.Delay(settings.Timings.RetryInterval, time, cancel).ConfigureAwait(false);
+            await AcquireCallAsync(cancel).ConfigureAwait(false);
         }
 
         throw new ProviderException($"the API token's Hetzner project has no floating IP {address}");
+    }
+
+    private async Task AcquireCallAsync(CancellationToken cancel)
+    {
+        while (!budget.TryAcquire(isUrgent: true))
+            await Task.Delay(settings.Timings.RetryInterval, time, cancel).ConfigureAwait(false);
     }
 
     // An IPv6 floating IP is a /64 network.

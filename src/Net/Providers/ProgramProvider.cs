@@ -11,7 +11,7 @@ internal sealed class ProgramProvider(ProviderSettings settings, string node, IP
     public async Task<RouteTarget> QueryAsync(IPAddress address, CancellationToken cancel)
     {
         var server = (await RunAsync(settings.Query, address, cancel).ConfigureAwait(false)).Trim();
-        // A failed shell pipeline prints nothing or an error message, and may still exit with 0. Such output must not trigger a claim. The
+        // A failed shell pipeline prints nothing or an error message, and may still exit with 0. Such output must not count as a route. The
         // runner replaces unprintable bytes with question marks.
         if (server != settings.Server && (server.Length == 0 || server.Contains(' ') || server.Contains('?')))
             throw new ProviderException($"{settings.Query[0]} must print a server or \"none\", but printed \"{server}\"");

@@ -64,6 +64,20 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, SegmentMonitor wire
             RoutesOf(vip).ForEach(route => route.RecheckRoute());
     }
 
+    /// <summary>Like <see cref="RecheckRoutes"/>, while another node owns the VIP too. Claims continue to back off.</summary>
+    public void OnContested(string vip)
+    {
+        lock (_lock)
+            RoutesOf(vip).ForEach(route => route.OnContested());
+    }
+
+    /// <summary>Makes no claims for a VIP during this time, or until <see cref="RecheckRoutes"/>.</summary>
+    public void Yield(string vip, TimeSpan duration)
+    {
+        lock (_lock)
+            RoutesOf(vip).ForEach(route => route.Yield(duration));
+    }
+
     public void Dispose()
     {
         wire.Changed -= OnSegmentChanged;

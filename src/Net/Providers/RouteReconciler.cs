@@ -64,6 +64,10 @@ internal sealed class RouteReconciler : IDisposable
 
     public void RecheckRoute() => Update(() => _state.ScheduleRecheck(Now));
 
+    public void OnContested() => Update(() => _state.OnContested(Now));
+
+    public void Yield(TimeSpan duration) => Update(() => _state.YieldUntil(Now + duration));
+
     public void OnCompetingAdvert() => Update(() =>
     {
         if (Now >= _conflictEndsAt)
@@ -124,10 +128,10 @@ internal sealed class RouteReconciler : IDisposable
                 return null;
             }
 
-            if (!_account.Budget.TryAcquire(call.IsUrgent))
+            if (!_account.Budget.TryAcquire(call.IsUrgent, call.IsClaim))
             {
                 if (call.IsUrgent)
-                    _state.OnThrottled();
+                    _state.OnThrottled(Now);
                 // The random delay prevents one address from always getting the next call that the budget allows.
                 WakeAfter(_account.Settings.Timings.RetryInterval * Random.Shared.NextDouble());
                 return null;

@@ -24,7 +24,9 @@ internal sealed class RouteState(ProviderSettings provider)
     private bool _isVerified;           // a query has succeeded since the takeover
     private bool _isQueryWanted = true; // an event since the last query began calls for another query
     private bool _isSuspect;            // another node may have claimed the address since the last successful query began
-    private bool _isElsewhere;          // the last call found the address not routed to this node
+    private bool _isClaimNext;          // the last query found the address routed elsewhere, or failed while a claim was owed
+    private bool _isClaimOwed;          // neither a query nor an accepted claim has settled the route since it became doubtful
+    private bool _hasClaimFailed;       // the error stems from a claim
     private ClaimProgress _claim;
     private int _failures;
     private int _recentClaims;
@@ -33,6 +35,7 @@ internal sealed class RouteState(ProviderSettings provider)
     private TimeSpan _lastCallAt;
     private TimeSpan _failingSince;
     private TimeSpan _nextClaimAt;
+    private TimeSpan _yieldUntil;
     private TimeSpan _watchUntil;
     private TimeSpan _claimExpiresAt;
 
@@ -69,16 +72,20 @@ internal sealed class RouteState(ProviderSettings provider)
     {
         get
         {
-            var isUrgent = _isOwner && (_isSuspect || (!IsRouted && Target?.IsBlocked != true));
+            // Queries that keep failing after an accepted claim must not use up the reserve for the next takeover.
+            var isFutile = !_isClaimOwed && _failures > MaxRetryDoublings && _lastCallAt >= _watchUntil;
+            var isUrgent = _isOwner && !isFutile && _lastCallAt >= _yieldUntil && (_isSuspect || (!IsRouted && Target?.IsBlocked != true));
             var retryAt = _lastCallAt + (Timings.RetryInterval * (1 << Math.Clamp(_failures - 1, 0, MaxRetryDoublings)));
-            var claimAt = TimeSpan.FromTicks(Math.Max(_nextClaimAt.Ticks, (_ownerSince + Timings.ClaimDelay).Ticks));
-            if (_isOwner && _isElsewhere && claimAt <= retryAt)
+            var claimAt = new[] { _nextClaimAt, _yieldUntil, _ownerSince + Timings.ClaimDelay }.Max();
+            if (_isOwner && _isClaimNext && claimAt <= retryAt)
                 return new ProviderCall(claimAt, IsClaim: true, IsUrgent: true);
 
             var isWatching = HasLateClaim || (_isOwner && _lastCallAt < _watchUntil);
             var queryAt = _isQueryWanted ? _lastCallAt
                 : isUrgent || isWatching || (Error.Length > 0 && _failures <= MaxRetryDoublings) ? retryAt
                 : _lastCallAt + RoutineDelay;
+            if (_isOwner && _lastCallAt < _yieldUntil && _yieldUntil < queryAt)
+                queryAt = _yieldUntil;
             return new ProviderCall(queryAt, IsClaim: false, isUrgent);
         }
     }
@@ -98,19 +105,30 @@ internal sealed class RouteState(ProviderSettings provider)
         if (isOwner == _isOwner)
             return;
 
-        (_isOwner, _ownerSince, _isVerified, _isElsewhere) = (isOwner, now, false, false);
+        (_isOwner, _ownerSince, _isVerified, _isClaimNext) = (isOwner, now, false, false);
         ScheduleRecheck(now);
     }
 
-    /// <summary>Requests a query, because another node may have claimed the address or may still be claiming it.</summary>
+    /// <summary>Requests a query and ends any back-off, because a node that no longer competes may have claimed the address.</summary>
     public void ScheduleRecheck(TimeSpan now)
+    {
+        _recentClaims = 0;
+        _nextClaimAt = _yieldUntil = default;
+        OnContested(now);
+    }
+
+    /// <summary>Requests a query, because another owner may have claimed the address. Claims continue to back off.</summary>
+    public void OnContested(TimeSpan now)
     {
         if (!_isOwner)
             return;
 
-        (_isSuspect, _isQueryWanted, _recentClaims, _nextClaimAt) = (true, true, 0, default);
+        _isSuspect = _isQueryWanted = _isClaimOwed = true;
         StartFastPolling(now);
     }
+
+    /// <summary>Leaves the route to another owner until the given time.</summary>
+    public void YieldUntil(TimeSpan end) => _yieldUntil = end;
 
     /// <summary>Switches to the short query interval for the maximum duration of a claim that starts now.</summary>
     public void StartFastPolling(TimeSpan now) => _watchUntil = now + Timings.Timeout;
@@ -120,12 +138,12 @@ internal sealed class RouteState(ProviderSettings provider)
     {
         if (next != Provider with { Name = next.Name, Timings = next.Timings })
             (Target, _providerSince, _recentClaims, _nextClaimAt) = (null, now, 0, default);
-        (Provider, _isQueryWanted, _isElsewhere) = (next, true, false);
+        (Provider, _isQueryWanted, _isClaimNext) = (next, true, false);
     }
 
     public void OnCallStarted(ProviderCall call, TimeSpan now)
     {
-        (_isQueryWanted, _isElsewhere) = (false, false);
+        (_isQueryWanted, _isClaimNext) = (false, false);
         if (!call.IsClaim)
             return;
 
@@ -144,9 +162,10 @@ internal sealed class RouteState(ProviderSettings provider)
         (Target, _lastCallAt) = (target, now);
         _isVerified = startedAt >= _ownerSince;
         _isSuspect &= _isQueryWanted;
-        _isElsewhere = _isOwner && !IsHere && !target.IsBlocked;
+        _isClaimNext = _isOwner && !IsHere && !target.IsBlocked;
+        _isClaimOwed = _isClaimNext || _isSuspect;
         // Keep the error of a failed claim visible until the address is routed to this node.
-        if (!_isElsewhere)
+        if (!_isClaimNext)
             (Error, _failures) = ("", 0);
         if (IsHere && now > _watchUntil)
             _recentClaims = 0;
@@ -162,20 +181,28 @@ internal sealed class RouteState(ProviderSettings provider)
     public void OnClaimed(TimeSpan now)
     {
         (Error, _failures, _lastCallAt, _isQueryWanted) = ("", 0, now, true);
+        _isClaimOwed = false;
         OnClaimEnded(now);
         StartFastPolling(now);
     }
 
     public void OnFailed(ProviderCall call, string error, TimeSpan now)
     {
-        (Error, _lastCallAt) = (error, now);
+        // Queries and claims alternate during an outage. The claim's error matters more, and a steady text is logged only once.
+        _hasClaimFailed = call.IsClaim || (_hasClaimFailed && _isOwner && _failures > 0);
+        if (call.IsClaim || !_hasClaimFailed)
+            Error = error;
+        _lastCallAt = now;
         if (_failures == 0)
             _failingSince = now;
         _failures = Math.Min(_failures + 1, MaxRetryDoublings + 1);
         if (now >= _claimExpiresAt)
             _claim = ClaimProgress.Closed;
         if (!call.IsClaim)
+        {
+            ClaimWithoutQuery();
             return;
+        }
 
         // A claim that timed out may still take effect.
         OnClaimEnded(now);
@@ -183,7 +210,15 @@ internal sealed class RouteState(ProviderSettings provider)
     }
 
     /// <summary>Records that an urgent call is delayed by the call budget.</summary>
-    public void OnThrottled() => Error = "the rate limit is reached (calls-per-hour, or the provider's own)";
+    public void OnThrottled(TimeSpan now)
+    {
+        _lastCallAt = now;
+        Error = "the rate limit is reached (calls-per-hour, or the provider's own)";
+        ClaimWithoutQuery();
+    }
+
+    // A needless claim is harmless, whereas a missing one leaves the clients with a dead node.
+    private void ClaimWithoutQuery() => _isClaimNext = _isOwner && _isClaimOwed && Target?.IsBlocked != true;
 
     private void OnClaimEnded(TimeSpan now)
     {

@@ -23,13 +23,4 @@ public sealed class CallBudgetTests
     }
 
     private static int SpendAll(CallBudget budget, bool isUrgent) => Enumerable.Range(0, 200).Count(_ => budget.TryAcquire(isUrgent));
-
-    private sealed class SteppedClock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
-    }
 }

@@ -69,6 +69,25 @@ public sealed class HetznerTests : IDisposable
         Assert.Equal(pauses, !_budget.TryAcquire(isUrgent: true));
     }
 
+    [Theory]
+    [InlineData(ProviderType.HetznerDedicated, true)]
+    [InlineData(ProviderType.HetznerCloud, false)]
+    public async Task Rate_limit_of_queries_spares_claims_only_where_they_are_counted_separately(ProviderType type, bool mayClaim)
+    {
+        await FailureOf(Create(type, (429, "")).QueryAsync(Address, default));
+        Assert.Equal((false, mayClaim), (_budget.TryAcquire(isUrgent: true), _budget.TryAcquire(isUrgent: true, isClaim: true)));
+    }
+
+    [Fact]
+    public async Task Cloud_claim_uses_the_last_known_ID_after_a_failed_query()
+    {
+        var cloud = Create(ProviderType.HetznerCloud, (200, List), (503, ""), (201, """{"action":{"status":"success"}}"""));
+        await cloud.QueryAsync(Address, default);
+        await FailureOf(cloud.QueryAsync(Address, default));
+        await cloud.ClaimAsync(Address, default);
+        Assert.StartsWith("POST /v1/floating_ips/7/", _api.Requests[2]);
+    }
+
     [Fact]
     public async Task Rejected_Robot_API_login_is_not_retried_until_the_credentials_file_changes()
     {

@@ -52,7 +52,7 @@ public sealed class ProgramProviderTests : IDisposable
     }
 
     [Fact]
-    public async Task Example_script_for_OVH_signs_its_API_requests()
+    public async Task Example_script_for_OVH_signs_with_the_time_of_the_API_and_reports_its_errors()
     {
         using var api = new TcpListener(IPAddress.Loopback, 0);
         api.Start();
@@ -65,6 +65,10 @@ public sealed class ProgramProviderTests : IDisposable
         var claim = ovh.ClaimAsync(Address, _timeout.Token);
         await ServeOvhAsync(api, "POST", "/1.0/ip/203.0.113.7/move", """{"to": "11"}""");
         await claim;
+
+        query = ovh.QueryAsync(Address, _timeout.Token);
+        await ServeAsync(api, "GET", "/1.0/auth/time", "", "403 Forbidden\r\n\r\n{\"message\":\"not granted\"}");
+        Assert.EndsWith("HTTP 403: not granted", (await Assert.ThrowsAsync<ProviderException>(() => query)).Message);
     }
 
     public void Dispose()
@@ -83,6 +87,15 @@ public sealed class ProgramProviderTests : IDisposable
 
     private async Task ServeOvhAsync(TcpListener api, string method, string path, string body)
     {
+        await ServeAsync(api, "GET", "/1.0/auth/time", "", "200 OK\r\n\r\n1234");
+        var headers = await ServeAsync(api, method, path, body, "200 OK\r\n\r\n{\"routedTo\":{\"serviceName\":\"ns2\"}}");
+        var signed = $"secret+consumer+{method}+http://{api.LocalEndpoint}{path}+{body}+1234";
+        Assert.Equal("1234", headers["X-Ovh-Timestamp"]);
+        Assert.Equal($"$1${Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(signed)))}", headers["X-Ovh-Signature"]);
+    }
+
+    private async Task<Dictionary<string, string>> ServeAsync(TcpListener api, string method, string path, string body, string response)
+    {
         using var client = await api.AcceptTcpClientAsync(_timeout.Token);
         using var reader = new StreamReader(client.GetStream());
         Assert.Equal($"{method} {path} HTTP/1.1", await reader.ReadLineAsync());
@@ -90,10 +103,8 @@ public sealed class ProgramProviderTests : IDisposable
         while ((await reader.ReadLineAsync())?.Split(": ") is [var name, var value])
             headers[name] = value;
         Assert.Equal(body, string.Concat(body.Select(_ => (char)reader.Read())));
-
-        var signed = $"secret+consumer+{method}+http://{api.LocalEndpoint}{path}+{body}+{headers["X-Ovh-Timestamp"]}";
-        Assert.Equal($"$1${Convert.ToHexStringLower(SHA1.HashData(Encoding.UTF8.GetBytes(signed)))}", headers["X-Ovh-Signature"]);
-        client.GetStream().Write("HTTP/1.0 200 OK\r\n\r\n{\"routedTo\":{\"serviceName\":\"ns2\"}}"u8);
+        client.GetStream().Write(Encoding.ASCII.GetBytes($"HTTP/1.0 {response}"));
+        return headers;
     }
 
     private static ProgramProvider Create(string[] program, params string[] arguments) => new(

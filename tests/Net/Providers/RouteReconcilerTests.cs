@@ -32,7 +32,9 @@ public sealed class RouteReconcilerTests
 
     private RouteReconciler Start(TimeSpan timeout)
     {
-        var settings = TestProvider.Settings with { Timings = TestProvider.Settings.Timings with { Timeout = timeout } };
+        // These tests concern queries, so no claim may come between them.
+        var timings = TestProvider.Settings.Timings with { Timeout = timeout, ClaimDelay = TimeSpan.FromHours(1) };
+        var settings = TestProvider.Settings with { Timings = timings };
         var account = new ProviderAccount(settings, _provider, new CallBudget(1000, TimeProvider.System));
         var route = new RouteReconciler(IPAddress.Parse("203.0.113.7"), account, TimeProvider.System, () => { });
         route.SetOwner(true);

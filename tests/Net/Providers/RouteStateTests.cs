@@ -172,6 +172,46 @@ public sealed class RouteStateTests
         Assert.False(_state.HasLateClaim);
     }
 
+    [Fact]
+    public void Owner_whose_queries_fail_claims_once_and_then_spares_the_reserve()
+    {
+        _fails = call => !call.IsClaim;
+        OwnUntil(1000);
+        Assert.Equal([0.5], _claims);
+        Assert.Equal((false, false), (_state.IsRouted, _state.Next.IsUrgent));
+    }
+
+    [Fact]
+    public void Owner_whose_queries_are_paused_claims_next()
+    {
+        _now = TimeSpan.FromSeconds(100);
+        _state.SetOwner(true, _now);
+        _state.OnThrottled(_now);
+        Assert.True(_state.Next.IsClaim);
+    }
+
+    [Fact]
+    public void Claims_of_a_second_owner_do_not_reset_the_backoff()
+    {
+        for (var second = 2; second <= 50; second += 2)
+        {
+            OwnUntil(second);
+            _route = Elsewhere;
+            _state.OnContested(_now);
+        }
+
+        Assert.Equal([0.5, 5.5, 15.5, 35.5], _claims);
+    }
+
+    [Fact]
+    public void Owner_claims_only_when_it_no_longer_yields()
+    {
+        _state.SetOwner(true, _now);
+        _state.YieldUntil(TimeSpan.FromSeconds(100));
+        RunUntil(200);
+        Assert.Equal([100], _claims);
+    }
+
     private void LoseVipDuringClaim()
     {
         _afterClaim = Elsewhere;
