@@ -198,6 +198,7 @@ internal static class NodeActors
                 "acme",
                 Lifetime.Node,
                 settings => AcmeActor.Props(Replication(settings), services.Acme, settings.Seeds, services.IsClusterAuthenticated))
+            .Handles<AdminMessages.RetryOrders>()
             .Receives<ClusterSnapshot>();
 
         if (services.Connections is { } connections)
@@ -220,6 +221,7 @@ internal static class NodeActors
 
         yield return new ChildSpec("providers", Lifetime.Topology, settings => ProviderActor.Props(settings, services.Routes))
             .IgnoresBackends()
+            .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("diagnosis", Lifetime.Node, settings => DiagnosisActor.Props(Replication(settings), services.DataPlane))

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 
@@ -33,6 +34,7 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         var self = Self;
         _onChanged = entries => self.Tell(new TableChanged(entries));
         Receive<TableChanged>(changed => Publish(EntriesToSend(changed.Entries)));
+        Receive<AdminMessages.RetryOrders>(_ => Sender.Tell(RetryOrders(context.Node)));
     }
 
     public static Props Props(ReplicationContext context, AcmeTable table, ImmutableArray<string> seeds, bool isAuthenticated) =>
@@ -80,6 +82,10 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
             _ => MinorityDelay,
         });
     }
+
+    private AdminMessages.ChangeResult RetryOrders(string node) => _table.RetryFailedOrders(node) is > 0 and var count
+        ? new(true, $"Retrying {count} failed {(count == 1 ? "order" : "orders")}. See pbm certificate show for the result.")
+        : new(false, "no failed certificate order is waiting for its next attempt") { IsRedundant = true };
 
     private static string IdOf(NodeMember node) => $"{node.Name}/{node.Incarnation}";
 

@@ -94,6 +94,18 @@ public sealed class AcmeTable(TimeProvider time)
         }
     }
 
+    /// <summary>Makes the failed orders of this node's certificates due now, and returns their number.</summary>
+    public int RetryFailedOrders(string node)
+    {
+        lock (_lock)
+        {
+            var waiting = _digest.Wanted.Select(RenewalOf).Where(renewal => renewal is { Failures: > 0, IsOrdering: false }).ToList();
+            foreach (var renewal in waiting)
+                Write(renewal with { RetryAt = default }, node);
+            return waiting.Count;
+        }
+    }
+
     /// <summary>Announces the certificates that this node can order.</summary>
     public void SetWantedCertificates(ImmutableArray<string> ids)
     {

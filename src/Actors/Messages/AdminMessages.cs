@@ -420,6 +420,9 @@ public static class AdminMessages
     public sealed record TrackRow(
         string Name, string Type, string Target, string State, int Weight, string Detail, string Vips, string Since);
 
+    /// <summary>Ends the wait after failed ACME orders, on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
+    public sealed record RetryOrders : INodeQuery;
+
     /// <summary>Asks for <see cref="CertificateTable"/>.</summary>
     public sealed record GetCertificates : ICertificateQuery
     {

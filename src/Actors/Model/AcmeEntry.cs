@@ -50,6 +50,12 @@ public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challe
     /// <summary>The private key of the ordered certificate, as PEM.</summary>
     public string? Key { get; init; }
 
+    /// <summary>True once the signing request may have reached the CA, so that a certificate may exist for <see cref="Key"/>.</summary>
+    public bool IsFinalized { get; init; }
+
+    /// <summary>The failed attempts of the open order.</summary>
+    public int OrderFailures { get; init; }
+
     /// <summary>Consecutive failed attempts.</summary>
     public int Failures { get; init; }
 

@@ -17,6 +17,9 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
 {
     private const int MaxNonceRetries = 10;
 
+    // A request that fails for a passing reason is repeated after 1, 2, 4 and 8 s. A longer wait is left to the next attempt.
+    private static readonly TimeSpan FirstRetryDelay = TimeSpan.FromSeconds(1), MaxRetryDelay = TimeSpan.FromSeconds(10);
+
     // The upper limit for Retry-After. It equals the period of Let's Encrypt's longest rate limit.
     private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromDays(7);
 
@@ -54,7 +57,7 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     public async Task<string> CreateOrderAsync(AcmeAccount account, AcmeCertificate? replaced)
     {
         var directory = await GetDirectoryAsync();
-        var identifiers = settings.Names.Select(name => new JsonObject { ["type"] = "dns", ["value"] = name });
+        var identifiers = settings.GetNamesToOrder().Select(name => new JsonObject { ["type"] = "dns", ["value"] = name });
         var request = new JsonObject { ["identifiers"] = new JsonArray([.. identifiers]) };
         if (directory.RenewalInfo is not null && replaced is not null && RenewalIdOf(replaced) is { } id)
             request["replaces"] = id;
@@ -62,7 +65,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         {
             return LocationOf(await PostAsync(account, directory.NewOrder, request));
         }
-        catch (AcmeException error) when (error.RetryAfter is null && !error.IsTransient && request.ContainsKey("replaces"))
+        catch (AcmeException error) when (request.ContainsKey("replaces")
+            && error is { RetryAfter: null, IsTransient: false } or { Status: HttpStatusCode.NotFound })
         {
             // Retry without the "replaces" field whatever the error type, because CAs report a rejection of that field with different error
             // types.
@@ -79,10 +83,52 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
     /// <param name="payload">Null to read the resource.</param>
     public async Task<AcmeResponse> PostAsync(AcmeAccount account, string url, JsonObject? payload = null)
     {
+        var directory = await GetDirectoryAsync();
+        return await RetryAsync(() => SignAndSendAsync(account, url, payload, directory.NewNonce));
+    }
+
+    /// <summary>True if the CA refuses the account itself, as it does after a deactivation (RFC 8555 section 7.3.6).</summary>
+    public async Task<bool> IsDeactivatedAsync(AcmeAccount account)
+    {
+        try
+        {
+            return (await PostAsync(account, account.Url!)).Deserialize<AcmeResources.Account>().Status is "deactivated" or "revoked";
+        }
+        catch (Exception error) when (error is AcmeException or JsonException)
+        {
+            return error is AcmeException { Type: "unauthorized" };
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private async Task<AcmeResponse> RetryAsync(Func<Task<AcmeResponse>> send)
+    {
+        var start = time.GetTimestamp();
+        for (var delay = FirstRetryDelay; ; delay *= 2)
+        {
+            try
+            {
+                return await send();
+            }
+            catch (AcmeException error)
+                when (error.IsTransient && error is not { Status: HttpStatusCode.TooManyRequests, RetryAfter: null })
+            {
+                var pause = error.RetryAfter > delay ? error.RetryAfter.Value : delay;
+                // After a timeout, another node gets its turn: this one may be unable to reach the CA.
+                if (pause > MaxRetryDelay || time.GetElapsedTime(start) >= _http.Timeout)
+                    throw;
+                await Task.Delay(pause, time, cancel);
+            }
+        }
+    }
+
+    private async Task<AcmeResponse> SignAndSendAsync(AcmeAccount account, string url, JsonObject? payload, string nonceUrl)
+    {
         for (var retries = 0; ; retries++)
         {
             if (_nonce is null)
-                await SendAsync(HttpMethod.Head, (await GetDirectoryAsync()).NewNonce);
+                await SendAsync(HttpMethod.Head, nonceUrl);
             var signed = new AccountKey(account.Key)
                 .Sign(url, _nonce ?? throw new AcmeException("the CA sent no nonce"), account.Url, payload);
             _nonce = null;
@@ -96,8 +142,6 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
             }
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     private static string LocationOf(AcmeResponse response) =>
         response.Location ?? throw new AcmeException("the CA sent no Location header");
@@ -124,14 +168,17 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
         }
 
         var type = error.Type.Split(':')[^1];
-        return new AcmeException($"the CA responded with {$"{(int)status} {type}".TrimEnd()}: {error.Detail}")
+        return new AcmeException($"the CA responded with {$"{(int)status} {type}".TrimEnd()}: {error.Describe()}")
         {
             Type = type,
-            IsTransient = status is HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError,
+            Status = status,
+            // Let's Encrypt reads from database replicas, so a new resource can be "not found" for a moment.
+            IsTransient = status is HttpStatusCode.NotFound or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError,
             RetryAfter = response.RetryAfter,
         };
     }
 
+    // Not repeated: it is an attempt's first request, so no work is lost, and a wrong URL or an unreachable CA is reported immediately.
     private async Task<AcmeResources.DirectoryUrls> GetDirectoryAsync() =>
         _directory ??= (await SendAsync(HttpMethod.Get, settings.Directory)).Deserialize<AcmeResources.DirectoryUrls>();
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -7,6 +8,8 @@ namespace HaActors.Host.Acme;
 internal static class AcmeResources
 {
     internal sealed record DirectoryUrls(string NewNonce, string NewAccount, string NewOrder, string? RenewalInfo = null);
+
+    internal sealed record Account(string Status);
 
     internal sealed record Order(
         string Status,
@@ -21,7 +24,12 @@ internal static class AcmeResources
 
     internal sealed record OfferedChallenge(string Type, string Url, string Status, string Token = "", Error? Error = null);
 
-    internal sealed record Error(string Type = "", string Detail = "");
+    internal sealed record Error(string Type = "", string Detail = "", Error[]? Subproblems = null, Identifier? Identifier = null)
+    {
+        /// <summary>The detail, followed by the detail for each name (RFC 8555 section 6.7.1).</summary>
+        public string Describe() => string.Join(
+            "; ", (Subproblems ?? []).Select(each => $"{each.Identifier?.Value}: {each.Detail}".TrimStart(':', ' ')).Prepend(Detail));
+    }
 
     internal sealed record RenewalInfo(RenewalWindow SuggestedWindow);
 
@@ -44,6 +52,9 @@ internal sealed class AcmeException(string message) : Exception(message)
     /// <summary>True if the failure does not invalidate the order, so the next attempt continues the same order.</summary>
     public bool IsTransient { get; init; }
 
+    /// <summary>The status of the CA's response; null if the failure has another cause.</summary>
+    public HttpStatusCode? Status { get; init; }
+
     public TimeSpan? RetryAfter { get; init; }
 }
 
@@ -53,6 +64,7 @@ internal sealed class AcmeException(string message) : Exception(message)
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     WriteIndented = true)]
 [JsonSerializable(typeof(AcmeResources.DirectoryUrls))]
+[JsonSerializable(typeof(AcmeResources.Account))]
 [JsonSerializable(typeof(AcmeResources.Order))]
 [JsonSerializable(typeof(AcmeResources.Authorization))]
 [JsonSerializable(typeof(AcmeResources.RenewalInfo))]

@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -8,7 +9,6 @@ using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Proxy.Tls;
-using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;
@@ -26,7 +26,14 @@ internal sealed partial class OrderAttempt(
     // After this many attempts, a new order is created, in case the CA has left the current order stuck.
     private const int MaxAttemptsPerOrder = 5;
 
+    // A finalized order is kept longer, because each issued certificate counts against the CA's weekly limit.
+    private const int MaxAttemptsPerFinalizedOrder = 12;
+
+    // Enough for an error that lists many names, or has a link with a token.
+    private const int MaxErrorLength = 4000;
+
     private static readonly TimeSpan FirstPollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan UsualValidationTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollTimeout = TimeSpan.FromMinutes(3);
 
     private readonly AcmeCertificate? _current = context.Table.Find<AcmeCertificate>(settings.Id);
@@ -39,24 +46,27 @@ internal sealed partial class OrderAttempt(
         && (latest.Stamp, latest.Author, latest.Replaces) != (_renewal.Stamp, _renewal.Author, _renewal.Replaces);
 
     /// <summary>Runs the attempt and stores its outcome in the ACME table: either the certificate or the failure.</summary>
-    public async Task RunAsync(string challengeType)
+    /// <param name="challengeTypes">The usable types. Each failure moves the preference to the next one.</param>
+    public async Task RunAsync(ImmutableArray<string> challengeTypes)
     {
+        var first = _renewal.Failures % challengeTypes.Length;
         try
         {
             // If two nodes start an order at the same time, only the node whose table entry wins continues after this step.
             await CommitAsync(_renewal with { IsOrdering = true });
             var action = _renewal.OrderUrl is null ? "Ordering a certificate" : "Continuing the order";
             LogStart(context.Logger, action, settings.Names[0], settings.Directory);
-            context.Store(await ObtainAsync(challengeType));
+            context.Store(await ObtainAsync([.. challengeTypes[first..], .. challengeTypes[..first]]));
         }
         catch (Exception error) when (!cancel.IsCancellationRequested)
         {
+            await ReplaceInvalidAccountAsync(error as AcmeException);
             if (!IsSuperseded)
                 RecordFailure(error as AcmeException ?? new(error is JsonException ? $"invalid response: {error.Message}" : error.Message));
         }
     }
 
-    private async Task<AcmeCertificate> ObtainAsync(string challengeType)
+    private async Task<AcmeCertificate> ObtainAsync(string[] challengeTypes)
     {
         // Store the account even if it is already in the table. This refreshes the entry, so that it is not evicted as the oldest.
         context.Store(_account);
@@ -70,27 +80,48 @@ internal sealed partial class OrderAttempt(
 
         var order = await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!);
         if (order.Status == "pending")
-            order = await AuthorizeAsync(order, challengeType);
+            order = await AuthorizeAsync(order, challengeTypes);
         if (order.Status == "ready")
+            await FinalizeAsync(order);
+
+        order = await PollWhileAsync("pending", "ready", "processing");
+        if (order is not { Status: "valid", Certificate: { } url })
         {
-            await CommitAsync(_renewal with { Challenges = [] });
-            var request = Base64Url.EncodeToString(CertificateFactory.CreateSigningRequest(settings, _renewal.Key!));
-            await client.PostAsync(_account, order.FinalizeUrl, new JsonObject { ["csr"] = request });
+            _renewal = _renewal with { IsFinalized = false };
+            throw new AcmeException(await FindValidationErrorAsync(order, _ => true)
+                ?? $"the order is {order.Status}: {order.Error?.Describe() ?? "the CA gave no reason"}");
         }
 
-        order = await PollWhileAsync("ready", "processing");
-        if (order is not { Status: "valid", Certificate: { } url })
-            throw new AcmeException(await DescribeFailureAsync(order));
+        _renewal = _renewal with { IsFinalized = true };
         return Validate(new PemPair((await client.PostAsync(_account, url)).Body, _renewal.Key!));
     }
 
-    private async Task<AcmeResources.Order> AuthorizeAsync(AcmeResources.Order order, string type)
+    private async Task FinalizeAsync(AcmeResources.Order order)
+    {
+        await CommitAsync(_renewal with { Challenges = [], IsFinalized = true });
+        var request = CertificateFactory.CreateSigningRequest(settings with { Names = settings.GetNamesToOrder() }, _renewal.Key!);
+        try
+        {
+            await client.PostAsync(_account, order.FinalizeUrl, new JsonObject { ["csr"] = Base64Url.EncodeToString(request) });
+        }
+        catch (AcmeException error) when (!error.IsTransient)
+        {
+            // The CA rejects a repeated request if only the response to the first one was lost.
+            order = await ReadAsync<AcmeResources.Order>(_renewal.OrderUrl!);
+            if (error.Type == "orderNotReady" || order.Status is "processing" or "valid")
+                return;
+            _renewal = _renewal with { IsFinalized = false };
+            throw;
+        }
+    }
+
+    private async Task<AcmeResources.Order> AuthorizeAsync(AcmeResources.Order order, string[] types)
     {
         var open = new List<(AcmeResources.OfferedChallenge Offer, Challenge Challenge)>();
         foreach (var url in order.Authorizations.Take(settings.Names.Length))
         {
             if (await ReadAsync<AcmeResources.Authorization>(url) is { Status: "pending" } authorization)
-                open.Add(SelectChallenge(authorization, type));
+                open.Add(SelectChallenge(authorization, types));
         }
 
         // Replicates the challenges first, because the CA's validation request may reach any node.
@@ -121,16 +152,19 @@ internal sealed partial class OrderAttempt(
         }
     }
 
-    private (AcmeResources.OfferedChallenge, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string type)
+    private (AcmeResources.OfferedChallenge, Challenge) SelectChallenge(AcmeResources.Authorization authorization, string[] types)
     {
         // Validate the name and the token from the CA first, because they are passed to external programs and used in challenge responses.
         var name = authorization.Identifier.Value;
         if (!settings.Names.Contains(name) && !settings.Names.Contains($"*.{name}"))
             throw new AcmeException($"the CA requires validation of {name}, which was not ordered");
-        var offer = authorization.Challenges?.FirstOrDefault(each => each.Type == type)
-            ?? throw new AcmeException($"the CA does not offer the {type} challenge for {name}");
+        var offers = authorization.Challenges ?? [];
+        // A validation that an earlier attempt has started must keep its response.
+        var offer = types.SelectMany(type => offers.Where(each => each.Type == type)).MinBy(each => each.Status != "processing")
+            ?? throw new AcmeException($"the CA does not offer the {string.Join(" or ", types)} challenge for {name}, "
+                + $"only {string.Join(", ", offers.Select(each => each.Type))}");
         return ChallengeResponses.IsToken(Encoding.UTF8.GetBytes(offer.Token))
-            ? (offer, new Challenge(type, name, offer.Token, new AccountKey(_account.Key).Thumbprint))
+            ? (offer, new Challenge(offer.Type, name, offer.Token, new AccountKey(_account.Key).Thumbprint))
             : throw new AcmeException($"the CA sent an invalid token for {name}");
     }
 
@@ -168,22 +202,31 @@ internal sealed partial class OrderAttempt(
             if (!states.Contains(order.Status))
                 return order;
             var pause = new[] { FirstPollInterval, waited / 2, response.RetryAfter ?? default }.Max();
-            if ((waited += pause) > PollTimeout)
+            var isOverdue = (waited += pause) > PollTimeout;
+            // step-ca leaves a failed challenge pending. One that is "processing" is still being retried (RFC 8555 section 8.2).
+            if (order.Status == "pending" && waited > UsualValidationTime
+                && await FindValidationErrorAsync(order, offer => isOverdue || offer.Status != "processing") is { } failure)
+            {
+                throw new AcmeException(failure);
+            }
+
+            if (isOverdue)
                 throw new AcmeException($"the order is still {order.Status}") { IsTransient = true, RetryAfter = response.RetryAfter };
             await Task.Delay(pause, context.Time, cancel);
         }
     }
 
-    private async Task<string> DescribeFailureAsync(AcmeResources.Order order)
+    private async Task<string?> FindValidationErrorAsync(AcmeResources.Order order, Func<AcmeResources.OfferedChallenge, bool> isFinal)
     {
         foreach (var url in order.Authorizations.Take(settings.Names.Length))
         {
             var authorization = await ReadAsync<AcmeResources.Authorization>(url);
-            if (authorization.Challenges?.FirstOrDefault(offer => offer.Error is not null) is { } failed)
-                return $"{failed.Type} validation of {authorization.Identifier.Value} failed: {failed.Error!.Detail}";
+            var failed = authorization.Challenges?.FirstOrDefault(offer => offer.Error is not null && isFinal(offer));
+            if (failed is not null && authorization.Status != "valid")
+                return $"{failed.Type} validation of {authorization.Identifier.Value} failed: {failed.Error!.Describe()}";
         }
 
-        return $"the order is {order.Status}: {order.Error?.Detail ?? "the CA gave no reason"}";
+        return null;
     }
 
     private AcmeCertificate Validate(PemPair pem)
@@ -191,24 +234,38 @@ internal sealed partial class OrderAttempt(
         if (pem.Chain.Length > MaxChainLength)
             throw new AcmeException($"the issued certificate chain has {pem.Chain.Length} bytes; the limit is {MaxChainLength}");
         var issued = CertificateFactory.Parse(pem);
-        if (settings.Names.Except(issued.Names).FirstOrDefault() is { } missing)
+        if (settings.GetNamesToOrder().Except(issued.Names).FirstOrDefault() is { } missing)
             throw new AcmeException($"the issued certificate lacks the name {missing}");
         return TlsValidation.CheckCertificate(issued) is { } reason
             ? throw new AcmeException($"OpenSSL rejects the issued certificate: {reason}")
             : new AcmeCertificate(settings.Id, pem, issued.NotBefore, issued.NotAfter);
     }
 
+    /// <summary>Makes the next attempt register again if the CA has lost or deactivated the account. Its order is lost with it.</summary>
+    private async Task ReplaceInvalidAccountAsync(AcmeException? error)
+    {
+        if (error?.Type == "accountDoesNotExist")
+            context.Store(_account with { Url = null });
+        else if (error?.Type == "unauthorized" && _account.Url is not null && await client.IsDeactivatedAsync(_account))
+            context.Store(_account with { Url = null, Key = CertificateFactory.GenerateKeyPem(isRsa: false) });
+        else
+            return;
+        _renewal = WithoutOrder(_renewal);
+    }
+
+    private static AcmeRenewal WithoutOrder(AcmeRenewal renewal) =>
+        renewal with { OrderUrl = null, Key = null, Challenges = [], IsFinalized = false, OrderFailures = 0 };
+
     private void RecordFailure(AcmeException error)
     {
-        if (error.Type == "accountDoesNotExist")
-            context.Store(_account with { Url = null });
         var failures = _renewal.Failures + 1;
         var now = context.Time.GetUtcNow();
         var retryAt = now + new[] { RenewalPolicy.GetBackoff(_current, failures), error.RetryAfter ?? default }.Max();
-        var text = PrintableText.From(error.Message[..Math.Min(error.Message.Length, NodeProblems.MaxTextLength)]).TrimEnd('.');
+        var text = PrintableText.From(error.Message[..Math.Min(error.Message.Length, MaxErrorLength)]).TrimEnd('.');
         var next = _renewal with { IsOrdering = false, Failures = failures, Error = text, FailedAt = now, RetryAt = retryAt };
-        var keepsOrder = error.IsTransient && failures % MaxAttemptsPerOrder != 0;
-        context.Store(keepsOrder ? next : next with { OrderUrl = null, Key = null, Challenges = [] });
+        var attempts = next.OrderFailures + 1;
+        var keepsOrder = next.IsFinalized ? attempts < MaxAttemptsPerFinalizedOrder : error.IsTransient && attempts < MaxAttemptsPerOrder;
+        context.Store(keepsOrder && next.OrderUrl is not null ? next with { OrderFailures = attempts } : WithoutOrder(next));
         LogFailure(context.Logger, settings.Names[0], text, retryAt);
     }
 

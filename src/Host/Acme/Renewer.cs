@@ -26,7 +26,7 @@ internal sealed partial class Renewer(AcmeContext context)
             using var client = new AcmeClient(settings, context.CreateHandler(settings), context.Time, cancel);
             var types = settings.ChallengeTypes(services.Frontends);
             if (isDue)
-                await new OrderAttempt(context, settings, renewal, client, cancel).RunAsync(types[renewal.Failures % types.Length]);
+                await new OrderAttempt(context, settings, renewal, client, cancel).RunAsync(types);
             else
                 await UpdateRenewalWindowAsync(client, current!, renewal);
         }

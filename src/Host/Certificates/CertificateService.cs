@@ -31,7 +31,7 @@ internal sealed class CertificateService : IDisposable
         var file = new AcmeStore(AcmeStore.DefaultPath, services.Problems, logger);
         _acme = new AcmeContext(settings().Node.Name, services.Acme, file, services.Problems, services.Time, logger);
         _installer = new AcmeInstaller(_acme, services.Certificates);
-        _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Logs.CreateLogger("tls"));
+        _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;
         _acme.Table.Changed += _ => WakeUp();
         _timer = services.Time.CreateTimer(_ => WakeUp(), null, Interval, Interval);

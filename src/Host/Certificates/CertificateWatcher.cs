@@ -12,7 +12,7 @@ namespace HaActors.Host.Certificates;
 /// Loads the certificate files of frontends and backends again when they change. It polls, because inotify does not follow the symbolic
 /// links that certbot and Kubernetes replace. It never reads the configuration file, which an operator may be editing.
 /// </summary>
-internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProblems problems, ILogger logger)
+internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProblems problems, TimeProvider time, ILogger logger)
 {
     private const string ProblemKind = "certificate-file";
 
@@ -40,9 +40,14 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
             var chain = VersionOf(files.ChainFile);
             var version = (chain, files.KeyFile == files.ChainFile ? chain : VersionOf(files.KeyFile));
             if (version != each.Version)
-                (each.Version, each.IsLoaded) = (version, false);
-            else if (!each.IsLoaded)
+            {
+                each.Version = version;
+                each.LoadAt = DateTime.MinValue;
+            }
+            else if (each.LoadAt <= time.GetUtcNow().UtcDateTime)
+            {
                 Load(each);
+            }
         }
 
         if (_hasChanges)
@@ -67,7 +72,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
     private void Load(WatchedCertificate watched)
     {
-        watched.IsLoaded = true;
+        watched.LoadAt = null;
         if (watched.Configured.Origin is { } origin)
         {
             // This node need not have the original of a revision's certificate. Any other change of it is reported as an ignored edit.
@@ -86,9 +91,15 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
         if (CertificateFiles.Reload(watched.Configured, out var reason) is not { } loaded)
         {
-            var text = $"Cannot load the changed certificate {reason}. The previous certificate stays in use.";
-            LogFailure(logger, text);
-            problems.Raise(ProblemKind, file, text);
+            Report(file, $"Cannot load the changed certificate {reason}. The previous certificate stays in use.");
+            return;
+        }
+
+        var now = time.GetUtcNow().UtcDateTime;
+        if (CertificateComparison.FindDefect(loaded, watched.Current, now) is { } defect)
+        {
+            watched.LoadAt = now < loaded.NotBefore ? loaded.NotBefore : watched.Current.NotAfter;
+            Report(file, $"The changed certificate {file} {defect}. The previous certificate stays in use until a reload or restart.");
             return;
         }
 
@@ -104,6 +115,12 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         LogLoaded(logger, loaded.ChainFile, loaded.NotAfter);
     }
 
+    private void Report(string file, string text)
+    {
+        LogFailure(logger, text);
+        problems.Raise(ProblemKind, file, text);
+    }
+
     private readonly record struct FileVersion(DateTime Written, long Length);
 
     private sealed class WatchedCertificate(TlsCertificate configured)
@@ -114,7 +131,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 
         public (FileVersion Chain, FileVersion Key)? Version { get; set; }
 
-        public bool IsLoaded { get; set; }
+        /// <summary>When to load this version of the files, UTC; null if that is done.</summary>
+        public DateTime? LoadAt { get; set; }
     }
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]

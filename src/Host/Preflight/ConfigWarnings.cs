@@ -28,6 +28,7 @@ internal static class ConfigWarnings
         .. SessionLogs.FindWarnings(settings),
         .. CheckCertificateExpiry(settings, now),
         .. FindUnusedCertificates(settings.Services),
+        .. FindCoveredNames(settings.Services),
         .. ExpiredRevocationLists.FindWarnings(settings.Services, now),
     ];
 
@@ -50,6 +51,13 @@ internal static class ConfigWarnings
         where certificate.Acme is null
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
             + "with the same key type already cover all of its host names. Remove it or list it first.";
+
+    private static IEnumerable<string> FindCoveredNames(ServiceSettings settings) =>
+        from frontend in settings.Frontends
+        let acme = frontend.Tls?.Acme
+        where acme is not null
+        from name in acme.Names.Except(acme.GetNamesToOrder())
+        select $"ha.frontends.{frontend.Name}.tls.acme.names: {name} is left out of the order, because a wildcard in the list covers it.";
 
     private static IEnumerable<string> FindBlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
         from cause in ForwardingInspection.Run(

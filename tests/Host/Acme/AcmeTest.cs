@@ -66,5 +66,9 @@ public abstract class AcmeTest : CommandTest
         public override DateTimeOffset GetUtcNow() => _start + Elapsed;
 
         public override long GetTimestamp() => Elapsed.Ticks;
+
+        // Shortens the pauses between requests.
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime > TimeSpan.FromMilliseconds(100) ? dueTime / 1000 : dueTime, period);
     }
 }

@@ -29,6 +29,11 @@ internal sealed class FakeCa(TimeProvider time) : HttpMessageHandler
 
     public bool FailsValidation { get; set; }
 
+    public string[] ChallengeTypes { get; set; } = ["http-01", "tls-alpn-01", "dns-01"];
+
+    /// <summary>Processes a request whose response an interceptor then replaces.</summary>
+    public void Process(string path, JsonNode? payload) => Handle(path, payload);
+
     public static HttpResponseMessage Error(int status, string type, TimeSpan? retryAfter = null) => new((HttpStatusCode)status)
     {
         Content = JsonContent.Create(new { type = $"urn:ietf:params:acme:error:{type}", detail = "refused" }),
@@ -59,7 +64,7 @@ internal sealed class FakeCa(TimeProvider time) : HttpMessageHandler
                 return new { suggestedWindow = new { Window!.Value.Start, Window.Value.End } };
             case "authz":
                 var error = _status == "invalid" ? new { detail = "connection refused" } : null;
-                var challenges = new[] { "http-01", "tls-alpn-01", "dns-01" }
+                var challenges = ChallengeTypes
                     .Select(type => new { type, url = $"{Url}/challenge/{type}", status = _status, token = "token", error });
                 return new { status = _status, identifier = new { value = Name }, challenges };
             case "order" when payload is not null:

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using HaActors.Config;
 using HaActors.Host.Certificates;
 using HaActors.Net.Certificates;
@@ -20,7 +22,7 @@ public sealed class CertificateWatcherTests : IDisposable
 
     public CertificateWatcherTests()
     {
-        _watcher = new CertificateWatcher(_live, _problems, NullLogger.Instance);
+        _watcher = new CertificateWatcher(_live, _problems, TimeProvider.System, NullLogger.Instance);
         Renew("a.test");
         Renew("b.test");
     }
@@ -67,6 +69,25 @@ public sealed class CertificateWatcherTests : IDisposable
         Poll(settings);
         Assert.NotEqual(before, Served(settings));
         Assert.Empty(_problems.Current);
+    }
+
+    [Theory]
+    [InlineData("a.test", -9, -1, "expired")]
+    [InlineData("a.test", 1, 9, "not valid before")]
+    [InlineData("other.example", -1, 9, "not valid for a.test")]
+    public void Plainly_worse_certificate_does_not_replace_a_valid_one(string name, int fromDay, int toDay, string reason)
+    {
+        var settings = Read().Settings!.Services;
+        var before = Served(settings);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var worse = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(fromDay), DateTimeOffset.UtcNow.AddDays(toDay));
+        File.WriteAllText($"{_ca.Folder}/1.chain", worse.ExportCertificatePem());
+        File.WriteAllText($"{_ca.Folder}/1.private", key.ExportPkcs8PrivateKeyPem());
+        Poll(settings);
+
+        Assert.Equal(before, Served(settings));
+        Assert.Contains(reason, Assert.Single(_problems.Current).Text);
     }
 
     [Theory]

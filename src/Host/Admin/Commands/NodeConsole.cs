@@ -197,6 +197,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         ? ApplyChangeAsync("ban", new ClientMessages.RemoveBan(parsed), "lifted")
         : FailureTask($"-network {network}: {NetworkListReader.SyntaxMessage}");
 
+    public Task<CommandResult> RetryOrdersAsync() => ApplyChangeAsync("certificate", new AdminMessages.RetryOrders(), "orders retried");
+
     /// <summary>Adds all metrics to the Prometheus output. If the result is a failure, that output is incomplete.</summary>
     public Task<CommandResult> CollectMetricsAsync(PrometheusText text) => ExecuteAsync(async () =>
     {

@@ -120,6 +120,9 @@ internal static class Palettes
             "Shows this node's counters since it started: adverts, and drops and rejections by cause."),
         CreateShowCommand("track", PbmLevel.User, "Shows the state of the tracks that this node's VIPs depend on."),
         CreateShowCommand("certificate", PbmLevel.User, "Shows when this node's certificates expire."),
+        new("certificate", "retry", PbmLevel.Admin, "Repeats failed ACME orders now, instead of at their next planned attempt.",
+            [],
+            run => run.Console.RetryOrdersAsync()),
         CreateShowCommand("limit", PbmLevel.User, "Shows the client limits of this node's frontends and how often they were exceeded."),
 
         CreateShowCommand("ban", PbmLevel.Operator, "Lists the banned addresses and networks, with expiry time and reason."),

@@ -51,6 +51,10 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
     /// <summary>Identifies the ACME account on all nodes and in their state files.</summary>
     public string AccountId => Hash([Directory, Email, EabKeyId]);
 
+    /// <summary>The names that no wildcard in the list covers. Let's Encrypt rejects an order that has any others.</summary>
+    public ImmutableArray<string> GetNamesToOrder() =>
+        Names.RemoveAll(name => name.Split('.', 2) is [not "*", var domain] && Names.Contains($"*.{domain}"));
+
     /// <summary>The ACME settings of all frontends.</summary>
     public static IEnumerable<AcmeSettings> ListAll(ServiceSettings settings) =>
         settings.Frontends.Select(frontend => frontend.Tls?.Acme).OfType<AcmeSettings>();

@@ -108,6 +108,7 @@ public sealed class PalettesTests : IDisposable
     [InlineData("vip", "move", "web", "done, by pbm", "-vip", "web", "-node", "h2")]
     [InlineData("node", "undrain", "h2", "done, by pbm", "-node", "h2")]
     [InlineData("ban", "add", "ban", "set for 1h, by pbm", "-network", "192.0.2.1")]
+    [InlineData("certificate", "retry", "certificate", "orders retried, by pbm")]
     [InlineData("ban", "remove", "ban", "lifted, by pbm", "-network", "192.0.2.1")]
     public async Task Command_is_logged_as_exactly_one_event(
         string palette, string command, string subject, string text, params string[] switches)

@@ -108,7 +108,7 @@ public sealed class StoredRevisionTests : IDisposable
         var applied = File.ReadAllText(file);
         await _cluster.ApplyAsync(2, $"ha.frontends.www.tls.certificates = [\"{file}\"]");
         var live = new LiveCertificates();
-        var watcher = new CertificateWatcher(live, H3.Problems, NullLogger.Instance);
+        var watcher = new CertificateWatcher(live, H3.Problems, TimeProvider.System, NullLogger.Instance);
 
         File.SetLastWriteTimeUtc(WriteCertificate(name, age), DateTime.UtcNow.AddMinutes(1));
         watcher.Poll(H3.Services);
