@@ -11,7 +11,7 @@ internal static unsafe partial class Crypt
     // sizeof(struct crypt_data) is 32,768 in libxcrypt and 131,232 in glibc's former libcrypt.
     private const int DataSize = 132 * 1024;
 
-    public static bool IsInstalled => NativeLibrary.TryLoad(Library, out _);
+    public static bool IsInstalled => SystemLibraries.Load(Library) != 0;
 
     /// <summary>Hashes a password, which is slow by design. Returns null if the password or the method is not supported.</summary>
     /// <param name="setting">The method, cost and salt. A complete hash starts with them.</param>
