@@ -22,6 +22,9 @@ internal sealed class DockerStandIn : IDisposable
     /// <summary>JSON objects. Null makes requests fail with status 500.</summary>
     public string[]? Containers { get; set; }
 
+    /// <summary>If set, the engine identifies itself as Podman, and returns these containers for a health filter.</summary>
+    public string[]? PodmanUnhealthy { get; init; }
+
     /// <summary>A container that publishes its port 80.</summary>
     public static string Container(
         string name, int port, string ip = "0.0.0.0", string backend = "app", string status = "Up 2 hours", string weight = "7") => $$"""
@@ -51,8 +54,10 @@ internal sealed class DockerStandIn : IDisposable
         var head = new List<string>();
         while (await reader.ReadLineAsync() is { Length: > 0 } line)
             head.Add(line);
-        var response = head[0].StartsWith("GET /containers/json?", StringComparison.Ordinal) && Containers is { } containers
-            ? $"200 OK\r\nConnection: close\r\n\r\n[{string.Join(',', containers)}]"
+        var containers = head[0].Contains("unhealthy", StringComparison.Ordinal) ? PodmanUnhealthy : Containers;
+        var product = PodmanUnhealthy is null ? "" : "Libpod-Api-Version: 4.3.1\r\n";
+        var response = head[0].StartsWith("GET /containers/json?", StringComparison.Ordinal) && containers is not null
+            ? $"200 OK\r\n{product}Connection: close\r\n\r\n[{string.Join(',', containers)}]"
             : "500 Internal Server Error\r\nConnection: close\r\n\r\n";
         await stream.WriteAsync(Encoding.UTF8.GetBytes($"HTTP/1.1 {response}"));
     }

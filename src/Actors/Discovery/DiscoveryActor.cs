@@ -36,7 +36,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     {
         (_settings, _context, _lists) = (settings, context, lists);
         _sources = settings.Backends.Where(backend => backend.Discovery is not null)
-            .ToDictionary(backend => backend.Name, backend => (backend, ServerSource.Create(backend, settings.Node)));
+            .ToDictionary(backend => backend.Name, backend => (backend, ServerSource.Create(backend, settings, lists, context.Time)));
 
         Receive<LookupDue>(due => LookUp(due.Backend));
         Receive<LookupEnded>(ended => OnLookupEnded(_sources[ended.Backend].Backend, ended.Lookup));
@@ -83,11 +83,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private void OnLookupEnded(BackendSettings backend, LookupResult result)
     {
-        var errors = result.Servers
-            ?.Select(server => RuntimeServerValidator.Validate(_settings, backend, server.ToSettings(backend.ServerDefaults)));
-        if (errors?.FirstOrDefault(error => error is not null) is { } invalid)
-            result = LookupResult.Failed(invalid);
-
+        result = RuntimeServerValidator.Filter(_settings, backend, result);
         var before = _lists.Find(backend.Name, _context.Node) ?? new DiscoveredList(backend.Name, _context.Node, [], 0, 0, "");
         var list = result.Servers is { } servers
             ? before with { Servers = [.. servers.Select(server => server.ToString())], UpdatedUnixMs = Now, Error = result.Error }

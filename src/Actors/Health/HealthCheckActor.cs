@@ -70,8 +70,8 @@ internal sealed class HealthCheckActor : ReceiveActor
     /// </summary>
     private void OnSetServers(SetServers next)
     {
-        var remaining = next.Servers.Select(each => each.Server.Identity()).ToHashSet();
-        foreach (var (name, check) in _checks.Where(each => !remaining.Contains(each.Value.Server.Identity())))
+        var remaining = next.Servers.Select(each => (each.Server.Identity(), each.Server.DnsName)).ToHashSet();
+        foreach (var (name, check) in _checks.Where(each => !remaining.Contains((each.Value.Server.Identity(), each.Value.Server.DnsName))))
         {
             check.Dispose();
             _checks.Remove(name);

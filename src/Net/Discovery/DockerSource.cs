@@ -37,12 +37,9 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
 
     protected override async Task<LookupResult> ReadAsync(CancellationToken cancel)
     {
-        var filters = Uri.EscapeDataString($$"""{"label":["{{LabelPrefix}}backend={{backend}}"]}""");
-        var json = await _http.GetByteArrayAsync($"http://localhost/containers/json?filters={filters}", cancel).ConfigureAwait(false);
-        var containers = JsonSerializer.Deserialize(json, DockerJson.Default.DockerContainerArray)
-            ?? throw new IOException("empty response");
+        var containers = await ListReadyAsync(cancel).ConfigureAwait(false);
         var (servers, error) = (new List<ServerEntry>(), "");
-        foreach (var container in containers.Where(each => each.IsReady && GetLabel(each, "backend") == backend))
+        foreach (var container in containers.Where(each => GetLabel(each, "backend") == backend))
         {
             try
             {
@@ -59,22 +56,56 @@ internal sealed class DockerSource(string socketPath, string backend, NodeSettin
             : new LookupResult([.. servers.OrderBy(server => server.Name, StringComparer.Ordinal)], error);
     }
 
+    private async Task<IEnumerable<DockerContainer>> ListReadyAsync(CancellationToken cancel)
+    {
+        var (containers, isPodman) = await ListAsync("", cancel).ConfigureAwait(false);
+        var ready = containers.Where(container => container.IsReady);
+        if (!isPodman || Array.TrueForAll(containers, container => container.Health is not null))
+            return ready;
+
+        // Older versions of Podman reveal a container's health only through a filter.
+        var (unready, _) = await ListAsync(""","health":["starting","unhealthy"]""", cancel).ConfigureAwait(false);
+        return ready.ExceptBy(unready.Select(container => container.Name), container => container.Name);
+    }
+
+    private async Task<(DockerContainer[] Containers, bool IsPodman)> ListAsync(string moreFilters, CancellationToken cancel)
+    {
+        var filters = Uri.EscapeDataString($$"""{"label":["{{LabelPrefix}}backend={{backend}}"]{{moreFilters}}}""");
+        using var response = await _http.GetAsync($"http://localhost/containers/json?filters={filters}", cancel).ConfigureAwait(false);
+        var json = await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(cancel).ConfigureAwait(false);
+        var containers = JsonSerializer.Deserialize(json, DockerJson.Default.DockerContainerArray);
+        return (containers ?? throw new IOException("empty response"), response.Headers.Contains("Libpod-Api-Version"));
+    }
+
     private ServerEntry ToServerEntry(DockerContainer container)
+    {
+        var endpoint = container.UsesHostNetwork ? FindHostPort(container) : FindPublishedPort(container);
+        return ServerEntry.Create(ServerEntry.ToName($"{node.Name}_{container.Name}"), endpoint.ToString())
+            .WithOptions(from option in Options let value = GetLabel(container, option) where value is not null select $"{option}={value}");
+    }
+
+    private IPEndPoint FindHostPort(DockerContainer container) => ushort.TryParse(GetLabel(container, "port"), out var port)
+        ? new IPEndPoint(node.Address, port)
+        : throw new FormatException($"the container uses the host's network, so the label {LabelPrefix}port must give its port");
+
+    private IPEndPoint FindPublishedPort(DockerContainer container)
     {
         var wanted = GetLabel(container, "port");
         var published = (from port in container.Ports ?? []
                          where port is { Type: "tcp", PublicPort: > 0 } && (wanted is null || wanted == $"{port.PrivatePort}")
-                         let address = port.IP is null or "" or "0.0.0.0" ? node.Address : IPAddress.Parse(port.IP)
+                         let bound = IPAddress.Parse(port.IP is null or "" ? "0.0.0.0" : port.IP)
+                         let isOwnFamily = bound.AddressFamily == node.Address.AddressFamily
+                         // Podman reports 0.0.0.0 also for a port that it publishes on both families.
+                         let isOnAll = bound.Equals(IPAddress.Any) || (bound.Equals(IPAddress.IPv6Any) && isOwnFamily)
+                         let address = isOnAll ? node.Address : bound
                          where address.Equals(node.Address) || !(IPAddress.IsLoopback(address) || address.Equals(IPAddress.IPv6Any))
-                         orderby address.AddressFamily, port.PublicPort, port.IP
+                         orderby isOwnFamily descending, port.PublicPort, port.IP
                          select (port.PrivatePort, Endpoint: new IPEndPoint(address, port.PublicPort))).ToList();
         if (published.Count == 0)
             throw new FormatException("the container's TCP port is not published on an address that other nodes can reach");
         if (published.Exists(port => port.PrivatePort != published[0].PrivatePort))
             throw new FormatException($"the container publishes several ports; select one with the label {LabelPrefix}port");
-
-        return ServerEntry.Create(ServerEntry.ToName($"{node.Name}_{container.Name}"), published[0].Endpoint.ToString())
-            .WithOptions(from option in Options let value = GetLabel(container, option) where value is not null select $"{option}={value}");
+        return published[0].Endpoint;
     }
 
     private static string? GetLabel(DockerContainer container, string name) => container.Labels?.GetValueOrDefault(LabelPrefix + name);
@@ -103,12 +134,31 @@ internal sealed record DockerContainer(
 {
     public string Name => Names[0].TrimStart('/');
 
+    /// <summary>Since API version 1.52.</summary>
+    public DockerHealth? Health { get; init; }
+
+    public DockerHostConfig? HostConfig { get; init; }
+
+    public DockerNetworkSettings? NetworkSettings { get; init; }
+
+    /// <summary>Podman may report the mode "host" for any container, so published ports and attached networks take precedence.</summary>
+    public bool UsesHostNetwork => Ports?.Any(port => port.PublicPort > 0) != true
+        && (NetworkSettings?.Networks is { Count: > 0 } networks ? networks.ContainsKey("host") : HostConfig?.NetworkMode == "host");
+
     /// <summary>
-    /// True if the container is running and is neither unhealthy nor starting. Docker lists the result of a container's health check only
-    /// as a suffix of the status text.
+    /// True if the container is running and is neither unhealthy nor starting. Docker also appends the health to the status text; Podman
+    /// does not.
     /// </summary>
-    public bool IsReady => State == "running" && Status?.Split('(') is not [.., "unhealthy)" or "health: starting)" or "starting)"];
+    public bool IsReady => State == "running"
+        && Health?.Status is not ("unhealthy" or "starting")
+        && Status?.Split('(') is not [.., "unhealthy)" or "health: starting)" or "starting)"];
 }
+
+internal sealed record DockerHealth(string? Status);
+
+internal sealed record DockerHostConfig(string? NetworkMode);
+
+internal sealed record DockerNetworkSettings(Dictionary<string, JsonElement>? Networks);
 
 internal sealed record DockerPort(string? IP, ushort PrivatePort, ushort PublicPort, string Type);
 

@@ -6,20 +6,23 @@ namespace HaActors.Net.Discovery;
 /// Reads a server file, or the *.servers files of a folder. The path is polled, because inotify misses changes on network file systems and
 /// does not notice when a symbolic link is replaced.
 /// </summary>
-internal sealed class FileSource(string path) : ServerSource
+internal sealed class FileSource(string path, TimeProvider time) : ServerSource
 {
     private const int MaxBytes = 4 << 20;
     private const int MaxRereads = 3;
 
-    // The time allowed for a file to settle. A file that is rewritten in place is briefly empty, and that must not remove the backend's
-    // servers.
+    // A changed file is read again after this time, in case it was being written.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(30);
+
+    // With "generator > file", the file is empty until the generator has its result.
+    private static readonly TimeSpan WriteTime = TimeSpan.FromSeconds(5);
 
     // Skips hidden files. An unreadable folder must fail rather than appear empty.
     private static readonly EnumerationOptions Listing = new() { IgnoreInaccessible = false };
 
     private List<(string Name, string Text)> _parsed = [];
     private LookupResult _result = new([]);
+    private long? _unfinishedSince;
 
     protected override async Task<LookupResult> ReadAsync(CancellationToken cancel)
     {
@@ -30,9 +33,27 @@ internal sealed class FileSource(string path) : ServerSource
             (previous, files) = (files, ReadFiles());
         }
 
+        if (!Known.IsEmpty && files.Except(_parsed).Any(LooksUnfinished))
+        {
+            _unfinishedSince ??= time.GetTimestamp();
+            if (time.GetElapsedTime(_unfinishedSince.Value) < WriteTime)
+                return _result.Servers is null ? _result : new LookupResult(Known);
+        }
+
+        _unfinishedSince = null;
         if (!files.SequenceEqual(_parsed))
             (_parsed, _result) = (files, Parse(files));
         return _result;
+    }
+
+    /// <summary>True if a changed file has no server, or is its previous text cut off within a line.</summary>
+    private bool LooksUnfinished((string Name, string Text) file)
+    {
+        if (Parse([file]).Servers is [])
+            return true;
+        var before = _parsed.Find(each => each.Name == file.Name).Text ?? "";
+        return file.Text[^1] != '\n' && before.StartsWith(file.Text, StringComparison.Ordinal)
+            && before[file.Text.Length] is not ('\r' or '\n');
     }
 
     private List<(string Name, string Text)> ReadFiles()

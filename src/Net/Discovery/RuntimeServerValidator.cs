@@ -6,6 +6,19 @@ namespace HaActors.Net.Discovery;
 /// <summary>Validates servers that are added or discovered at run time, using the same rules as for configured servers.</summary>
 public static class RuntimeServerValidator
 {
+    /// <summary>
+    /// Skips the discovered servers that the backend cannot use. A file fails as a whole instead, as it does for any other invalid line.
+    /// </summary>
+    public static LookupResult Filter(ServiceSettings settings, BackendSettings backend, LookupResult result)
+    {
+        var byError = (result.Servers ?? []).ToLookup(server => Validate(settings, backend, server.ToSettings(backend.ServerDefaults)));
+        if (byError.FirstOrDefault(servers => servers.Key is not null)?.Key is not { } error)
+            return result;
+        return backend.Discovery is FileDiscovery || !byError.Contains(null)
+            ? LookupResult.Failed(error)
+            : result with { Servers = [.. byError[null]], Error = $"skipped {error}" };
+    }
+
     /// <summary>Returns the reason why the server cannot be added to the backend, or null if it can be added.</summary>
     public static string? Validate(ServiceSettings settings, BackendSettings backend, ServerSettings server)
     {

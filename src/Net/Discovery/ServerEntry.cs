@@ -10,7 +10,8 @@ namespace HaActors.Net.Discovery;
 
 /// <summary>
 /// A server that is discovered or added at run time. Its text form is used in server files, on the wire and in stored state:
-/// <c>[NAME] HOST:PORT [weight=N] [maxconn=N] [backup]</c>. Options that are not set come from the backend's server defaults.
+/// <c>[NAME] HOST:PORT [weight=N] [maxconn=N] [backup] [priority=N] [dns-name=NAME]</c>. Options that are not set come from
+/// the backend's server defaults.
 /// </summary>
 public sealed partial record ServerEntry(string Name, string Host, int Port)
 {
@@ -26,6 +27,12 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
     public int? MaxConnections { get; init; }
 
     public bool Backup { get; init; }
+
+    /// <inheritdoc cref="ServerSettings.Priority"/>
+    public int? Priority { get; init; }
+
+    /// <inheritdoc cref="ServerSettings.DnsName"/>
+    public string? DnsName { get; init; }
 
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
@@ -77,7 +84,9 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         ["backup"] or ["backup", "yes" or "true"] => entry with { Backup = true },
         ["backup", "no" or "false"] => entry with { Backup = false },
         ["backup", var value] => throw InvalidOptionError("backup", value, "must be yes or no"),
-        _ => throw InvalidOptionError("option", option, "must be weight=N, maxconn=N or backup"),
+        ["priority", var value] => entry with { Backup = true, Priority = ParseNumber("priority", value, 1, ushort.MaxValue) },
+        ["dns-name", var value] when IsHostName(value) => entry with { DnsName = value },
+        _ => throw InvalidOptionError("option", option, "must be weight=N, maxconn=N, backup, priority=N or dns-name=NAME"),
     });
 
     public ServerSettings ToSettings(ServerSettings defaults) => defaults with
@@ -88,6 +97,8 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         Weight = Weight ?? defaults.Weight,
         MaxConnections = MaxConnections ?? defaults.MaxConnections,
         Backup = Backup || defaults.Backup,
+        Priority = Priority,
+        DnsName = DnsName,
         Cookie = "",
     };
 
@@ -95,7 +106,12 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         $"{Name} {Address}",
         Weight is null ? "" : $" weight={Weight}",
         MaxConnections is null ? "" : $" maxconn={MaxConnections}",
-        Backup ? " backup" : "");
+        Backup ? " backup" : "",
+        Priority is null ? "" : $" priority={Priority}",
+        DnsName is null ? "" : $" dns-name={DnsName}");
+
+    internal static bool IsHostName(string text) =>
+        text.Length <= MaxHostLength && HostRegex().IsMatch(text) && text.Any(char.IsAsciiLetter);
 
     private static ServerEntry ParseAddress(string address) =>
         address.LastIndexOf(':') is > 0 and var colon && ParseHost(address[..colon]) is { } host
@@ -107,7 +123,7 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
     {
         // IPAddress also accepts forms such as 10.1, which are more likely to be typos.
         if (!IPAddress.TryParse(host, out var address))
-            return host.Length <= MaxHostLength && HostRegex().IsMatch(host) && host.Any(char.IsAsciiLetter) ? host : null;
+            return IsHostName(host) ? host : null;
         var isValid = address.AddressFamily == AddressFamily.InterNetwork
             ? address.ToString() == host && address.GetAddressBytes()[0] is > 0 and < 224
             : host is ['[', .., ']'] && address is { IsIPv6Multicast: false, IsIPv6LinkLocal: false, ScopeId: 0 }

@@ -13,13 +13,25 @@ public abstract class ServerSource : IDisposable
 
     private Task<LookupResult>? _lookup;
 
-    public static ServerSource Create(BackendSettings backend, NodeSettings node) => backend.Discovery switch
+    /// <summary>The last complete list, which may stem from before a reload or restart.</summary>
+    internal ImmutableArray<ServerEntry> Known { get; set; } = [];
+
+    public static ServerSource Create(BackendSettings backend, ServiceSettings settings, DiscoveredServers stored, TimeProvider time)
     {
-        FileDiscovery file => new FileSource(file.Target),
-        SrvDiscovery srv => new SrvSource(srv),
-        DockerDiscovery docker => new DockerSource(docker.Target, backend.Name, node),
-        _ => throw new ArgumentException($"Backend {backend.Name} has no discovery source.", nameof(backend)),
-    };
+        var kernelFamilies = from frontend in settings.Frontends
+                             where frontend.Kernel is not null && frontend.Backend == backend.Name
+                             from bind in frontend.Binds.Concat(frontend.Kernel!.UdpBinds)
+                             select bind.AddressFamily;
+        ServerSource source = backend.Discovery switch
+        {
+            FileDiscovery file => new FileSource(file.Target, time),
+            SrvDiscovery srv => new SrvSource(srv) { RequiredFamilies = [.. kernelFamilies.Distinct()] },
+            DockerDiscovery docker => new DockerSource(docker.Target, backend.Name, settings.Node),
+            _ => throw new ArgumentException($"Backend {backend.Name} has no discovery source.", nameof(backend)),
+        };
+        source.Known = [.. (stored.Find(backend.Name, settings.Node.Name)?.Servers ?? []).Select(ServerEntry.Parse)];
+        return source;
+    }
 
     /// <summary>Reads the complete list on the thread pool. Never throws.</summary>
     public async Task<LookupResult> LookUpAsync()
@@ -33,7 +45,10 @@ public abstract class ServerSource : IDisposable
             if (_lookup is not { IsCompleted: false })
                 _lookup = Task.Run(() => ReadAsync(cancel));
             var result = await _lookup.WaitAsync(cancel).ConfigureAwait(false);
-            return result.Servers?.Length > MaxServers ? LookupResult.Failed($"more than {MaxServers} servers") : result;
+            if (result.Servers?.Length > MaxServers)
+                return LookupResult.Failed($"more than {MaxServers} servers");
+            Known = result.Servers ?? Known;
+            return result;
         }
         catch (Exception e)
         {

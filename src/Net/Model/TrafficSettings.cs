@@ -219,7 +219,15 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     public bool IsUnixSocket => Host.StartsWith('/');
 
     /// <summary>The host for TLS and for the Host header of checks.</summary>
-    public string HostName => IsUnixSocket ? "localhost" : Host;
+    public string HostName => IsUnixSocket ? "localhost" : DnsName ?? Host;
+
+    /// <summary>The name under which discovery found the address in <see cref="Host"/>; otherwise null.</summary>
+    public string? DnsName { get; init; }
+
+    /// <summary>
+    /// The SRV priority of a backup, 1-65535. The usable backups with the lowest priority share the traffic. Null for other servers.
+    /// </summary>
+    public int? Priority { get; init; }
 
     /// <summary>The address as text: HOST:PORT or unix:PATH.</summary>
     public string Address => IsUnixSocket ? $"unix:{Host}" : Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";

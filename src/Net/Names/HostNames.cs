@@ -13,7 +13,7 @@ namespace HaActors.Net.Names;
 /// <param name="time">Null for the system clock.</param>
 public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProvider? time = null) : IHostNames
 {
-    private readonly Func<string, IPAddress[]> _lookUp = lookUp ?? Dns.GetHostAddresses;
+    private readonly Func<string, IPAddress[]> _lookUp = lookUp ?? LookUpReachable;
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ConcurrentDictionary<string, HostName> _names = new(StringComparer.OrdinalIgnoreCase);
 
@@ -52,6 +52,9 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         [.. hosts.Where(host => ParseIpLiteral(host) is null).Select(GetOrAddName).Distinct()];
 
     private HostName GetOrAddName(string host) => _names.GetOrAdd(host.Split('/')[0], name => new HostName(name, _lookUp, _time));
+
+    private static IPAddress[] LookUpReachable(string name) =>
+        AddressFamilies.KeepReachable(Dns.GetHostAddresses(name), AddressFamilies.HasRoute);
 
     private static int ParseNumber(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

@@ -21,7 +21,7 @@ public sealed class DiscoveryTests
         Skip.IfNot(File.Exists("/usr/sbin/dnsmasq"), "needs dnsmasq: Debian package dnsmasq-base");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         // More records than fit in a UDP response.
-        using var dns = Dnsmasq(["8081,1,1000", .. Enumerable.Range(9000, 59).Select(port => $"{port},2,500")]);
+        using var dns = Dnsmasq(["8081,1,1000", .. Enumerable.Range(9000, 59).Select(port => $"{port},2,128")]);
         using var node = StartNode($$"""discovery { srv = "{{Service}}", name-servers = "127.0.0.1:5353", interval = 200ms }""");
         Until(() => node.ShowTable("lb").Count == 60 && Fetch() is not null, "all records are servers");
         Assert.Equal(["256", "128"], node.ShowTable("lb").Take(2).Select(row => row["weight"]));

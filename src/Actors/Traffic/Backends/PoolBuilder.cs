@@ -21,9 +21,9 @@ public static class PoolBuilder
         var local = backend.PreferLocal
             ? active.Where(server => IPAddress.IsLoopback(server.Address!) || server.Address!.Equals(own)).ToList()
             : [];
-        var chosen = local.Count > 0 ? backend.Balancing.Spill ? active : local
-            : active.Count > 0 ? active
-            : backend.Balancing.AllBackups ? open : open.Take(1).ToList();
+        var chosen = local.Count > 0 && !backend.Balancing.Spill ? local : active;
+        if (chosen.Count == 0)
+            chosen = backend.Balancing.AllBackups ? open : SelectBackups(open);
         return new ServerPool(
             backend, [.. chosen.Select(server => ToPoolServer(server, overflow: local.Count > 0 && !local.Contains(server)))])
         {
@@ -36,6 +36,12 @@ public static class PoolBuilder
             ],
         };
     }
+
+    /// <summary>The backups with the best SRV priority (RFC 2782), or else the first one.</summary>
+    private static List<ServerCandidate> SelectBackups(List<ServerCandidate> backups) =>
+        backups.Min(server => server.Settings.Priority) is { } best
+            ? backups.FindAll(server => server.Settings.Priority == best)
+            : [.. backups.Take(1)];
 
     private static PoolServer ToPoolServer(ServerCandidate server, bool overflow) =>
         new(server.Settings, server.Address!) { Weight = server.Weight, Overflow = overflow };

@@ -46,6 +46,7 @@ public sealed record CheckSettings(
     public ServerSettings TargetOf(ServerSettings server) => server with
     {
         Host = Host ?? server.Host,
+        DnsName = Host is null ? server.DnsName : null,
         Port = Port > 0 ? Port : server.Port,
         SendProxy = SendProxy ?? (Host is null && Port == 0 ? server.SendProxy : ProxyHeader.None),
     };

@@ -89,7 +89,8 @@ internal sealed class LoopServer : BalancedServer
     public void Apply(PoolServer settings, TlsConnector? tls)
     {
         var former = Settings;
-        var protocolChanged = tls != Tls?.Connector || settings.Host != former?.Host || UsesHttp2 != Backend.Settings.Http.UsesHttp2;
+        var protocolChanged = tls != Tls?.Connector || settings.Host != former?.Host || settings.DnsName != former.DnsName
+            || UsesHttp2 != Backend.Settings.Http.UsesHttp2;
         UsesHttp2 = Backend.Settings.Http.UsesHttp2;
         if (protocolChanged)
             Tls = tls is null ? null : new TlsClientState(tls, settings.HostName);

@@ -22,6 +22,19 @@ public sealed class PoolBuilderTests
         Assert.Equal(usable ? "a" : "", Pool(false, Server("a", Other, state: state)));
 
     [Fact]
+    public void Usable_backups_with_the_best_priority_share_the_traffic()
+    {
+        var servers = new int?[] { null, 30, 10, 20, 20 }.Select((priority, i) => new ServerCandidate(
+            new ServerSettings($"s{i}", "10.0.0.1", 80, 1, Backup: true) { Priority = priority },
+            priority == 10 ? HealthState.Down : HealthState.Up,
+            IPAddress.Loopback,
+            AdminState.Ready,
+            Weight: 1));
+
+        Assert.Equal(["s3", "s4"], PoolBuilder.Build(Samples.Backend, servers, IPAddress.Loopback).Servers.Select(server => server.Name));
+    }
+
+    [Fact]
     public void Pool_selects_by_role_only_if_a_check_requires_one()
     {
         var probe = new PostgresqlProbeSettings("monitor", Tls: null) { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
