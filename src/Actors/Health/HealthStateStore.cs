@@ -29,6 +29,9 @@ public sealed class HealthStateStore
     /// <summary>The history of each backend, by name.</summary>
     internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];
 
+    /// <summary>The database primary of each backend, by name.</summary>
+    internal ConcurrentDictionary<string, PrimaryChoice> Primaries { get; } = [];
+
     /// <summary>Whether no server has a result yet, as at process start.</summary>
     public bool IsEmpty => _results.IsEmpty;
 
@@ -56,6 +59,8 @@ public sealed class HealthStateStore
         Times.Retain(MayDiffer, all);
         foreach (var gone in Backends.Keys.Except(settings.Backends.Select(backend => backend.Name)))
             Backends.TryRemove(gone, out _);
+        foreach (var gone in Primaries.Keys.Except(settings.Backends.Select(backend => backend.Name)))
+            Primaries.TryRemove(gone, out _);
     }
 
     /// <summary>Returns the rise/fall counter to resume from. A transition in progress is counted again from zero.</summary>

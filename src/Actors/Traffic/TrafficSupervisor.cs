@@ -36,6 +36,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly PendingListeners _pending = new();
     private readonly Dictionary<string, string?> _results = [];
     private readonly HashSet<string> _failedFrontends = [];        // frontends whose current listeners have failed at least once
+    private readonly HashSet<string> _withPrimary = [];            // backends that agree on a database primary with the peers
     private readonly ResourceWarnings _resourceWarnings;
     private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
@@ -66,7 +67,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<TrafficMessages.SessionsDrained>(drained => UpdateDrain(drain => drain.OnBackendDrained(drained.Killed)));
         Receive<DrainTimedOut>(_ => UpdateDrain(drain => drain with { HasTimedOut = true }));
-        Receive<ClusterSnapshot>(snapshot => SetStopping(snapshot.IsDrainedOrStopping(_settings.Node.Name)));
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<ReadCounters>(_ => PollCounters());
         Receive<AdminMessages.GetSessions>(ListSessions);
         Receive<AdminMessages.KillSessions>(ForwardKill);
@@ -102,6 +103,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         {
             var name = backend.Name;
             _pending.AddBackend(name);
+            if (BackendRoles.MayHavePrimary(backend))
+                _withPrimary.Add(name);
             _backends[name] = _children.Start(
                 BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(name)), $"backend-{name}", name);
             _handlers[name] =
@@ -130,6 +133,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var backend in command.Backends)
         {
             _backends.Remove(backend);
+            _withPrimary.Remove(backend);
             _handlers.Remove(backend);
             _read.Remove(backend);
             _pending.RemoveBackend(backend);
@@ -211,6 +215,13 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         if (_results.Count == _settings.Frontends.Length)
             Context.Parent.Tell(new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]));
+    }
+
+    private void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        SetStopping(snapshot.IsDrainedOrStopping(_settings.Node.Name));
+        foreach (var backend in _withPrimary)
+            _backends[backend].Tell(snapshot);
     }
 
     private void SetStopping(bool isStopping)

@@ -10,6 +10,7 @@ internal static class RoleReader
         ["any"] = DatabaseRole.Any,
         ["primary"] = DatabaseRole.Primary,
         ["replica"] = DatabaseRole.Replica,
+        ["writable"] = DatabaseRole.Writable,
     };
 
     /// <returns>Null if the check does not query the replication state.</returns>
@@ -21,8 +22,8 @@ internal static class RoleReader
 
         if (check.GetScalar("probed-by") is { Text: not "0" } probedBy)
             check.Reading.Fail(probedBy, "must be 0 when role or max-lag is set, so that no node relies on another node's outdated result");
-        if (role is { Required: DatabaseRole.Primary, MaxLag.Ticks: > 0 } && check.FindOwn("max-lag") is { } maxLag)
+        if (role is { NeedsWrites: true, MaxLag.Ticks: > 0 } && check.FindOwn("max-lag") is { } maxLag)
             check.Reading.Fail(maxLag, "requires role = replica or any, because a primary has no lag");
-        return role.Required == DatabaseRole.Primary ? role with { MaxLag = TimeSpan.Zero } : role;
+        return role.NeedsWrites ? role with { MaxLag = TimeSpan.Zero } : role;
     }
 }

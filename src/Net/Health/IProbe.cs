@@ -79,6 +79,11 @@ public enum ProbeCode
     L7ROLE,
 }
 
+/// <summary>What speaks for a database server if several report that they are the primary and none of them is in use yet.</summary>
+/// <param name="Seniority">The higher value wins: PostgreSQL's timeline, or the number of replicas that follow a Redis server.</param>
+/// <param name="StartedAt">By this node's clock. A former primary that returns after a crash has started later than its successor.</param>
+public sealed record PrimaryClaim(long Seniority, DateTimeOffset StartedAt);
+
 /// <summary>The result of one probe.</summary>
 /// <param name="Detail">The status line or system error, at most 80 characters; may be empty.</param>
 /// <param name="Duration">The time from start to result.</param>
@@ -86,6 +91,9 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
 {
     /// <summary>The prefix of the detail when a probe succeeded but found something that will need attention.</summary>
     public const string WarningPrefix = "warning: ";
+
+    /// <summary>Set if the server passed as the primary of a database that must have only one.</summary>
+    public PrimaryClaim? Primary { get; init; }
 
     /// <summary>The warning without the rest of the detail; empty if there is none.</summary>
     public string Warning =>

@@ -9,23 +9,42 @@ namespace HaActors.Net.Health;
 /// <summary>Base class for probes that use a TCP connection.</summary>
 internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvider time) : TimedProbe(check, time)
 {
+    // How long a connection may stay open after its probe. Short intervals shorten it, so that connections do not pile up.
+    private const long MaxCloseTicks = TimeSpan.TicksPerSecond / 2;
+
+    private readonly TimeSpan _closeTimeout = TimeSpan.FromTicks(Math.Min(check.Inter.Ticks / 2, MaxCloseTicks));
+
     /// <summary>Runs the protocol's check on an established connection.</summary>
     /// <exception cref="ProbeFailure">The server did not respond as expected.</exception>
     /// <exception cref="IOException">The connection broke.</exception>
     /// <exception cref="OperationCanceledException">The probe timed out.</exception>
     protected abstract Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel);
 
-    protected sealed override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
+    protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
         var socket = await server.ConnectAsync(cancel).ConfigureAwait(false);
-        using var connection = new ProbeConnection(socket, progress);
-        if (server.SendProxy != ProxyHeader.None)
+        var connection = new ProbeConnection(socket, progress);
+        try
         {
-            var (own, theirs) = (ToSocketName(socket.LocalEndPoint), ToSocketName(socket.RemoteEndPoint));
-            await connection.SendAsync(ProxyProtocol.CreateCheckHeader(server.SendProxy, own, theirs), cancel).ConfigureAwait(false);
-        }
+            if (server.SendProxy != ProxyHeader.None)
+            {
+                var (own, theirs) = (ToSocketName(socket.LocalEndPoint), ToSocketName(socket.RemoteEndPoint));
+                await connection.SendAsync(ProxyProtocol.CreateCheckHeader(server.SendProxy, own, theirs), cancel).ConfigureAwait(false);
+            }
 
-        return await CheckAsync(connection, cancel).ConfigureAwait(false);
+            return await CheckAsync(connection, cancel).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is not ProbeFailure { Code: ProbeCode.L7STS })
+        {
+            // The state of the protocol is unknown, so no orderly end is possible.
+            connection.Dispose();
+            throw;
+        }
+        finally
+        {
+            // Not awaited: neither the result nor its duration depends on how the server ends the session.
+            _ = connection.CloseAsync(_closeTimeout, Time);
+        }
     }
 
     // A Unix socket is reported as loopback.

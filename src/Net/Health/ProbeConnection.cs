@@ -23,11 +23,16 @@ internal sealed class ProbeProgress
 
     /// <summary>A warning that is shown to the operator even if the probe succeeds; empty for none.</summary>
     public string Warning { get; set; } = "";
+
+    /// <inheritdoc cref="ProbeResult.Primary"/>
+    public PrimaryClaim? Primary { get; set; }
 }
 
 /// <summary>A probe's connection: a stream with a byte limit that can be upgraded to TLS. Records the probe's progress.</summary>
 internal sealed class ProbeConnection : IDisposable
 {
+    private const int DiscardBufferSize = 4096;
+
     private readonly Socket _socket;
     private readonly ProbeProgress _progress;
     private Stream _stream;
@@ -42,8 +47,56 @@ internal sealed class ProbeConnection : IDisposable
     /// <summary>The negotiated TLS version, such as "Tls13"; empty without TLS.</summary>
     public string TlsVersion => _stream is SslStream tls ? tls.SslProtocol.ToString() : "";
 
+    public bool IsUnixSocket => _socket.AddressFamily == AddressFamily.Unix;
+
+    public ProbeProgress Progress => _progress;
+
+    /// <summary>
+    /// The protocol's last message, after which the server closes the connection. Empty if the server closes it unasked; null if the client
+    /// closes first. Set it as soon as the protocol allows the message, so that it also follows a negative reply.
+    /// </summary>
+    public byte[]? QuitMessage { get; set; }
+
     /// <summary>Closes with RST, so that nothing stays in TIME_WAIT. The server sees an abort.</summary>
-    public void CloseWithReset() => _socket.LingerState = new LingerOption(enable: true, seconds: 0);
+    public void CloseWithReset()
+    {
+        _socket.LingerState = new LingerOption(enable: true, seconds: 0);
+        Dispose();
+    }
+
+    /// <summary>
+    /// Ends the session as a regular client does. Servers log a missing quit message or close_notify, and the RST that unread data causes.
+    /// Never throws.
+    /// </summary>
+    public async Task CloseAsync(TimeSpan limit, TimeProvider time)
+    {
+        if (_socket.SafeHandle.IsClosed)
+            return;
+
+        using var timeout = new CancellationTokenSource(limit, time);
+        try
+        {
+            if (QuitMessage is { Length: > 0 })
+                await SendAsync(QuitMessage, timeout.Token).ConfigureAwait(false);
+            if (QuitMessage is not null)
+                await _stream.CopyToAsync(Stream.Null, DiscardBufferSize, timeout.Token).ConfigureAwait(false);
+            if (_stream is SslStream tls)
+                await tls.ShutdownAsync().WaitAsync(timeout.Token).ConfigureAwait(false);
+            if (QuitMessage is null)
+            {
+                _socket.Shutdown(SocketShutdown.Send);
+                await _stream.CopyToAsync(Stream.Null, DiscardBufferSize, timeout.Token).ConfigureAwait(false);
+            }
+        }
+        catch (Exception)
+        {
+            // The probe already has its result.
+        }
+        finally
+        {
+            Dispose();
+        }
+    }
 
     /// <summary>Everything from here on goes through TLS.</summary>
     public async Task StartTlsAsync(TlsClient tls, CancellationToken cancel)

@@ -15,13 +15,14 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 {
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly PrimaryPositions _positions = new(time ?? TimeProvider.System);
 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
         ? new ProgramProbe(backend, check, program, server, _time)
-        : Create(check, TargetOf(check.TargetOf(server)));
+        : Create(backend, check, TargetOf(check.TargetOf(server)));
 
-    private IProbe Create(CheckSettings check, ProbeTarget target) => check.Probe switch
+    private IProbe Create(string backend, CheckSettings check, ProbeTarget target) => check.Probe switch
     {
         HttpProbeSettings http => new HttpProbe(check, http, target, _time),
         GrpcProbeSettings grpc => new GrpcProbe(check, grpc, target, _time),
@@ -29,9 +30,9 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
         MailProbeSettings { Protocol: MailProtocol.Pop3 } mail => new Pop3Probe(check, mail, target, _time),
         MailProbeSettings { Protocol: MailProtocol.Imap } mail => new ImapProbe(check, mail, target, _time),
         MailProbeSettings mail => new SmtpProbe(check, mail, target, _time),
-        RedisProbeSettings redis => new RedisProbe(check, redis, target, _time),
-        PostgresqlProbeSettings postgresql => new PostgresqlProbe(check, postgresql, target, _time),
-        MysqlProbeSettings mysql => new MysqlProbe(check, mysql, target, _time),
+        RedisProbeSettings redis => new RedisProbe(check, redis, target, RoleCheckOf(backend, check, target), _time),
+        PostgresqlProbeSettings postgresql => new PostgresqlProbe(check, postgresql, target, RoleCheckOf(backend, check, target), _time),
+        MysqlProbeSettings mysql => new MysqlProbe(check, mysql, target, RoleCheckOf(backend, check, target), _time),
         LdapProbeSettings ldap => new LdapProbe(check, ldap, target, _time),
         DnsProbeSettings dns => new DnsProbe(check, dns, target, _time),
         IcmpProbeSettings => new IcmpProbe(check, target, _time),
@@ -42,6 +43,10 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 
     public IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server) =>
         new AgentProbe(check, agent, TargetOf(server), _time);
+
+    private RoleCheck? RoleCheckOf(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role is null
+        ? null
+        : new RoleCheck(backend, $"{target.SocketPath ?? target.Lookup}:{target.Port}", check, _positions, _time);
 
     private ProbeTarget TargetOf(ServerSettings server) => new(server.HostName, server.Port, server.SendProxy, _names)
     {

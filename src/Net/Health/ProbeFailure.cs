@@ -8,6 +8,9 @@ internal sealed class ProbeFailure(ProbeCode code, string detail) : Exception(de
 {
     public ProbeCode Code => code;
 
+    /// <summary>The server's own code for the error, such as an SQLSTATE; empty if there is none.</summary>
+    public string ServerCode { get; init; } = "";
+
     /// <summary>The reply violates the protocol.</summary>
     public static ProbeFailure Malformed(string detail) => new(ProbeCode.L7RSP, detail);
 

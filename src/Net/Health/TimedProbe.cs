@@ -11,11 +11,17 @@ namespace HaActors.Net.Health;
 /// </summary>
 internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IProbe
 {
+    protected TimeProvider Time => time;
+
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
     {
         var start = time.GetTimestamp();
-        (var code, var detail) = await RunWithTimeoutAsync(cancel).ConfigureAwait(false);
-        return new ProbeResult(code, ProbeText.Shorten(ProbeText.Redact(check.Probe.Secrets, detail)), time.GetElapsedTime(start));
+        var progress = new ProbeProgress();
+        (var code, var detail) = await RunWithTimeoutAsync(progress, cancel).ConfigureAwait(false);
+        return new ProbeResult(code, ProbeText.Shorten(ProbeText.Redact(check.Probe.Secrets, detail)), time.GetElapsedTime(start))
+        {
+            Primary = progress.Primary,
+        };
     }
 
     /// <summary>Makes one attempt. Keeps the progress up to date, because a failure is attributed to the current layer.</summary>
@@ -25,9 +31,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
     /// </exception>
     protected abstract Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel);
 
-    private async Task<(ProbeCode Code, string Detail)> RunWithTimeoutAsync(CancellationToken cancel)
+    private async Task<(ProbeCode Code, string Detail)> RunWithTimeoutAsync(ProbeProgress progress, CancellationToken cancel)
     {
-        var progress = new ProbeProgress();
         using var timeout = new CancellationTokenSource(check.EffectiveTimeout, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try

@@ -110,6 +110,29 @@ public sealed class DynamicServerTests
         await TestCluster.UntilAsync(() => node.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "its sessions are closed");
     }
 
+    [Fact]
+    public async Task Nodes_agree_on_one_of_two_database_primaries_and_keep_it_through_a_reload()
+    {
+        var probe = new RedisProbeSettings(null, null, null) { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
+        var backend = Samples.Backend with { Check = Samples.Check with { Probe = probe } };
+        await using var cluster = new TestCluster { Backend = backend };
+        await cluster.StartAsync(2);
+        var (first, second) = (cluster["h1"], cluster["h2"]);
+        var (weak, strong) = (new PrimaryClaim(1, default), new PrimaryClaim(2, default));
+        first.Probes.Primaries["s2"] = weak;
+        first.Probes.Set("s1", ProbeCode.L4CON);
+        await PoolAsync("s2:8082", first);
+
+        second.Probes.Primaries["s1"] = first.Probes.Primaries["s1"] = strong;
+        second.Probes.Primaries["s2"] = weak;
+        await PoolAsync("s2:8082", first, second);
+
+        await ReloadAsync(first, backend, onlyBackend: false);
+        await TestCluster.UntilAsync(
+            () => first.Services.Problems.Current.Any(problem => problem.Text.Contains("second primary: s1")), "s1 is reported");
+        await PoolAsync("s2:8082", first, second);
+    }
+
     private static BackendSettings Discovering(DockerStandIn engine) => Samples.Backend with
     {
         Servers = [],

@@ -66,6 +66,7 @@ public sealed class DatabaseTests
         await ExpectAsync(ProbeCode.L7OK, _port, login);
         await ExpectAsync(ProbeCode.L7ROLE, _port, login with { Role = new RoleSettings(DatabaseRole.Replica, TimeSpan.Zero) });
         await ExpectAsync(ProbeCode.L7STS, _port, login with { Password = "wrong" });
+        await ExpectAsync(ProbeCode.L7STS, _port, login with { Database = "missing" });
         await ExpectAsync(ProbeCode.L7STS, _port, login with { User = "nobody" });
         await postgresql.AssertStateTransitionsAsync(
             (_port, new PostgresqlProbeSettings("nobody", null), ProbeCode.L7OK, ProbeCode.L7TOUT),

@@ -11,6 +11,8 @@ namespace HaActors.Net.Tests.Health;
 /// </summary>
 public sealed class DatabaseLoginTests
 {
+    internal const string Ready = "Z\0\0\0\u0005I";
+
     // RFC 7677 section 3.
     private const string Nonce = "rOprNGfwEbeRWgbNEkqO";
     private const string Challenge = "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096";
@@ -41,8 +43,10 @@ public sealed class DatabaseLoginTests
             ProbeCode.L7RSP, Assert.Throws<ProbeFailure>(() => new ScramSha256("user", "pencil", Nonce).BuildClientFinal(challenge)).Code);
 
     [Theory]
-    [InlineData("R\0\0\0\u0008\0\0\0\0", ProbeCode.L7OK, "logged in")]
-    [InlineData("R\0\0\0\u000c\0\0\0\u0005saltR\0\0\0\u0008\0\0\0\0", ProbeCode.L7OK, "logged in")]
+    [InlineData("R\0\0\0\u0008\0\0\0\0" + Ready + Ready, ProbeCode.L7OK, "logged in")]
+    [InlineData("R\0\0\0\u0008\0\0\0\0E\0\0\0\u0018SFATAL\0C53300\0Mfull\0\0", ProbeCode.L7STS, "full")]
+    [InlineData("R\0\0\0\u0008\0\0\0\0" + Ready + "E\0\0\0\u0018SFATAL\0C08P01\0Mdead\0\0", ProbeCode.L7STS, "dead")]
+    [InlineData("R\0\0\0\u000c\0\0\0\u0005saltR\0\0\0\u0008\0\0\0\0" + Ready + Ready, ProbeCode.L7OK, "logged in")]
     [InlineData("R\0\0\0\u000c\0\0\0\u0005saltE\0\0\0\u0016SFATAL\0C28P01\0Mno\0\0", ProbeCode.L7STS, "no")]
     [InlineData("R\0\0\0\u000c\0\0\0\u0005saltR\0\0\0\u0008\0\0\0\u0007", ProbeCode.L7RSP, "not a PostgreSQL login response")]
     [InlineData("R\0\0\0\u0008\0\0\0\u0003", ProbeCode.L7STS, "the server requests a cleartext password, which requires TLS")]
@@ -61,8 +65,6 @@ public sealed class DatabaseLoginTests
     [InlineData(Greeting + "\u0001\0\0\u0002\u0003", ProbeCode.L7RSP, "not a MySQL login response")]
     [InlineData(Greeting + Sha2 + "\u0002\0\0\u0004\u0001\u0003\u0007\0\0\u0005\0\0\0\u0002\0\0\0", ProbeCode.L7OK, "8.0")]
     [InlineData(Greeting + Sha2 + "\u0006\0\0\u0004\u00ff\u0015\u0004bus", ProbeCode.L7STS, "bus")]
-    [InlineData(
-        Greeting + Sha2 + "\u0002\0\0\u0004\u0001\u0004", ProbeCode.L7STS, "the server requests a cleartext password, which requires TLS")]
     [InlineData("\u0005\0\0\0\n8.0\0", ProbeCode.L7RSP, "not a greeting from MySQL 5 or later")]
     public async Task Mysql_login_reply_determines_the_result(string replies, ProbeCode code, string detail) =>
         await AssertResultAsync(new MysqlProbeSettings("u") { Password = "p" }, replies, code, detail);
@@ -73,7 +75,7 @@ public sealed class DatabaseLoginTests
     // Another salt for the same method.
     private const string Switch = "\u002c\0\0\u0002\u00femysql_native_password\0otherotherotherother\0";
 
-    private const string Sha2 = "\u002c\0\0\u0002\u00fecaching_sha2_password\0otherotherotherother\0";
+    internal const string Sha2 = "\u002c\0\0\u0002\u00fecaching_sha2_password\0otherotherotherother\0";
 
     // github.com/go-sql-driver/mysql, auth_test.go.
     [Theory]

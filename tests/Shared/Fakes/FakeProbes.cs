@@ -18,6 +18,9 @@ public sealed class FakeProbes : IProbeFactory
     /// <summary>Sets the result of all later probes of the server.</summary>
     public void Set(string server, ProbeCode code) => _codes[server] = code;
 
+    /// <summary>The servers that report being a database's primary.</summary>
+    public ConcurrentDictionary<string, PrimaryClaim> Primaries { get; } = new();
+
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => new Probe(this, server.Name);
 
     /// <summary>The agent reply of each server. An agent without an entry is unreachable.</summary>
@@ -37,6 +40,8 @@ public sealed class FakeProbes : IProbeFactory
         public Task<ProbeResult> RunAsync(CancellationToken cancel)
         {
             probes._counts.AddOrUpdate(server, 1, (_, count) => count + 1);
+            if (probes.Primaries.TryGetValue(server, out var claim))
+                return Task.FromResult(new ProbeResult(ProbeCode.L7OK, "primary", TimeSpan.Zero) { Primary = claim });
             return Task.FromResult(
                 new ProbeResult(probes._codes.GetValueOrDefault(server, ProbeCode.L4OK), "fake", TimeSpan.FromMilliseconds(1)));
         }

@@ -1,13 +1,13 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
 using HaActors.Net.Proxy.Stats;
 
@@ -38,11 +38,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, HostAddress> _addresses = [];
     private readonly ServerTransitionTracker _changes;
     private readonly ServerStateTimes _times;
+    private readonly BackendRoles _roles;
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private BackendSettings _backend;
     private ServerAdminStates _admin;
     private bool _isNew;
-    private HashSet<string> _replicas = [];
     private IDisposable? _names;
     private ServerPool? _pool;
     private ServerPool? _optimisticPool;
@@ -60,7 +60,9 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         (_changes, _admin) =
             (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdminStates(backend, services));
         _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
+        _roles = new BackendRoles(backend.Name, services, _log);
 
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<OverrideTable>(SetOverrides);
         Receive<AddressesChanged>(_ => OnAddressesChanged());
@@ -94,7 +96,17 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         Update();
     }
 
-    protected override void PostStop() => _names?.Dispose();
+    protected override void PostStop()
+    {
+        _names?.Dispose();
+        _roles.Dispose();
+    }
+
+    private void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        if (_roles.UpdateVotes(snapshot, _node.Name, _backend))
+            ScheduleUpdate();
+    }
 
     private void WatchDnsNames()
     {
@@ -201,6 +213,10 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         _updatePending = _durationUpdatePending = false;
         Timers.Cancel(nameof(FirstResultsDelay));
+        _roles.ChoosePrimary(_backend, server => new PrimaryCandidate(
+            server,
+            _checks.GetValueOrDefault(server.Name),
+            _admin.StateOf(server) == AdminState.Maint || _admin.AgentDownReason(server) is not null));
         var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(CreateCandidate).ToList();
         var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
@@ -239,7 +255,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             IsDiscoveryPending = _backend.IsDiscoveryPending,
             IsResolving = _addresses.Values.All(host => host.Address is null) && _addresses.Values.Any(host => host.IsPending),
         });
-        CloseSessionsOfReplicas(candidates);
+        _roles.CloseSessionsOfFormerPrimaries(_backend, candidates);
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
         if (_changes.NextStep is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
@@ -251,7 +267,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// </summary>
     private void UseOptimisticPool(IEnumerable<ServerCandidate> candidates)
     {
-        var assumed = candidates.Select(server => RoleOf(server.Settings) is null ? UncheckedServers.AssumeUpAsLastResort(server) : server);
+        var assumed = candidates.Select(server =>
+            BackendRoles.RoleOf(_backend, server.Settings) is null ? UncheckedServers.AssumeUpAsLastResort(server) : server);
         var pool = PoolBuilder.Build(_backend, assumed, _node.Address);
         if (pool == _optimisticPool)
             return;
@@ -263,21 +280,6 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         {
             // The error is ignored here, because the update after the first check result sets the pool again and logs the error then.
         }
-    }
-
-    private DatabaseRole? RoleOf(ServerSettings server) => _backend.CheckOf(server)?.Probe.Role?.Required;
-
-    /// <summary>
-    /// Closes the sessions to database servers that are no longer the primary. A demoted primary may keep its connections open, and clients
-    /// with connection pools would continue to send writes over them.
-    /// </summary>
-    private void CloseSessionsOfReplicas(List<ServerCandidate> candidates)
-    {
-        var replicas = candidates.Where(server => server.State == HealthState.Standby && RoleOf(server.Settings) != DatabaseRole.Replica)
-            .Select(server => server.Settings.Name).ToHashSet();
-        foreach (var server in replicas.Except(_replicas))
-            _services.DataPlane.KillSessions(new SessionFilter(Backend: _backend.Name, Server: server), SessionOutcome.ServerDown);
-        _replicas = replicas;
     }
 
     /// <summary>Kills sessions and runs notify programs for a state change, after the pool has been updated.</summary>
@@ -350,8 +352,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private HealthState StateOf(ServerSettings server) =>
         _addresses[server.Name] is { Address: null } host ? host.IsPending ? HealthState.Starting : HealthState.Down
         : IsCheckOverridden(server) ? HealthState.Down
-        : _checks.TryGetValue(server.Name, out var result) ? result.State
+        : ResultOf(server) is { } result ? result.State
         : _backend.IsChecked(server) ? HealthState.Starting : HealthState.Up;
+
+    private HealthMessages.ServerChecked? ResultOf(ServerSettings server) =>
+        _checks.TryGetValue(server.Name, out var result) ? _roles.Primary.Apply(result) : null;
 
     private bool IsCheckOverridden(ServerSettings server) =>
         _addresses[server.Name].Address is null || _admin.AgentDownReason(server) is not null;
@@ -360,14 +365,14 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         if (_addresses[server.Name] is { Address: null, IsPending: false } host)
             return new ProbeResult(ProbeCode.L4CON, host.Failure, TimeSpan.Zero);
-        var last = _checks.TryGetValue(server.Name, out var result) ? result.Last : new ProbeResult(ProbeCode.Unknown, "", TimeSpan.Zero);
+        var last = ResultOf(server)?.Last ?? new ProbeResult(ProbeCode.Unknown, "", TimeSpan.Zero);
         return _admin.AgentDownReason(server) is { } reason ? last with { Detail = $"agent: {reason}" } : last;
     }
 
     private HealthMessages.BackendServer BuildServerRow(ServerCandidate candidate)
     {
         var server = candidate.Settings;
-        var check = _checks.GetValueOrDefault(server.Name);
+        var check = ResultOf(server);
         var since = _times.Update(server, candidate.State, IsCheckOverridden(server), check?.Since);
         return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastResultOf(server), since)
         {

@@ -30,6 +30,8 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         if (ldap.Use == TlsUse.Implicit)
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
         var reader = new ReplyReader(connection);
+        var unbindMessage = ldap.Use == TlsUse.StartTls ? 3 : 2;
+        connection.QuitMessage = BuildMessage(unbindMessage, writer => writer.WriteNull(UnbindRequest));
         var message = 1;
         if (ldap.Use == TlsUse.StartTls)
         {
@@ -41,8 +43,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
         }
 
         await connection.SendAsync(BuildBindRequest(message), cancel).ConfigureAwait(false);
-        ValidateResponse(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message++, BindResponse);
-        await connection.SendAsync(BuildMessage(message, writer => writer.WriteNull(UnbindRequest)), cancel).ConfigureAwait(false);
+        ValidateResponse(await ReadMessageAsync(reader, cancel).ConfigureAwait(false), message, BindResponse);
         return (ProbeCode.L7OK, ldap.User.Length == 0 ? "bound anonymously" : "bound");
     }
 

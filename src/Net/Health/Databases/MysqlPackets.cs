@@ -16,6 +16,9 @@ internal sealed class MysqlPackets(ProbeConnection connection, ReplyReader reade
 
     private byte _sequence;
 
+    /// <summary>COM_QUIT. The sequence number restarts at 0 with each command.</summary>
+    public static byte[] QuitMessage => [1, 0, 0, 0, Quit];
+
     /// <exception cref="ProbeFailure">The packet is invalid or out of sequence, or the connection closed.</exception>
     public async Task<byte[]> ReadAsync(CancellationToken cancel)
     {
@@ -40,13 +43,5 @@ internal sealed class MysqlPackets(ProbeConnection connection, ReplyReader reade
     {
         _sequence = 0;
         return SendAsync([Query, .. Encoding.ASCII.GetBytes(sql)], cancel);
-    }
-
-    /// <summary>Ends the session, so that the server does not log a lost connection.</summary>
-    public ValueTask QuitAsync(CancellationToken cancel)
-    {
-        // The sequence number restarts at 0 with each command.
-        _sequence = 0;
-        return SendAsync([Quit], cancel);
     }
 }

@@ -6,20 +6,21 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>
-/// Checks MySQL and MariaDB: reads the greeting, starts TLS if configured, and sends a user name. Without a password the check succeeds
-/// even if the user is rejected. The check completes the handshake so that it does not count towards max_connect_errors, which would lock
-/// this host out (MySQL manual, "Connection Phase Packets"). With a password, the login must succeed.
+/// Checks MySQL and MariaDB: reads the greeting, starts TLS if configured, and logs in (MySQL manual, "Connection Phase Packets"). Without
+/// a password or a role, the check succeeds even if the user is rejected.
 /// </summary>
-internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings settings, ProbeTarget server, TimeProvider time)
+internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings settings, ProbeTarget server, RoleCheck? role, TimeProvider time)
     : Probe(check, server, time)
 {
     private const byte Error = 0xff;
     private const byte Ok = 0;
-    private const byte SwitchMethod = 0xfe;
     private const int Capabilities = 0x8201;        // CLIENT_LONG_PASSWORD, CLIENT_PROTOCOL_41, CLIENT_SECURE_CONNECTION
     private const int PluginAuth = 0x80000;     // CLIENT_PLUGIN_AUTH
     private const int MaxPacketSize = 1 << 24;
     private const byte Latin1 = 8;                  // latin1_swedish_ci, which every version knows
+
+    // Login errors that affect every client: ER_CON_COUNT_ERROR, ER_SERVER_SHUTDOWN, ER_HOST_IS_BLOCKED and ER_SERVER_OFFLINE_MODE.
+    private static readonly int[] ServerErrors = [1040, 1053, 1129, 3032];
 
     private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, server, time);
 
@@ -44,32 +45,22 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         }
 
-        var login = settings.Password is null ? null : new MysqlLogin(connection, packets, settings.Password);
-        await packets.SendAsync(BuildHandshakeResponse(login?.InitialResponse(greeting.Salt)), cancel).ConfigureAwait(false);
-        var reply = await packets.ReadAsync(cancel).ConfigureAwait(false);
-        if (login is not null)
-            reply = await login.RunAsync(reply, cancel).ConfigureAwait(false);
-        if (settings.Role is { } role)
+        var login = new MysqlLogin(connection, packets, settings.Password ?? "");
+        await packets.SendAsync(BuildHandshakeResponse(login.InitialResponse(greeting.Salt)), cancel).ConfigureAwait(false);
+        var reply = await login.RunAsync(await packets.ReadAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+        if (reply is [Error, var low, var high, ..])
         {
-            if (reply[0] != Ok)
-            {
-                return (ProbeCode.L7STS, reply[0] == Error ? ReadErrorMessage(reply) : "the check needs a password to query the "
-                    + "replication role");
-            }
-            var result = await new MysqlReplication(packets).CheckAsync(role, cancel).ConfigureAwait(false);
-            await packets.QuitAsync(cancel).ConfigureAwait(false);
-            return result;
+            var servesOthers = settings.Password is null && role is null && !ServerErrors.Contains(low | (high << 8));
+            return servesOthers ? (ProbeCode.L7OK, greeting.Version) : (ProbeCode.L7STS, ReadErrorMessage(reply));
         }
 
-        if (reply[0] == Ok)
-            await packets.QuitAsync(cancel).ConfigureAwait(false);
-        return reply[0] switch
-        {
-            Error when login is not null => (ProbeCode.L7STS, ReadErrorMessage(reply)),
-            Ok => (ProbeCode.L7OK, greeting.Version),
-            SwitchMethod or Error when login is null => (ProbeCode.L7OK, greeting.Version),
-            _ => throw ProbeFailure.Malformed("not a MySQL login response"),
-        };
+        if (reply[0] != Ok)
+            throw ProbeFailure.Malformed("not a MySQL login response");
+        connection.QuitMessage = MysqlPackets.QuitMessage;
+        if (role is null)
+            return (ProbeCode.L7OK, greeting.Version);
+        var state = await new MysqlReplication(packets, greeting.Version).QueryStateAsync(role.MeasuresLag, cancel).ConfigureAwait(false);
+        return role.Evaluate(state, connection.Progress);
     }
 
     /// <summary>An error packet: 0xff, two bytes of number, the message.</summary>
@@ -77,14 +68,11 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         packet.Length > 3 ? ProbeText.ToPrintable(packet.AsSpan(3)) : "the server sent an error without a message";
 
     /// <summary>Builds the handshake response: the user, the length-prefixed authentication data and the method name.</summary>
-    private byte[] BuildHandshakeResponse(byte[]? proof)
-    {
-        byte[] method = proof is null ? [] : [.. Encoding.ASCII.GetBytes(MysqlLogin.Native), 0];
-        return
-        [
-            .. BuildHandshakeHeader(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)(proof?.Length ?? 0), .. proof ?? [], .. method
-        ];
-    }
+    private byte[] BuildHandshakeResponse(byte[] proof) =>
+    [
+        .. BuildHandshakeHeader(), .. Encoding.UTF8.GetBytes(settings.User), 0, (byte)proof.Length, .. proof,
+        .. Encoding.ASCII.GetBytes(MysqlLogin.Native), 0,
+    ];
 
     /// <summary>
     /// The start of a handshake response, which is also the complete TLS request: capabilities, packet limit, character set and 23 zero
@@ -93,8 +81,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     private byte[] BuildHandshakeHeader()
     {
         var head = new byte[32];
-        BinaryPrimitives.WriteInt32LittleEndian(
-            head, Capabilities | (settings.Password is null ? 0 : PluginAuth) | (_tls is null ? 0 : MysqlGreeting.Tls));
+        BinaryPrimitives.WriteInt32LittleEndian(head, Capabilities | PluginAuth | (_tls is null ? 0 : MysqlGreeting.Tls));
         BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(4), MaxPacketSize);
         head[8] = Latin1;
         return head;

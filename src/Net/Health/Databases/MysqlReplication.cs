@@ -1,5 +1,4 @@
 using System.Text;
-using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Databases;
 
@@ -7,7 +6,7 @@ namespace HaActors.Net.Health.Databases;
 /// Queries the replication state of MySQL or MariaDB (manual, "Text Protocol"). A server with <c>read_only</c> is a replica, which is the
 /// convention of the common failover managers.
 /// </summary>
-internal sealed class MysqlReplication(MysqlPackets packets)
+internal sealed class MysqlReplication(MysqlPackets packets, string version)
 {
     private const byte Null = 0xfb;
     private const byte TwoByteLength = 0xfc;
@@ -20,36 +19,84 @@ internal sealed class MysqlReplication(MysqlPackets packets)
     // The value of wsrep_local_state on a Galera node that is in sync.
     private const string GaleraSynced = "4";
 
-    /// <exception cref="ProbeFailure">A query failed.</exception>
-    public async Task<(ProbeCode Code, string Detail)> CheckAsync(RoleSettings role, CancellationToken cancel)
+    private const string Variables =
+        "'read_only', 'server_id', 'wsrep_on', 'wsrep_reject_queries', 'group_replication_single_primary_mode'";
+
+    private const string Status =
+        "'Uptime', 'wsrep_local_state', 'wsrep_cluster_status', 'Binlog_snapshot_file', 'Binlog_snapshot_position'";
+
+    /// <exception cref="ProbeFailure">A query failed, or the server would reject a client's queries.</exception>
+    public async Task<ReplicationState> QueryStateAsync(bool measuresLag, CancellationToken cancel)
     {
-        var variables = await ShowGlobalAsync("VARIABLES", "'read_only', 'wsrep_on'", cancel).ConfigureAwait(false);
-        var isReplica = (variables["read_only"].FirstOrDefault() ?? throw MalformedError()) != "OFF";
-        var isGalera = variables["wsrep_on"].Contains("ON");
+        var variables = await ShowGlobalAsync("VARIABLES", Variables, cancel).ConfigureAwait(false);
+        var isReplica = (variables("read_only") ?? throw MalformedError()) != "OFF";
+        var isGalera = variables("wsrep_on") == "ON";
+        if (isReplica && !isGalera)
+            return measuresLag ? await QueryReplicaAsync(cancel).ConfigureAwait(false) : new(ReportedRole.Replica);
+
+        var status = await ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         if (isGalera)
         {
-            var status = await ShowGlobalAsync("STATUS", "'wsrep_local_state', 'wsrep_cluster_status'", cancel).ConfigureAwait(false);
-            if (!status["wsrep_local_state"].Contains(GaleraSynced) || !status["wsrep_cluster_status"].Contains("Primary"))
-                return (ProbeCode.L7STS, "Galera node is not synced with the primary component");
+            if (status("wsrep_local_state") != GaleraSynced || status("wsrep_cluster_status") != "Primary")
+                throw ProbeFailure.Refused("Galera node is not synced with the primary component");
+            if (variables("wsrep_reject_queries") is not (null or "NONE"))
+                throw ProbeFailure.Refused("Galera node rejects queries (wsrep_reject_queries)");
+            return new(isReplica ? ReportedRole.Replica : ReportedRole.SharedWriter) { LagSeconds = 0 };
         }
 
-        var lag = isReplica && !isGalera && role.MaxLag > TimeSpan.Zero ? await QueryLagAsync(cancel).ConfigureAwait(false) : 0;
-        return new ReplicationState(isReplica, lag).Evaluate(role);
+        // Only MariaDB and Percona Server have the position in their status.
+        var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
+        if (measuresLag && !version.Contains("MariaDB", StringComparison.Ordinal))
+            position ??= await QueryPositionAsync(variables("server_id"), cancel).ConfigureAwait(false);
+        return new(variables("group_replication_single_primary_mode") == "OFF" ? ReportedRole.SharedWriter : ReportedRole.Primary)
+        {
+            Position = position,
+            UptimeSeconds = ReplicationState.ParseNumber(status("Uptime")) ?? 0,
+        };
     }
 
-    /// <summary>The largest lag of all replication channels. The statement needs MySQL 8.0.22 or MariaDB 10.5.</summary>
-    private async Task<long?> QueryLagAsync(CancellationToken cancel)
+    /// <summary>Reports the largest lag of all replication channels. The statement needs MySQL 8.0.22 or MariaDB 10.5.</summary>
+    private async Task<ReplicationState> QueryReplicaAsync(CancellationToken cancel)
     {
         var (columns, rows) = await QueryAsync("SHOW REPLICA STATUS", cancel).ConfigureAwait(false);
-        var column = columns.FindIndex(name => name is "Seconds_Behind_Source" or "Seconds_Behind_Master");
-        var lags = rows.ConvertAll(row => ReplicationState.ParseLag(ReadField(row, column)));
-        return lags.Contains(null) ? null : lags.Max();
+        columns = columns.ConvertAll(name => name?.Replace("Master", "Source", StringComparison.Ordinal));
+        var lags = rows.ConvertAll(row => ReplicationState.ParseNumber(ReadField(row, columns.IndexOf("Seconds_Behind_Source"))));
+        return new(ReportedRole.Replica)
+        {
+            LagSeconds = lags.Contains(null) ? null : lags.Max(),
+            Position = ToPosition(OfOnlyRow("Source_Server_Id"), OfOnlyRow("Relay_Source_Log_File"), OfOnlyRow("Exec_Source_Log_Pos")),
+        };
+
+        string? OfOnlyRow(string column) => rows is [var row] && columns.Contains(column) ? ReadField(row, columns.IndexOf(column)) : null;
     }
 
-    private async Task<ILookup<string?, string?>> ShowGlobalAsync(string table, string names, CancellationToken cancel)
+    private async Task<LogPosition?> QueryPositionAsync(string? serverId, CancellationToken cancel)
+    {
+        // MySQL 8.2 renamed the statement.
+        var sql = version.Split('.') is ["5", ..] or ["8", "0" or "1", ..] ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS";
+        try
+        {
+            var (_, rows) = await QueryAsync(sql, cancel).ConfigureAwait(false);
+            return rows is [var row] ? ToPosition(serverId, ReadField(row, 0), ReadField(row, 1)) : null;
+        }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
+        {
+            // A missing privilege must not take the primary out of service. The replicas' checks need the same one and report it.
+            return null;
+        }
+    }
+
+    // Binary logs are numbered by their extension, and an offset has 32 bits.
+    private static LogPosition? ToPosition(string? serverId, string? file, string? offset) =>
+        (ReplicationState.ParseNumber(file?.Split('.')[^1]) << 32) + ReplicationState.ParseNumber(offset) is { } position
+            ? new LogPosition(serverId ?? "", position)
+            : null;
+
+    private async Task<Func<string, string?>> ShowGlobalAsync(string table, string names, CancellationToken cancel)
     {
         var (_, rows) = await QueryAsync($"SHOW GLOBAL {table} WHERE Variable_name IN ({names})", cancel).ConfigureAwait(false);
-        return rows.ToLookup(row => ReadField(row, 0), row => ReadField(row, 1));
+        var values = rows.ToLookup(row => ReadField(row, 0), row => ReadField(row, 1));
+        return name => values[name].FirstOrDefault();
     }
 
     private async Task<(List<string?> Columns, List<byte[]> Rows)> QueryAsync(string sql, CancellationToken cancel)

@@ -63,7 +63,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
     {
         (var type, var body) = await messages.ReadAsync(cancel).ConfigureAwait(false);
         if (type == PostgresqlMessages.Error)
-            throw ProbeFailure.Refused(PostgresqlMessages.ReadErrorText(body));
+            throw PostgresqlMessages.ToFailure(body);
         return BinaryPrimitives.ReadInt32BigEndian(body) == kind
             ? Encoding.ASCII.GetString(body, 4, body.Length - 4)
             : throw ProbeFailure.Malformed("not a PostgreSQL login response");

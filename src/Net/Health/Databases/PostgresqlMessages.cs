@@ -5,12 +5,18 @@ using HaActors.Net.Common;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>
-/// Reads and writes the startup messages of PostgreSQL protocol 3.0: a type, a four-byte length that includes itself, and the body.
+/// Reads and writes the messages of PostgreSQL protocol 3.0: a type, a four-byte length that includes itself, and the body.
 /// </summary>
 internal sealed class PostgresqlMessages(ReplyReader reader)
 {
     public const byte Authentication = (byte)'R';
     public const byte Error = (byte)'E';
+
+    private const byte DataRow = (byte)'D';
+    private const byte ReadyForQuery = (byte)'Z';
+
+    // A DataRow starts with the column count (2 bytes) and the length of its first column (4 bytes).
+    private const int RowHeaderSize = 6;
 
     private const int LengthSize = 4;
     private const int MaxBodyLength = 8 * 1024;
@@ -26,8 +32,24 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
         return (head[0], await reader.ReadExactlyAsync(length, cancel).ConfigureAwait(false));
     }
 
-    /// <summary>Reads the next message after the login, of any type.</summary>
-    public async Task<(byte Type, byte[] Body)> ReadAnyAsync(CancellationToken cancel)
+    /// <summary>Reads up to ReadyForQuery. The connection's byte limit bounds the loop.</summary>
+    /// <returns>The only column of the last row; empty if there was no row.</returns>
+    /// <exception cref="ProbeFailure">The server sent an error.</exception>
+    public async Task<string> ReadUntilReadyAsync(CancellationToken cancel)
+    {
+        var row = "";
+        while (await ReadAnyAsync(cancel).ConfigureAwait(false) is (not ReadyForQuery and var type, var body))
+        {
+            if (type == Error)
+                throw ToFailure(body);
+            if (type == DataRow && body.Length > RowHeaderSize)
+                row = Encoding.ASCII.GetString(body.AsSpan(RowHeaderSize));
+        }
+
+        return row;
+    }
+
+    private async Task<(byte Type, byte[] Body)> ReadAnyAsync(CancellationToken cancel)
     {
         var head = await reader.ReadExactlyAsync(1 + LengthSize, cancel).ConfigureAwait(false);
         return BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1)) - LengthSize is >= 0 and <= MaxBodyLength and var length
@@ -45,16 +67,12 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
         return message;
     }
 
-    /// <summary>The message text of an error.</summary>
-    public static string ReadErrorText(byte[] error) =>
-        ProbeText.ToPrintable((Array.Find(SplitErrorFields(error), field => field.StartsWith('M')) ?? "M")[1..]);
+    /// <summary>Converts an error. Each of its fields is a type byte (C: SQLSTATE, M: message), a string and a zero byte.</summary>
+    public static ProbeFailure ToFailure(byte[] error)
+    {
+        var fields = Encoding.Latin1.GetString(error).Split('\0');
+        return new ProbeFailure(ProbeCode.L7STS, ProbeText.ToPrintable(Field('M'))) { ServerCode = Field('C') };
 
-    /// <summary>
-    /// The first two characters of an error's SQLSTATE (PostgreSQL manual, appendix "Error Codes"); empty if it has none.
-    /// </summary>
-    public static string ReadErrorClass(byte[] error) =>
-        Array.Find(SplitErrorFields(error), field => field.Length == 6 && field[0] == 'C')?[1..3] ?? "";
-
-    // Each field is a type byte (C: SQLSTATE, M: message), a string and a zero byte.
-    private static string[] SplitErrorFields(byte[] error) => Encoding.Latin1.GetString(error).Split('\0');
+        string Field(char type) => Array.Find(fields, field => field.StartsWith(type))?[1..] ?? "";
+    }
 }

@@ -5,24 +5,53 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>
-/// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. If no password is configured, the server passes if its first
-/// reply requests a password, accepts the user or reports an error about the user. With a password the login must succeed, but a database
-/// with the user's name need not exist (PostgreSQL manual, "Message Formats").
+/// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. Without a password, the server passes if it requests one,
+/// admits the user or rejects only this user. With a password, the login and a query must succeed (PostgreSQL manual, "Message Flow").
 /// </summary>
-internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettings settings, ProbeTarget server, TimeProvider time)
+internal sealed class PostgresqlProbe(
+    CheckSettings check, PostgresqlProbeSettings settings, ProbeTarget server, RoleCheck? role, TimeProvider time)
     : Probe(check, server, time)
 {
     private const int SslRequest = 80877103;
     private const int Protocol3 = 196608;
+    private const int AuthenticationOk = 0;
     private const int LastAuthentication = 12;  // AuthenticationSASLFinal
 
-    // Error classes that affect only this user. All others (too many clients, starting up, disk full) affect every client.
-    private const string InvalidAuthorization = "28";
-    private const string NoSuchDatabase = "3D";
+    // SQLSTATEs that concern only this user or database. All others (too many clients, starting up, disk full) affect every client.
+    private const string InvalidAuthorization = "28000", InvalidPassword = "28P01", NoSuchDatabase = "3D000", NoPrivilege = "42501";
+
+    // PgBouncer has one SQLSTATE for all errors, and a console database that knows no SELECT.
+    private const string PgBouncerError = "08P01", PgBouncerConsole = "pgbouncer";
+
+    private const string DefaultDatabase = "postgres";
 
     private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, server, time);
+    private string _database = settings.Database ?? DefaultDatabase;
+    private bool _mayTryUserDatabase = settings.Database is null && settings.User != DefaultDatabase;
 
-    private bool NeedsLogin => settings.Password is not null || settings.Role is not null;
+    private bool NeedsLogin => settings.Password is not null || role is not null;
+
+    protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
+    {
+        try
+        {
+            var result = await base.AttemptAsync(progress, cancel).ConfigureAwait(false);
+            _mayTryUserDatabase = false;
+            return result;
+        }
+        catch (ProbeFailure failure)
+        {
+            if (_mayTryUserDatabase && failure.ServerCode is InvalidAuthorization or NoSuchDatabase or NoPrivilege or PgBouncerError
+                && await TryUserDatabaseAsync(progress, cancel).ConfigureAwait(false) is { } result)
+            {
+                return result;
+            }
+
+            if (!NeedsLogin && failure.ServerCode is InvalidAuthorization or InvalidPassword or NoSuchDatabase or NoPrivilege)
+                return (ProbeCode.L7OK, failure.Message);
+            throw;
+        }
+    }
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
@@ -45,35 +74,57 @@ internal sealed class PostgresqlProbe(CheckSettings check, PostgresqlProbeSettin
         await connection.SendAsync(BuildStartupPacket(Protocol3, StartupParameters()), cancel).ConfigureAwait(false);
         (var type, var body) = await messages.ReadAsync(cancel).ConfigureAwait(false);
         if (type == PostgresqlMessages.Error)
-            return EvaluateError(body);
-        if (BinaryPrimitives.ReadInt32BigEndian(body) is < 0 or > LastAuthentication)
+            throw PostgresqlMessages.ToFailure(body);
+        var method = BinaryPrimitives.ReadInt32BigEndian(body);
+        if (method is < 0 or > LastAuthentication)
             throw ProbeFailure.Malformed("not a PostgreSQL response: unknown authentication method");
-        if (NeedsLogin)
+        // Close without a message, as libpq does before it prompts for a password. The server logs anything else as an error.
+        if (!NeedsLogin && method != AuthenticationOk)
+            return (ProbeCode.L7OK, "authentication offered");
+
+        var login = new PostgresqlLogin(connection, messages, settings.User, settings.Password ?? "");
+        await login.RunAsync(body, cancel).ConfigureAwait(false);
+        // The server checks its connection slots and the database only after the authentication.
+        await messages.ReadUntilReadyAsync(cancel).ConfigureAwait(false);
+        connection.QuitMessage = PostgresqlMessages.BuildMessage('X', []);
+        if (role is not null)
         {
-            var login = new PostgresqlLogin(connection, messages, settings.User, settings.Password ?? "");
-            await login.RunAsync(body, cancel).ConfigureAwait(false);
+            var row = await QueryAsync(PostgresqlReplication.Query).ConfigureAwait(false);
+            return role.Evaluate(PostgresqlReplication.Parse(row), connection.Progress);
         }
 
-        var result = settings.Role is { } role
-            ? (await PostgresqlReplication.QueryAsync(connection, messages, cancel).ConfigureAwait(false)).Evaluate(role)
-            : (ProbeCode.L7OK, NeedsLogin ? "logged in" : "authentication offered");
-        // Terminate, so that the server does not log a lost connection.
-        await connection.SendAsync(PostgresqlMessages.BuildMessage('X', []), cancel).ConfigureAwait(false);
-        return result;
+        // A connection pooler completes the login without its database.
+        if (NeedsLogin && _database != PgBouncerConsole)
+            await QueryAsync("SELECT 1").ConfigureAwait(false);
+        return (ProbeCode.L7OK, "logged in");
+
+        async Task<string> QueryAsync(string sql)
+        {
+            var query = PostgresqlMessages.BuildMessage('Q', Encoding.ASCII.GetBytes($"{sql}\0"));
+            await connection.SendAsync(query, cancel).ConfigureAwait(false);
+            return await messages.ReadUntilReadyAsync(cancel).ConfigureAwait(false);
+        }
     }
 
-    // A query needs a database that exists. By default PostgreSQL would use the one with the user's name.
-    private byte[] StartupParameters() => Encoding.UTF8.GetBytes(
-        (settings.Database ?? (settings.Role is null ? null : "postgres")) is { } database
-            ? $"user\0{settings.User}\0database\0{database}\0\0"
-            : $"user\0{settings.User}\0\0");
-
-    /// <summary>Without a password, an error that rejects only this user still shows a working server.</summary>
-    private (ProbeCode Code, string Detail) EvaluateError(byte[] body)
+    /// <summary>Tries the database with the user's name, which some accounts are confined to, and keeps it if it works.</summary>
+    private async Task<(ProbeCode Code, string Detail)?> TryUserDatabaseAsync(ProbeProgress progress, CancellationToken cancel)
     {
-        var servesOthers = PostgresqlMessages.ReadErrorClass(body) is InvalidAuthorization or NoSuchDatabase;
-        return (!NeedsLogin && servesOthers ? ProbeCode.L7OK : ProbeCode.L7STS, PostgresqlMessages.ReadErrorText(body));
+        // A check that passes anyway tries only once, because the server logs each rejection.
+        _mayTryUserDatabase = NeedsLogin;
+        _database = settings.User;
+        try
+        {
+            return await base.AttemptAsync(progress, cancel).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            // The caller reports the error of the default database.
+            _database = DefaultDatabase;
+            return null;
+        }
     }
+
+    private byte[] StartupParameters() => Encoding.UTF8.GetBytes($"user\0{settings.User}\0database\0{_database}\0\0");
 
     /// <summary>Builds SSLRequest or StartupMessage, which have no type byte.</summary>
     private static byte[] BuildStartupPacket(int code, byte[] body)

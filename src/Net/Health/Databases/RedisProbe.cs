@@ -5,7 +5,7 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Databases;
 
 /// <summary>Redis: AUTH if there is a password, PING, QUIT (HAProxy <c>option redis-check</c>, with a login).</summary>
-internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, ProbeTarget server, TimeProvider time)
+internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, ProbeTarget server, RoleCheck? role, TimeProvider time)
     : Probe(check, server, time)
 {
     private readonly TlsClient? _tls = redis.Tls is null ? null : new TlsClient(redis.Tls, server, time);
@@ -15,6 +15,7 @@ internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, 
         if (_tls is not null)
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         var reader = new ReplyReader(connection);
+        connection.QuitMessage = [.. "*1\r\n$4\r\nQUIT\r\n"u8];
         if (redis.Password is { } password)
         {
             string[] arguments = redis.User is { } user ? ["AUTH", user, password] : ["AUTH", password];
@@ -22,11 +23,9 @@ internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, 
         }
 
         await SendCommandAsync(connection, reader, "+PONG", cancel, "PING").ConfigureAwait(false);
-        var result = redis.Role is { } role
-            ? (await RedisReplication.QueryAsync(reader, cancel).ConfigureAwait(false)).Evaluate(role)
-            : (ProbeCode.L7OK, "PONG");
-        await SendCommandAsync(connection, reader, "+OK", cancel, "QUIT").ConfigureAwait(false);
-        return result;
+        return role is null
+            ? (ProbeCode.L7OK, "PONG")
+            : role.Evaluate(await RedisReplication.QueryAsync(reader, cancel).ConfigureAwait(false), connection.Progress);
     }
 
     private static async Task SendCommandAsync(

@@ -8,12 +8,12 @@ namespace HaActors.Net.Health.Databases;
 internal static class RedisReplication
 {
     /// <summary>
-    /// Queries the role and lag. A replica does not know its primary's offset, so its lag is the time since it last received data.
+    /// Queries the role and lag. A replica does not know its primary's offset, so it reports the time since it last received data.
     /// </summary>
     /// <exception cref="ProbeFailure">The command failed.</exception>
     public static async Task<ReplicationState> QueryAsync(ReplyReader reader, CancellationToken cancel)
     {
-        await reader.SendLineAsync("INFO replication", cancel).ConfigureAwait(false);
+        await reader.SendLineAsync("INFO", cancel).ConfigureAwait(false);
         var head = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         if (head is ['-', .. var error])
             throw ProbeFailure.Refused(ProbeText.ToPrintable(error));
@@ -22,9 +22,20 @@ internal static class RedisReplication
 
         var text = Encoding.Latin1.GetString(await reader.ReadExactlyAsync(length + "\r\n".Length, cancel).ConfigureAwait(false));
         var fields = text.Split("\r\n").Select(line => line.Split(':', 2)).ToLookup(field => field[0], field => field[^1]);
-        var lag = fields["master_link_status"].Contains("up") ? fields["master_last_io_seconds_ago"].FirstOrDefault() : null;
-        return fields["role"].FirstOrDefault() is { } role
-            ? new ReplicationState(role != "master", ReplicationState.ParseLag(lag))
-            : throw ProbeFailure.Malformed("the reply to INFO has no role");
+        if (!fields.Contains("role"))
+            throw ProbeFailure.Malformed("the reply to INFO has no role");
+
+        // The link has been down "since -1" if it has never been up.
+        var replica = Number("master_link_down_since_seconds") == -1 ? ReportedRole.EmptyReplica : ReportedRole.Replica;
+        var offset = Number("slave_repl_offset") ?? Number("master_repl_offset");
+        return new ReplicationState(fields["role"].Contains("master") ? ReportedRole.Primary : replica)
+        {
+            LagSeconds = fields["master_link_status"].Contains("up") ? Number("master_last_io_seconds_ago") : null,
+            Position = offset is null ? null : new LogPosition(fields["master_replid"].FirstOrDefault(""), offset.Value),
+            Seniority = Number("connected_slaves") ?? 0,
+            UptimeSeconds = Number("uptime_in_seconds") ?? 0,
+        };
+
+        long? Number(string name) => ReplicationState.ParseNumber(fields[name].FirstOrDefault());
     }
 }

@@ -1,27 +1,37 @@
 using System.Globalization;
-using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Databases;
 
-/// <summary>A database server's report on its replication.</summary>
-/// <param name="LagSeconds">For a replica: how far it is behind. Null if that is unknown, because replication is not running.</param>
-internal readonly record struct ReplicationState(bool IsReplica, long? LagSeconds)
+/// <summary>The role that a database server reports.</summary>
+internal enum ReportedRole
 {
-    /// <summary>
-    /// Compares the state with the required role. The result's detail text omits the measured lag, because every change of that text is
-    /// sent to all nodes.
-    /// </summary>
-    public (ProbeCode Code, string Detail) Evaluate(RoleSettings role)
-    {
-        var name = IsReplica ? "replica" : "primary";
-        if (role.Required == (IsReplica ? DatabaseRole.Primary : DatabaseRole.Replica))
-            return (ProbeCode.L7ROLE, name);
-        if (!IsReplica || role.MaxLag == TimeSpan.Zero || LagSeconds <= role.MaxLag.TotalSeconds)
-            return (ProbeCode.L7OK, name);
-        return LagSeconds is null
-            ? (ProbeCode.L7STS, "replication is not running")
-            : (ProbeCode.L7STS, $"replica lags more than {role.MaxLag.TotalSeconds:0} s");
-    }
+    Primary,
 
-    public static long? ParseLag(string? seconds) => long.TryParse(seconds, CultureInfo.InvariantCulture, out var lag) ? lag : null;
+    /// <summary>One of several writers that coordinate their writes, as in Galera.</summary>
+    SharedWriter,
+
+    Replica,
+
+    /// <summary>A replica that has never received its primary's data.</summary>
+    EmptyReplica,
+}
+
+/// <summary>A position in a replication log. Offsets are comparable only within one log.</summary>
+internal readonly record struct LogPosition(string Log, long Offset);
+
+/// <summary>A database server's report on its replication.</summary>
+internal sealed record ReplicationState(ReportedRole Role)
+{
+    /// <summary>How far a replica considers itself behind. Null if that is unknown, because replication is not running.</summary>
+    public long? LagSeconds { get; init; }
+
+    /// <summary>What a primary has written or a replica has applied; null if unknown.</summary>
+    public LogPosition? Position { get; init; }
+
+    /// <summary>See <see cref="PrimaryClaim"/>.</summary>
+    public long Seniority { get; init; }
+
+    public long UptimeSeconds { get; init; }
+
+    public static long? ParseNumber(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

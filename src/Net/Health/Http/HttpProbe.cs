@@ -61,6 +61,8 @@ internal sealed class HttpProbe : Probe
             if (parsed.State != HttpHeadState.Complete)
                 continue;
 
+            // The request has "Connection: close".
+            connection.QuitMessage = [];
             if (!_http.AcceptsInvalidResponse && parsed.Error != HeadError.None)
                 return (ProbeCode.L7RSP, $"invalid response: {parsed.Error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)

@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Mail;
@@ -35,6 +36,7 @@ internal abstract class MailProbe : Probe
         if (Mail.Use == TlsUse.Implicit)
             await connection.StartTlsAsync(_tls!, cancel).ConfigureAwait(false);
         var reader = new ReplyReader(connection);
+        connection.QuitMessage = Encoding.ASCII.GetBytes($"{QuitCommand}\r\n");
         var greeting = await ReadGreetingAsync(reader, cancel).ConfigureAwait(false);
         await SendHelloAsync(reader, cancel).ConfigureAwait(false);
         if (Mail.Use == TlsUse.StartTls)
@@ -50,21 +52,7 @@ internal abstract class MailProbe : Probe
         if (Mail.Login is { } login)
             await LogInAsync(reader, login, cancel).ConfigureAwait(false);
 
-        await QuitAsync(reader, cancel).ConfigureAwait(false);
         return (ProbeCode.L7OK, greeting);
-    }
-
-    /// <summary>Sends the quit command and reads its reply. Otherwise the server would log an error for each check.</summary>
-    private async Task QuitAsync(ReplyReader reader, CancellationToken cancel)
-    {
-        try
-        {
-            await SendCommandAsync(reader, QuitCommand, cancel).ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is ProbeFailure or IOException)
-        {
-            // Ignore a failure to quit, because the check has already succeeded.
-        }
     }
 
     protected virtual Task<string> ReadGreetingAsync(ReplyReader reader, CancellationToken cancel) => ReadReplyAsync(reader, cancel);

@@ -4,10 +4,19 @@ namespace HaActors.Net.Model.Checks;
 public enum DatabaseRole
 {
     Any,
+
+    /// <summary>The one server that takes writes, or each writer of a cluster that coordinates several.</summary>
     Primary,
+
     Replica,
+
+    /// <summary>Every server that takes writes.</summary>
+    Writable,
 }
 
 /// <summary>The <c>role</c> and <c>max-lag</c> keys of a database check.</summary>
 /// <param name="MaxLag">How far a replica may be behind its primary, up to 24 h; zero for no limit.</param>
-public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag);
+public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
+{
+    public bool NeedsWrites => Required is DatabaseRole.Primary or DatabaseRole.Writable;
+}

@@ -39,10 +39,46 @@ public sealed class RoleTests
         string column, string? lag, ProbeCode expected) =>
         Assert.Equal(expected, await ProbeMysqlAsync(Result("Value", ["read_only", "ON"]), Result(column, ["a", "0"], ["b", lag])));
 
-    private static async Task<ProbeCode> ProbeMysqlAsync(byte[] first, byte[] second)
+    [Fact]
+    public async Task Galera_node_that_rejects_queries_fails() => Assert.Equal(
+        ProbeCode.L7STS,
+        await ProbeMysqlAsync(
+            Result("Value", ["read_only", "OFF"], ["wsrep_on", "ON"], ["wsrep_reject_queries", "ALL"]),
+            Result("Value", ["wsrep_local_state", "4"], ["wsrep_cluster_status", "Primary"])));
+
+    [Theory]
+    [InlineData("OFF", DatabaseRole.Primary, true)]
+    [InlineData("OFF", DatabaseRole.Writable, false)]
+    [InlineData("ON", DatabaseRole.Primary, false)]
+    public async Task Writer_claims_to_be_the_only_one_unless_several_are_expected(string galera, DatabaseRole role, bool claims)
+    {
+        var result = await ProbeMysqlAsync(
+            new RoleSettings(role, TimeSpan.Zero),
+            Result("Value", ["read_only", "OFF"], ["wsrep_on", galera]),
+            Result("Value", ["wsrep_local_state", "4"], ["wsrep_cluster_status", "Primary"]));
+
+        Assert.Equal((ProbeCode.L7OK, claims), (result.Code, result.Primary is not null));
+    }
+
+    [Theory]
+    [InlineData(-1, ProbeCode.L7STS)]
+    [InlineData(3, ProbeCode.L7OK)]
+    public async Task Redis_replica_needs_to_have_synchronized_once(int downSince, ProbeCode expected)
+    {
+        var info = $"role:slave\r\nmaster_link_status:down\r\nmaster_link_down_since_seconds:{downSince}\r\n";
+        using var server = ScriptedServer.SendingAndStayingOpen($"+PONG\r\n${info.Length}\r\n{info}\r\n");
+        var settings = new RedisProbeSettings(null, null, null) { Role = new RoleSettings(DatabaseRole.Replica, TimeSpan.Zero) };
+
+        Assert.Equal(expected, (await server.ProbeAsync(settings)).Code);
+    }
+
+    private static async Task<ProbeCode> ProbeMysqlAsync(byte[] first, byte[] second) =>
+        (await ProbeMysqlAsync(new RoleSettings(DatabaseRole.Any, 5 * Second), first, second)).Code;
+
+    private static async Task<ProbeResult> ProbeMysqlAsync(RoleSettings role, byte[] first, byte[] second)
     {
         using var server = ScriptedServer.Replying([.. Packet([10, (byte)'8', 0], 0), .. Packet([0], 2), .. first, .. second]);
-        return (await server.ProbeAsync(new MysqlProbeSettings("monitor") { Role = new RoleSettings(DatabaseRole.Any, 5 * Second) })).Code;
+        return await server.ProbeAsync(new MysqlProbeSettings("monitor") { Role = role });
     }
 
     private static byte[] Result(string secondColumn, params string?[][] rows)

@@ -121,10 +121,10 @@ public sealed class MailProbeTests
         });
 
         var result = await server.ProbeAsync(
-            Mail(MailProtocol.Pop3) with { Use = TlsUse.Implicit, Tls = new TlsSettings(null, true, certificate.PemFile, default) }, 3000);
+            Mail(MailProtocol.Pop3) with { Use = TlsUse.Implicit, Tls = new TlsSettings(null, true, certificate.PemFile, default) });
 
-        // The greeting was good; this server then never answers QUIT.
-        Assert.Equal(ProbeCode.L7TOUT, result.Code);
+        // The greeting decides, although this server never answers QUIT.
+        Assert.Equal(ProbeCode.L7OK, result.Code);
         Assert.Equal("", certificate.RequestedName);
     }
 

@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>A server that may be the primary of its backend.</summary>
+/// <param name="Result">Null before its first check.</param>
+/// <param name="IsExcluded">True if an operator or its agent has taken it out of service.</param>
+internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.ServerChecked? Result, bool IsExcluded);
+
+/// <summary>
+/// Chooses one of the servers that report being a backend's primary. A former primary that returns does so until it is demoted, and then
+/// discards the writes that it has accepted. The choice therefore stays until its server fails or the peers outvote it. Immutable.
+/// </summary>
+internal sealed record PrimaryChoice
+{
+    public static readonly PrimaryChoice None = new();
+
+    public ImmutableArray<PrimaryVote> PeerVotes { get; init; } = [];
+
+    /// <summary>The primary, which only the peers may be able to reach; null if there is none.</summary>
+    public string? Server { get; private init; }
+
+    /// <summary>The other servers in service that report being the primary.</summary>
+    public ImmutableArray<string> Rivals { get; private init; } = [];
+
+    // This node's latest choice, which remains after its server has failed.
+    private PrimaryVote? Own { get; init; }
+
+    private ImmutableDictionary<string, PrimaryClaim> Claims { get; init; } = [];
+
+    private bool AwaitsFirstChecks { get; init; }
+
+    public PrimaryChoice Next(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
+    {
+        var claims = servers.Where(each => ClaimOf(each) is not null)
+            .ToImmutableDictionary(each => each.Server.Name, each => ClaimOf(each)!);
+        if (claims.IsEmpty)
+            return new PrimaryChoice { PeerVotes = PeerVotes, Own = Own };
+
+        var eligible = servers.Where(each => !each.IsExcluded && each.Result?.Last.Code != ProbeCode.L7ROLE).ToList();
+        var claimants = eligible.Select(each => each.Server).Where(server => claims.ContainsKey(server.Name)).ToList();
+        var current = Own is not null && Own.Server == Server && claims.ContainsKey(Own.Server) ? Own : null;
+        var votes = current is null ? PeerVotes : PeerVotes.Add(current);
+        var elected = PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Server.Name == vote.Server)));
+        if (elected is null && eligible.Exists(each => each.Result is null or { Last.Code: ProbeCode.Unknown }))
+            return new PrimaryChoice { PeerVotes = PeerVotes, Own = Own, Claims = claims, AwaitsFirstChecks = true };
+
+        var chosen = elected ?? claimants.MinBy(each => (-claims[each.Name].Seniority, each.Backup, claims[each.Name].StartedAt))?.Name;
+        var own = Own;
+        if (chosen is not null && chosen != current?.Server && claims.ContainsKey(chosen))
+            own = new PrimaryVote(chosen, now.ToUnixTimeMilliseconds(), IsSuccessor: elected is null && (Own?.Server ?? chosen) != chosen);
+        return new PrimaryChoice
+        {
+            PeerVotes = PeerVotes,
+            Server = chosen,
+            Rivals = [.. claimants.Select(server => server.Name).Where(name => name != chosen)],
+            Own = own,
+            Claims = claims,
+        };
+    }
+
+    /// <summary>Returns a server's check result as it counts for the backend.</summary>
+    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result)
+    {
+        if (!Claims.ContainsKey(result.Server))
+            return result;
+
+        // The claim changes with every probe, and would make each result look new.
+        var last = result.Last with { Primary = null };
+        if (Server is null)
+            return result with { State = AwaitsFirstChecks ? HealthState.Starting : result.State, Last = last };
+        if (result.Server != Server)
+        {
+            last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
+            return result with { State = HealthState.Standby, Last = last };
+        }
+
+        if (Own!.IsSuccessor && last.Ok)
+            last = last with { Detail = last.Detail + PrimaryVote.SuccessorSuffix };
+        return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
+    }
+
+    // A failed probe says nothing about the role, so the last claim stands until the server is down.
+    private PrimaryClaim? ClaimOf(PrimaryCandidate candidate)
+    {
+        if (candidate.Result is not { } result || !result.State.IsUsable())
+            return null;
+        return result.Last.Ok ? result.Last.Primary : Claims.GetValueOrDefault(result.Server);
+    }
+}

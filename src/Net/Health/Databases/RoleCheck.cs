@@ -1,0 +1,41 @@
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Net.Health.Databases;
+
+/// <summary>Compares one server's replication state with the <c>role</c> and <c>max-lag</c> of its check.</summary>
+internal sealed class RoleCheck(string backend, string server, CheckSettings check, PrimaryPositions positions, TimeProvider time)
+{
+    private readonly RoleSettings _settings = check.Probe.Role!;
+
+    public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;
+
+    /// <summary>The detail omits the measured lag, because every change of that text is sent to all nodes.</summary>
+    public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
+    {
+        if (state.Role is ReportedRole.Replica or ReportedRole.EmptyReplica)
+            return EvaluateReplica(state);
+
+        if (MeasuresLag)
+            positions.Record(backend, server, state.Position, check);
+        if (state.Role == ReportedRole.Primary && _settings.Required == DatabaseRole.Primary && check.Status == CheckStatus.Enabled)
+            progress.Primary = new PrimaryClaim(state.Seniority, time.GetUtcNow().AddSeconds(-state.UptimeSeconds));
+        return (_settings.Required == DatabaseRole.Replica ? ProbeCode.L7ROLE : ProbeCode.L7OK, "primary");
+    }
+
+    private (ProbeCode Code, string Detail) EvaluateReplica(ReplicationState state)
+    {
+        if (_settings.NeedsWrites)
+            return (ProbeCode.L7ROLE, "replica");
+        if (state.Role == ReportedRole.EmptyReplica)
+            return (ProbeCode.L7STS, "replica has not synchronized yet");
+        if (!MeasuresLag)
+            return (ProbeCode.L7OK, "replica");
+
+        positions.Remove(backend, server);
+        if (state.LagSeconds is not { } reported)
+            return (ProbeCode.L7STS, "replication is not running");
+        return positions.MeasureLag(backend, state.Position, TimeSpan.FromSeconds(reported)) <= _settings.MaxLag
+            ? (ProbeCode.L7OK, "replica")
+            : (ProbeCode.L7STS, $"replica lags more than {_settings.MaxLag.TotalSeconds:0} s");
+    }
+}
