@@ -19,6 +19,7 @@ usage: ./ha COMMAND
   test NAME... [--filter EXPRESSION]
                             only these projects, named like the folders in tests; the filter is that of dotnet test
   test quick                the tests that need neither root nor services
+  test counterparts         beside real MySQL, Sentinel, Consul and oauth2-proxy; needs root, and is not part of test
   test coverage [NAME...]   writes a coverage report to artifacts/coverage
   lab [SCENARIO] [--keep]   runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
   lab explore [--seed N] [--minutes M]

@@ -15,6 +15,11 @@ quick)
     filters=([Net]='Tests.Wire&FullyQualifiedName!~HpackPeerTests|Tests.Redundancy|Tests.Proxy.Rules|Tests.Proxy.Matching')
     set -- Net Actors Config Import Architecture Embedded
     ;;
+counterparts)
+    no_more "$@"
+    mode=counterparts
+    set -- Lab
+    ;;
 coverage)
     mode=coverage
     shift
@@ -40,7 +45,11 @@ need_debian "the tests in namespaces and against real services" ip=iproute2 '/us
 }
 need_sdk
 choose_packages
-if is_chosen Lab; then
+if [ "$mode" = counterparts ]; then
+    . "$root/tests/Lab/Counterparts/install.sh"
+    build_programs
+    build_lab
+elif is_chosen Lab; then
     # The installation mostly waits for the network and the disk, so it runs during the build.
     install_packages &
     installation=$!
@@ -80,6 +89,8 @@ run() {
         is_chosen "$name" || continue
         say "testing $name"
         only=${filter:-${filters[$name]:-}}
+        if [ "$mode" = counterparts ]; then only="${only:+($only)&}FullyQualifiedName~Tests.Counterparts"
+        elif [ "$name" = Lab ]; then only="${only:+($only)&}FullyQualifiedName!~Tests.Counterparts"; fi
         isolated "$name" dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build "${test_options[@]}" \
             --logger "trx;LogFileName=$name.trx" ${only:+--filter "$only"} </dev/null || touch "$tests_log/$name.failed"
     done

@@ -127,9 +127,9 @@ public sealed class DynamicServerTests
         second.Probes.Primaries["s2"] = weak;
         await PoolAsync("s2:8082", first, second);
 
+        first.DataPlane.KillRequests.Clear();
         await ReloadAsync(first, backend, onlyBackend: false);
-        await TestCluster.UntilAsync(
-            () => first.Services.Problems.Current.Any(problem => problem.Text.Contains("second primary: s1")), "s1 is reported");
+        await TestCluster.UntilAsync(() => first.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "s1 is rejected again");
         await PoolAsync("s2:8082", first, second);
     }
 

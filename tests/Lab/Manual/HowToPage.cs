@@ -30,7 +30,7 @@ internal sealed partial class HowToPage(string file)
 
     public override string ToString() => Name;
 
-    private IEnumerable<string> Blocks(string language) =>
+    public IEnumerable<string> Blocks(string language) =>
         Regex.Matches(_text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value);
 
     [GeneratedRegex("<!-- Tested by (.*?) -->")]

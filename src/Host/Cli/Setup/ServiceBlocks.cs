@@ -39,6 +39,12 @@ internal static class ServiceBlocks
             .AddLine($"      bind = [{FormatList(from)}]", FormatSwitches("--from", switches.From))
             .AddLine($"      mode = {HoconText.Quote(switches.Mode)}", $"--mode {switches.Mode}")
             .AddLine("      backend = servers");
+        if (switches.Mode == "tcp")
+        {
+            text.AddLine("      # A connection is closed after this time without data. Database and SSH sessions can be silent for hours.")
+                .AddLine("      timeout-tunnel = 8h");
+        }
+
         switches.Domain?.AddAcme(text);
         text.AddLine("    }");
         if (switches is { Domain: not null, Mode: "http" })

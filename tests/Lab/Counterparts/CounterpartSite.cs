@@ -1,0 +1,72 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using HaActors.Lab.Network;
+
+namespace HaActors.Lab.Tests.Counterparts;
+
+/// <summary>Two lab hosts for nodes. The first also runs the programs that <c>./ha test counterparts</c> installs.</summary>
+internal sealed class CounterpartSite : IDisposable
+{
+    public const string Address = "10.77.0.11", SecondAddress = "10.77.0.12";
+
+    private const string Host = "a";
+
+    private readonly IDisposable _hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("b", $"{SecondAddress}/24"));
+
+    public LabNode Node { get; } = new(Host, Address, Programs.Folder);
+
+    public LabNode SecondNode { get; } = new("b", SecondAddress, Programs.Folder);
+
+    public static string Installed(string program)
+    {
+        var path = Path.GetFullPath($"../counterparts/bin/{program}", Programs.Folder);
+        Skip.IfNot(File.Exists(path), $"needs {path}: ./ha test counterparts installs it");
+        return path;
+    }
+
+    public static string PathOf(string name) => Path.Combine(LabNetwork.StateFolder, name);
+
+    public static string Write(string name, string text)
+    {
+        File.WriteAllText(PathOf(name), text);
+        return PathOf(name);
+    }
+
+    /// <summary>Starts a program that ends with the lab.</summary>
+    public static Process Start(string name, params string[] command) =>
+        Shell.Start(Write($"{name}.log", ""), "ip", ["netns", "exec", LabNetwork.NamespaceOf(Host), .. command]);
+
+    /// <summary>Returns the output and the errors of a program.</summary>
+    public static string Run(params string[] command)
+    {
+        var (_, output, error) = Programs.RunIn(Host, command);
+        return (output + error).Trim();
+    }
+
+    public static string LogOf(string name) => File.ReadAllText(PathOf($"{name}.log"));
+
+    public static string Column(LabNode node, string table, string column) =>
+        string.Join(' ', node.ShowTable(table).Select(row => row[column]));
+
+    /// <param name="meanwhile">Runs after each reading.</param>
+    public static void Await(string pattern, Func<string> read, Action? meanwhile = null)
+    {
+        var start = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var text = read();
+            meanwhile?.Invoke();
+            if (Regex.IsMatch(text, pattern))
+                return;
+            Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromMinutes(2), $"no match for {pattern} in: {text}");
+            Thread.Sleep(300);
+        }
+    }
+
+    public void Dispose()
+    {
+        _hosts.Dispose();
+        Node.Dispose();
+        SecondNode.Dispose();
+    }
+}

@@ -1,0 +1,12 @@
+# Sourced by ./ha test counterparts: installs the programs that Debian lacks from conda-forge, into artifacts/counterparts.
+need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables curl=curl python3=python3 \
+    redis-server=redis-server || die "the counterpart tests need these packages"
+conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)
+for program in mysqld mysql consul oauth2-proxy; do
+    [ ! -x "$artifacts/counterparts/bin/$program" ] || continue
+    command -v micromamba >/dev/null \
+        || die "$program is missing: install micromamba, or link the programs of ${conda_packages[*]} into artifacts/counterparts/bin"
+    say "installing from conda-forge: ${conda_packages[*]}"
+    micromamba create --yes --quiet --prefix "$artifacts/counterparts" --channel conda-forge "${conda_packages[@]}" \
+        || die "micromamba could not install: ${conda_packages[*]}"
+done
