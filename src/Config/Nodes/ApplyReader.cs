@@ -23,7 +23,9 @@ internal static class ApplyReader
 
     public static bool IsEnabledIn(ConfigObject root) => BlockOf(root).GetBool("enabled");
 
-    /// <summary>The name of the cluster whose revisions the file follows. Null if <c>config apply</c> is off or the name is invalid.</summary>
+    /// <summary>
+    /// The name of the cluster whose revisions the file follows. Null if <c>config apply</c> is off or the name is invalid.
+    /// </summary>
     public static string? FindCluster(ConfigObject root) =>
         IsEnabledIn(root) && HaOf(root).GetSection("cluster").GetScalar("name") is { } name && Names.IsClusterName(name.Text)
             ? name.Text

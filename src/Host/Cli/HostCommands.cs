@@ -74,6 +74,9 @@ internal static class HostCommands
         root.Add(ProxyCommand.Create(output, errors));
         root.Add(InitCommand.Create(Console.IsInputRedirected ? null : Console.In, output, errors));
         root.Add(CreateImportCommand(output, errors));
+        var backups = new BackupCommands(Interfaces.ReadLocal, output, errors);
+        root.Add(backups.CreateBackup());
+        root.Add(backups.CreateRestore());
         var version = new Command("version", "Shows the versions of this program, its runtime and its libraries.");
         version.SetAction(_ =>
         {

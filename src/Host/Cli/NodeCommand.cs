@@ -52,7 +52,8 @@ internal static partial class NodeCommand
     {
         var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
-        using var loader = new NodeLoader(source, cluster => StateFolder.PathOf("") is { } state ? RevisionStore.Open(state, cluster) : null);
+        using var loader =
+            new NodeLoader(source, cluster => StateFolder.PathOf("") is { } state ? RevisionStore.Open(state, cluster) : null);
         var result = loader.Load(reader);
         if ((result.Settings ?? reader.ReadMachine(result.Own)) is not { } machine)
             return RejectConfiguration(result, errors);

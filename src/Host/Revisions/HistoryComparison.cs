@@ -27,7 +27,9 @@ internal sealed class HistoryComparison(string self, IReadOnlyList<string> seeds
         return own.WithForks(peers.SelectMany(peer => peer.History.Forks.Prepend(peer.History.AsFork())));
     }
 
-    /// <summary>For a starting node: like <see cref="Follow"/>, but a newcomer first switches to the history of the site that it joins.</summary>
+    /// <summary>
+    /// For a starting node: like <see cref="Follow"/>, but a newcomer first switches to the history of the site that it joins.
+    /// </summary>
     public RevisionHistory Join(RevisionHistory own) =>
         Follow(Candidates.FirstOrDefault(other => IsNewcomerTo(own, other)) is { } site ? own.SwitchTo(site) : own);
 

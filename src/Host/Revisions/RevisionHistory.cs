@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace HaActors.Host.Revisions;
 
-/// <summary>The latest committed revisions, oldest first, with their ancestry. Property names are JSON keys on disk and on the wire.</summary>
+/// <summary>
+/// The latest committed revisions, oldest first, with their ancestry. Property names are JSON keys on disk and on the wire.
+/// </summary>
 internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revisions)
 {
     /// <summary>Release 0.2 reads the same format, and drops the properties that it does not know. See <see cref="Migrate"/>.</summary>
@@ -63,7 +65,9 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
         return appended.WithForks([]);
     }
 
-    /// <summary>Switches to another history. This history's forks and head are kept as forks, unless the other descends from them.</summary>
+    /// <summary>
+    /// Switches to another history. This history's forks and head are kept as forks, unless the other descends from them.
+    /// </summary>
     public RevisionHistory SwitchTo(RevisionHistory other) => (other with { Forks = [] }).WithForks([AsFork(), .. Forks, .. other.Forks]);
 
     public Fork AsFork() => new(Head, [.. Lineage.TakeLast(MaxForkLineage)]);

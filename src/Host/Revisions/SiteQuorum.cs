@@ -8,7 +8,9 @@ namespace HaActors.Host.Revisions;
 /// <param name="Endpoint">"HOST:PORT" of the node's cluster port.</param>
 internal sealed record SiteNode(string Name, string Endpoint);
 
-/// <summary>Decides which groups of nodes may commit a revision. Any two such groups share a node, so their revisions form one line.</summary>
+/// <summary>
+/// Decides which groups of nodes may commit a revision. Any two such groups share a node, so their revisions form one line.
+/// </summary>
 /// <param name="nodes">All nodes, running or not. Of several entries with one name or one endpoint, the first counts.</param>
 internal sealed class SiteQuorum(IEnumerable<SiteNode> nodes)
 {

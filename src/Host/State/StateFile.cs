@@ -123,19 +123,13 @@ internal sealed partial class StateFile<T>(string path, StateFormat<T> format, N
     private void SetAsideIfUnreadable()
     {
         if (_mustSetAside && Path.Exists(path))
-        {
-            var target = $"{path}.rejected";
-            for (var number = 2; Path.Exists(target); number++)
-                target = $"{path}.rejected.{number}";
-            File.Move(path, target);
-        }
-
+            RejectedFiles.SetAside(path);
         _mustSetAside = false;
     }
 
     private string? ReportRejectedFiles()
     {
-        var kept = _mustSetAside ? [path] : ListRejectedFiles();
+        var kept = _mustSetAside ? [path] : RejectedFiles.List(path);
         if (kept.Length == 0)
         {
             problems.Clear(ReadProblem, path);
@@ -147,18 +141,6 @@ internal sealed partial class StateFile<T>(string path, StateFormat<T> format, N
         problems.Raise(ReadProblem, path, text);
         ScheduleRetry();
         return text;
-    }
-
-    private string[] ListRejectedFiles()
-    {
-        try
-        {
-            return Directory.GetFiles(Folder, $"{Path.GetFileName(path)}.rejected*");
-        }
-        catch (Exception error) when (IsFileError(error))
-        {
-            return [];
-        }
     }
 
     private void ScheduleRetry() => _timer ??= Time.CreateTimer(_ => Retry(), null, RetryInterval, Timeout.InfiniteTimeSpan);

@@ -57,7 +57,8 @@ internal sealed class RevisionStatus(NodeProblems problems)
     public void ReportIgnoredEdits(IgnoredEdits edits) => Set(EditKind, edits.Message);
 
     public void ReportFailedStart(string node, string reason) => problems.Raise(
-        StartKind, node, $"{node} cannot start with the cluster's revision: {reason.ReplaceLineEndings(" ")}", lifetime: StartFailureLifetime);
+        StartKind, node, $"{node} cannot start with the cluster's revision: {reason.ReplaceLineEndings(" ")}",
+        lifetime: StartFailureLifetime);
 
     public void Clear()
     {

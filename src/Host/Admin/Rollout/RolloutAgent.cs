@@ -157,7 +157,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         if (!CanReplaceHead(request))
         {
             throw new RevisionException(
-                $"has cluster revision {Store.History.Head.Number}, on which this change is not based; review config history and try again");
+                $"has cluster revision {Store.History.Head.Number}, on which this change is not based; see config history and try again");
         }
 
         var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle) { RenewedAt = time.GetTimestamp() };

@@ -161,7 +161,8 @@ public sealed class AncestryTests : IDisposable
         static RevisionHistory Create(int node, int length) => Enumerable.Range(0, length).Aggregate(RevisionHistory.Empty, (history, _) =>
             history.Append(new Revision(0, 1_800_000_000_000, new('a', 64), $"{node:d63}", new('i', 64), new('\u00e4', 200)), [], 50));
 
-        var largest = Create(0, RevisionHistory.MaxLineage + 1).WithForks(Enumerable.Range(1, 10).Select(node => Create(node, 60).AsFork()));
+        var largest =
+            Create(0, RevisionHistory.MaxLineage + 1).WithForks(Enumerable.Range(1, 10).Select(node => Create(node, 60).AsFork()));
 
         Assert.InRange(RevisionJson.Encode(largest).Length, 100_000, 120_000);
     }

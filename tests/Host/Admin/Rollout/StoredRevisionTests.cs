@@ -205,7 +205,8 @@ public sealed class StoredRevisionTests : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var issued = DateTimeOffset.UtcNow.AddDays(-ageInDays);
-        using var certificate = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(issued, issued.AddDays(90));
+        using var certificate =
+            new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(issued, issued.AddDays(90));
         _cluster.Files.Write("live/privkey.pem", key.ExportPkcs8PrivateKeyPem());
         return _cluster.Files.Write("live/fullchain.pem", certificate.ExportCertificatePem());
     }

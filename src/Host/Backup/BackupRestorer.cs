@@ -1,0 +1,75 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
+using HaActors.Net.Native;
+
+namespace HaActors.Host.Backup;
+
+/// <summary>Writes the files of a backup to this machine.</summary>
+internal sealed partial class BackupRestorer(BackupArchive archive, string stateFolder)
+{
+    public const string ReplacedSuffix = ".before-restore";
+
+    /// <summary>Returns a backup for another node of the same site, whose file overrides the given keys of <c>ha.node</c>.</summary>
+    public static BackupArchive ForNode(BackupArchive archive, IEnumerable<(string Key, string Value)> overrides)
+    {
+        var lines = string.Concat(overrides.Select(each => $"ha.node.{each.Key} = {HoconText.Quote(each.Value)}\n"));
+        return lines.Length == 0 ? archive : archive with { Files = [.. archive.Files.Select(Adapt)] };
+
+        BackupFile Adapt(BackupFile file)
+        {
+            if (file.Path != archive.Origin.Config)
+                return file;
+            var text = FileText.Decode(file.Content, out _);
+            var end = OpeningBrace().IsMatch(text) ? text.LastIndexOf('}') : text.Length;
+            return file with { Content = Encoding.UTF8.GetBytes(text.Insert(end, $"\n# Set by haactors restore.\n{lines}")) };
+        }
+    }
+
+    public static void Write(IEnumerable<BackupFile> files, string stateFolder)
+    {
+        foreach (var file in files)
+        {
+            if (file.IsState && file.Path.Split('/') is [var subfolder, _, ..])
+                Directory.CreateDirectory(Path.Combine(stateFolder, subfolder), BackupArchive.Private | UnixFileMode.UserExecute);
+            var target = Path.GetFullPath(file.Path, stateFolder);
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            AtomicFile.WritePrivate(target, file.Content);
+            File.SetUnixFileMode(target, file.Mode);
+        }
+    }
+
+    /// <summary>The existing files that differ from those in the backup, and the state that the backup does not have.</summary>
+    public IReadOnlyList<string> FindConflicts() =>
+    [
+        .. archive.Files.Where(file => File.Exists(TargetOf(file)) && !IsPresent(file)).Select(TargetOf),
+        .. BackupCollector.ListState(stateFolder).Except(archive.Files.Select(file => file.Path)).Select(InStateFolder),
+    ];
+
+    /// <summary>Renames the conflicting files and writes the missing ones. It can be repeated after a failure.</summary>
+    public void Restore()
+    {
+        foreach (var conflict in FindConflicts())
+        {
+            var kept = conflict + ReplacedSuffix;
+            for (var number = 2; Path.Exists(kept); number++)
+                kept = $"{conflict}.{number}{ReplacedSuffix}";
+            File.Move(conflict, kept);
+        }
+
+        Directory.CreateDirectory(stateFolder);
+        // The node's file comes last, so that a service that keeps retrying cannot start from half of the backup.
+        Write(archive.Files.Where(file => !IsPresent(file)).OrderBy(file => file.Path == archive.Origin.Config), stateFolder);
+    }
+
+    private bool IsPresent(BackupFile file) =>
+        File.Exists(TargetOf(file)) && File.ReadAllBytes(TargetOf(file)).AsSpan().SequenceEqual(file.Content);
+
+    private string TargetOf(BackupFile file) => Path.GetFullPath(file.Path, stateFolder);
+
+    private string InStateFolder(string relative) => Path.Combine(stateFolder, relative);
+
+    /// <summary>Matches a file whose root object has braces, as in JSON.</summary>
+    [GeneratedRegex(@"\A(\s|(#|//).*\n)*\{")]
+    private static partial Regex OpeningBrace();
+}

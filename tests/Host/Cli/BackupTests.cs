@@ -1,0 +1,145 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Host.Backup;
+using HaActors.Host.Cli;
+using HaActors.Host.Common;
+using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Cli;
+
+public sealed class BackupTests : CommandTest
+{
+    private readonly string _config;
+    private readonly string _state;
+    private readonly string _archive;
+
+    public BackupTests()
+    {
+        _config = Files.Write("haactors/node.conf", $"{TestConfig.Node}ha.cluster.port = 4059\n");
+        _state = Path.GetDirectoryName(Files.Write("state/bans", "haactors-bans 1\n"))!;
+        _archive = Path.Combine(Files.Folder, "backup.tar.gz");
+    }
+
+    [Fact]
+    public async Task Restored_node_has_its_includes_key_revisions_and_their_files()
+    {
+        using var cluster = new RolloutCluster(1);
+        var node = cluster.Nodes[0];
+        node.WriteOwnFile($"include \"{cluster.Files.Write("more/local.conf", "ha.node.weight = 7")}\"");
+        await cluster.ApplyAsync(2, $"ha.clients.banned = [\"{cluster.Files.Write("list", "192.0.2.1")}\"]");
+        var servers = cluster.Files.Write("servers", "10.0.0.1:80");
+        await cluster.ApplyAsync(3, $"ha.backends.app.discovery.file = \"{servers}\"");
+        Run(0, "backup", _archive, "--config", node.OwnFile, "--state", node.StateFolder);
+        Directory.Delete(cluster.Files.Folder, recursive: true);
+
+        Run(0, "restore", _archive, "--state", node.StateFolder);
+
+        Assert.Equal(BackupArchive.Private, File.GetUnixFileMode(_archive));
+        Assert.Equal("", await node.RestartAsync());
+        Assert.Equal((3, 7), (node.Weight, node.Services.Node.Weight));
+        Assert.True(File.Exists(servers));
+        Assert.Equal(BackupArchive.Private, File.GetUnixFileMode(node.Reloader.Current.Cluster.Key!.File));
+        await node.Coordinator.RollBackAsync(null, cluster.Options);
+        Assert.Single(node.Services.Clients.Banned);
+    }
+
+    [Fact]
+    public async Task Backup_from_which_the_node_could_not_start_is_refused()
+    {
+        using var cluster = new RolloutCluster(1);
+        await cluster.ApplyAsync(2);
+        Directory.Delete($"{cluster.Nodes[0].StoreFolder}/bundles", recursive: true);
+
+        foreach (var state in new[] { cluster.Nodes[0].StateFolder, $"{_state}-typo" })
+            Run(ExitStatus.BadConfiguration, "backup", _archive, "--config", cluster.Nodes[0].OwnFile, "--state", state);
+
+        Assert.False(File.Exists(_archive));
+    }
+
+    [Fact]
+    public void Backup_replaces_only_a_backup_and_never_contains_one()
+    {
+        Files.Write("haactors/site.conf", "ha { }");
+        var inside = $"{Files.Folder}/haactors/saved";
+
+        Backup(_config, ExitStatus.OutputFailed);
+        Backup(inside);
+        Backup(inside);
+
+        using var stream = File.OpenRead(inside);
+        Assert.Equal(["node.conf", "site.conf", "bans"], BackupArchive.Decode(stream).Files.Select(file => Path.GetFileName(file.Path)));
+    }
+
+    [Fact]
+    public void Restore_changes_nothing_if_files_differ_and_keeps_them_when_it_is_forced()
+    {
+        Backup(_archive);
+        File.WriteAllText(_config, "edited");
+        File.Move($"{_state}/bans", $"{_state}/other");
+
+        Restore(ExitStatus.OutputFailed);
+        Assert.False(File.Exists($"{_state}/bans"));
+
+        Restore(0, "--force");
+        Restore(0);
+        Assert.Equal("edited", File.ReadAllText($"{_config}.before-restore"));
+        Assert.Equal(["bans", "other.before-restore"], Directory.GetFiles(_state).Select(Path.GetFileName).Order());
+    }
+
+    [Fact]
+    public void Restore_is_refused_while_the_node_runs()
+    {
+        using var clusterPort = new TcpListener(IPAddress.Loopback, 0);
+        clusterPort.Start();
+        File.AppendAllText(_config, $"ha.cluster.port = {((IPEndPoint)clusterPort.LocalEndpoint).Port}");
+        Backup(_archive);
+
+        Restore(ExitStatus.OutputFailed, "--force");
+        Assert.Contains("Stop the node", Errors.ToString());
+    }
+
+    [Theory]
+    [InlineData("ha { node { name = h1, interface = eth0 }, cluster.port = 4059 } # no newline")]
+    [InlineData("""{ "ha": { "node": { "name": "h1", "interface": "eth0" }, "cluster": { "port": 4059 } } }""")]
+    public void Backup_of_one_node_restores_another(string text)
+    {
+        File.WriteAllText(_config, text);
+        Backup(_archive);
+        File.Delete(_config);
+
+        Restore(0, "--name", "h2");
+
+        Assert.Equal("h2", TestConfig.File(_config).Settings!.Services.Node.Name);
+    }
+
+    [Fact]
+    public void Truncated_or_damaged_archive_never_yields_wrong_files()
+    {
+        Backup(_archive);
+        var whole = File.ReadAllBytes(_archive);
+        for (var at = 0; at < whole.Length; at++)
+        {
+            foreach (var broken in new byte[][] { whole[..at], [.. whole[..at], (byte)~whole[at], .. whole[(at + 1)..]] })
+            {
+                var error = Record.Exception(() => Assert.Equal(ContentsOf(whole), ContentsOf(broken)));
+                Assert.True(error is null or InvalidDataException, $"{error}");
+            }
+        }
+
+        static IEnumerable<byte[]> ContentsOf(byte[] bytes) => BackupArchive.Decode(new MemoryStream(bytes)).Files.Select(file => file.Content);
+    }
+
+    private void Backup(string file, int status = 0) => Run(status, "backup", file, "--config", _config, "--state", _state);
+
+    private void Restore(int status, params string[] more) => Run(status, ["restore", _archive, "--state", _state, .. more]);
+
+    private void Run(int expected, params string[] arguments)
+    {
+        var commands = new BackupCommands(() => TestConfig.Machine, Output, Errors);
+        var status = new RootCommand { commands.CreateBackup(), commands.CreateRestore() }.Parse(arguments)
+            .Invoke(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
+        Assert.True(status == expected, $"status {status}: {Errors}");
+    }
+}

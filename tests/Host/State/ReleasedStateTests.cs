@@ -1,0 +1,117 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using HaActors.Actors.Acme;
+using HaActors.Actors.Model;
+using HaActors.Config;
+using HaActors.Config.Credentials;
+using HaActors.Config.Values;
+using HaActors.Host.Acme;
+using HaActors.Host.Revisions;
+using HaActors.Host.State;
+using HaActors.Net.Names;
+using HaActors.Net.Status;
+using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Host.Tests.State;
+
+/// <summary>
+/// The state folder of each release opens whole. Releases/0.2 was written by a node of that release; its keys and certificate were replaced
+/// by placeholders. Release 0.1 stored only bans, in the same format. Add a folder for each release, and never edit one.
+/// </summary>
+public sealed class ReleasedStateTests : IDisposable
+{
+    private readonly TempFiles _files = new();
+    private readonly NodeProblems _problems = new(TimeProvider.System);
+    private readonly X509Certificate2 _certificate = TestCa.SelfSigned("shop.example", TimeSpan.FromDays(10));
+
+    private string Key => _certificate.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem();
+
+    public void Dispose()
+    {
+        _certificate.Dispose();
+        _files.Dispose();
+        Assert.Empty(_problems.Current);
+    }
+
+    [Theory]
+    [InlineData("0.1")]
+    [InlineData("0.2")]
+    public void Bans_are_kept(string release)
+    {
+        using var state = Open(release);
+
+        var ban = Assert.Single(state.OpenBans()!.Load()!);
+
+        Assert.Equal(("192.0.2.0/28", "scanner", 86_400_000), (ban.Network, ban.Cause, ban.EndUnixMs - ban.SetUnixMs));
+    }
+
+    [Theory]
+    [InlineData("0.2")]
+    public void Operator_commands_and_servers_are_kept(string release)
+    {
+        using var state = Open(release);
+        var templates = new StateFile<TemplateAssignment[]>($"{_files.Folder}/templates", new TemplateFormat(), _problems, NullLogger.Instance);
+
+        Assert.Equal(
+            ["drain h3=drained", "pin v1=h2", "server app/s3=s3 10.93.0.22:8080", "server-state app/s1=maint", "server-weight app/s1=7"],
+            state.OpenIntent("ha").Current.Entries.Values.Select(entry => $"{entry.Kind} {entry.Subject}={entry.Value}"));
+        Assert.Equal("web1 10.0.0.21:8080 weight=50", Assert.Single(state.OpenDiscoveredServers().Find("found", "h1")!.Servers));
+        Assert.Equal("127.0.0.1", Assert.Single(templates.Load()!).Addresses[0]);
+    }
+
+    [Theory]
+    [InlineData("0.2")]
+    public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
+    {
+        using var state = Open(release);
+        var acme = TestConfig.Text($$"""
+            {{TestConfig.Node}}{{TestConfig.App}}
+            ha.frontends.secure { bind = "*:443", backend = app }
+            ha.frontends.secure.tls.acme { names = [shop.example], directory = "https://10.93.0.50:14000/dir" }
+            """).Settings!.Services.Frontends[0].Tls!.Acme!;
+        var table = new AcmeTable(TimeProvider.System);
+
+        new AcmeStore($"{_files.Folder}/{AcmeStore.Name}", _problems, NullLogger.Instance).Load(table);
+
+        var certificate = table.Find<AcmeCertificate>(acme.Id)!;
+        Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
+        Assert.Equal(certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
+        Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
+        Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
+    }
+
+    [Theory]
+    [InlineData("0.2")]
+    public void Revisions_have_an_ancestry_and_load_with_their_files(string release)
+    {
+        using var state = Open(release);
+        _files.Write("cluster.key", ClusterKey.GenerateFileText());
+        var own = _files.Write("node.conf", "ha { node { interface = eth0, address = 10.93.0.11 }, admin.apply.enabled = on }");
+        using var loader = NodeLoader.CreateReadOnly(own, _files.Folder);
+
+        var read = loader.Load(new HaConfigReader(Interfaces.None, "h1"));
+
+        Assert.Empty(read.Errors);
+        Assert.Contains(read.Written, value => value.Value == "return 200 text/plain second");
+        Assert.Equal("192.0.2.9/32", $"{Assert.Single(read.Settings!.Services.Clients.Banned)}");
+        var store = loader.StoreOf("ha")!;
+        Assert.Equal(
+            [("first", "ca0a6d6721d0", "", "ca0a6d6721d0"), ("second", "e76581cc39d1", "ca0a6d6721d0", "ca0a6d6721d0")],
+            store.History.Revisions.Select(each => (each.Comment, each.Id, each.Parent, each.Site)));
+        Assert.NotNull(store.Unpack(store.History.Previous!.Bundle));
+    }
+
+    private StoredState Open(string release)
+    {
+        var source = Path.Combine(AppContext.BaseDirectory, "State", "Releases", release);
+        foreach (var file in Directory.GetFiles(source, "*", SearchOption.AllDirectories))
+        {
+            _files.Write(Path.GetRelativePath(source, file), File.ReadAllText(file)
+                .Replace("\"CERTIFICATE\"", JsonSerializer.Serialize(_certificate.ExportCertificatePem()))
+                .Replace("\"KEY\"", JsonSerializer.Serialize(Key)));
+        }
+
+        return new StoredState(_files.Folder, _problems, NullLogger.Instance);
+    }
+}
