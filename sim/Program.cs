@@ -3,6 +3,7 @@ using System.Diagnostics;
 using HaActors.Lab.Explore;
 using HaActors.Lab.Network;
 using HaActors.Sim.Invariants;
+using HaActors.Sim.Rollouts;
 
 namespace HaActors.Sim;
 
@@ -23,6 +24,9 @@ internal static class Program
         var file = new Option<FileInfo>("--file") { Description = "run a schedule from a file instead of a seed" }.AcceptExistingOnly();
         var trace = new Option<bool>("--trace") { Description = "print each schedule, its events and the nodes' logs" };
         var root = new RootCommand("Runs the nodes in virtual time under random faults.") { seed, count, minutes, file, trace };
+        var rollouts = new Command("rollouts", "Runs only the changes of the configuration.") { seed, count, minutes, trace };
+        rollouts.SetAction(parsed => RunRollouts(SeedsOf(parsed), parsed.GetValue(trace) ? Console.Out : null));
+        root.Add(rollouts);
         root.Validators.Add(result =>
         {
             if (result.GetResult(file) is not null && new[] { seed, count, minutes }.Any(option => result.GetResult(option) is not null))
@@ -34,8 +38,9 @@ internal static class Program
             {
                 var schedules = parsed.GetValue(file) is { } path
                     ? [ScheduleFile.Read(path.FullName)]
-                    : Generate(parsed.GetValue(seed), parsed.GetValue(count), parsed.GetValue(minutes));
-                return Run(schedules, parsed.GetValue(trace) ? Console.Out : null);
+                    : SeedsOf(parsed).Select(RandomSchedule.Generate);
+                var status = Run(schedules, parsed.GetValue(trace) ? Console.Out : null);
+                return args.Length == 0 ? status | RunRollouts(SeedsOf(parsed), trace: null) : status;
             }
             catch (Exception e) when (e is LabException or IOException or UnauthorizedAccessException)
             {
@@ -44,9 +49,11 @@ internal static class Program
             }
         });
         return root.Parse(args).Invoke();
+
+        IEnumerable<int> SeedsOf(ParseResult parsed) => ListSeeds(parsed.GetValue(seed), parsed.GetValue(count), parsed.GetValue(minutes));
     }
 
-    private static IEnumerable<Schedule> Generate(int? seed, int? count, int? minutes)
+    private static IEnumerable<int> ListSeeds(int? seed, int? count, int? minutes)
     {
         if (minutes is null)
             count ??= seed is null ? DefaultCount : 1;
@@ -54,8 +61,7 @@ internal static class Program
         Console.WriteLine($"First seed: {seed}");
         var running = Stopwatch.StartNew();
         return Enumerable.Range(seed.Value, count ?? MaxCount)
-            .TakeWhile(_ => minutes is null || running.Elapsed.TotalMinutes < minutes)
-            .Select(RandomSchedule.Generate);
+            .TakeWhile(_ => minutes is null || running.Elapsed.TotalMinutes < minutes);
     }
 
     private static int Run(IEnumerable<Schedule> schedules, TextWriter? trace)
@@ -83,6 +89,26 @@ internal static class Program
 
         Console.WriteLine($"Simulated {simulated.TotalSeconds:0} s in {Environment.CpuUsage.TotalTime.TotalSeconds:0.0} s of CPU time");
         Console.WriteLine($"Schedules: {passed} passed, {failed} failed; trace hash {hash:x16}");
+        return failed == 0 ? 0 : 1;
+    }
+
+    private static int RunRollouts(IEnumerable<int> seeds, TextWriter? trace)
+    {
+        var total = 0;
+        var failed = 0;
+        var hash = 0ul;
+        foreach (var seed in seeds)
+        {
+            var result = RolloutScenario.Execute(seed, trace);
+            total++;
+            hash += result.Hash;
+            if (result.Violation is null)
+                continue;
+            failed++;
+            Console.WriteLine($"FAILED ./ha sim rollouts --trace --seed {seed}: {result.Violation}");
+        }
+
+        Console.WriteLine($"Rollouts: {total - failed} passed, {failed} failed; trace hash {hash:x16}");
         return failed == 0 ? 0 : 1;
     }
 
