@@ -62,7 +62,8 @@ internal sealed class RevisionLedger(RolloutSite site)
             Require(!head.IsForeign || node == site.Newcomer.Process, $"the newcomer's {head.Issuer} displaced the site on {node.Name}");
             if ((node.Label == head.Label && !node.FailsClients) || !node.Scope.IsRunning || Reports(node, RevisionStatus.OutdatedKind))
                 fineAt = now;
-            Require(now - fineAt < MaxUnreportedTime, $"{node.Name} keeps running {node.Label} with head {head.Label}, and reports nothing");
+            Require(
+                now - fineAt < MaxUnreportedTime, $"{node.Name} keeps running {node.Label} with head {head.Label}, and reports nothing");
             _observed[node] = (head.Id, fineAt);
         }
     }

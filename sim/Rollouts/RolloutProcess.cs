@@ -9,7 +9,9 @@ using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Rollouts;
 
-/// <summary>One run of a node, with the real loader, store, reloader, agent and coordinator. It models the actors and the cluster.</summary>
+/// <summary>
+/// One run of a node, with the real loader, store, reloader, agent and coordinator. It models the actors and the cluster.
+/// </summary>
 internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 {
     /// <summary>A configuration whose label starts with this fails every request.</summary>
@@ -88,7 +90,8 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public void RecordEvent(string text) => _site.Simulation.Record(Name, text.Replace(_site.Folder, ""));
 
-    private bool Reaches(RolloutMachine other) => other.Side == _machine.Side && other.Process is { _agent: not null, Scope.IsRunning: true };
+    private bool Reaches(RolloutMachine other) =>
+        other.Side == _machine.Side && other.Process is { _agent: not null, Scope.IsRunning: true };
 
     private async Task RunNodeAsync()
     {

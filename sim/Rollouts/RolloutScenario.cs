@@ -47,7 +47,8 @@ internal sealed class RolloutScenario(RolloutSite site)
 
         // Each seed has its own mix of accidents, so that rare combinations are frequent in some runs.
         Action<RolloutMachine>[] accidents = [Crash, CutPower, Pause, Split, LoseMessages, FillDisk, SetClock, RefuseChanges, JoinNewcomer];
-        List<Action<RolloutMachine>> steps = [Apply, Apply, Apply, ApplyBroken, RollBack, Resolve, .. Random.Pick(accidents, Random.Next(2, 6))];
+        List<Action<RolloutMachine>> steps =
+            [Apply, Apply, Apply, ApplyBroken, RollBack, Resolve, .. Random.Pick(accidents, Random.Next(2, 6))];
         for (var step = 0; step < Steps; step++)
         {
             Random.Pick(steps)(Random.Pick(site.Joined));

@@ -39,7 +39,8 @@ internal sealed class RolloutSite : IDisposable
     public List<RolloutMachine> Joined => [.. Machines.Where(machine => machine.Side != Bench)];
 
     /// <summary>The nodes of <see cref="Joined"/> that have started.</summary>
-    public List<RolloutProcess> Running => [.. Joined.Select(machine => machine.Process!).Where(process => process?.Coordinator is not null)];
+    public List<RolloutProcess> Running =>
+        [.. Joined.Select(machine => machine.Process!).Where(process => process?.Coordinator is not null)];
 
     public int LossPercent { get; set; }
 

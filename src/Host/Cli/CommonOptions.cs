@@ -8,6 +8,8 @@ internal static class CommonOptions
 {
     private const string DefaultConfig = "/etc/haactors/node.conf", DefaultState = "/var/lib/haactors";
 
+    public static string State => StateFolder.PathOf("") ?? DefaultState;
+
     public static Option<string> CreateConfig() => new("--config")
     {
         Description = "Configuration file (HOCON).",
@@ -19,6 +21,6 @@ internal static class CommonOptions
     {
         Description = $"The node's state folder. The variable {StateFolder.Variable} changes the default.",
         HelpName = "FOLDER",
-        DefaultValueFactory = _ => StateFolder.PathOf("") ?? DefaultState,
+        DefaultValueFactory = _ => State,
     };
 }

@@ -8,6 +8,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;
+using HaActors.Host.Revisions;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
 using Microsoft.Extensions.Logging;
@@ -31,7 +32,8 @@ internal static class HandOverCommand
     public static int Run(string file, string[] stop, TextWriter errors)
     {
         var interfaces = Interfaces.ReadLocal();
-        var result = new HaConfigReader(interfaces, Environment.MachineName).ReadFile(file, revision: 1);
+        using var loader = NodeLoader.CreateReadOnly(file, CommonOptions.State);
+        var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
         foreach (var error in result.Errors)
             errors.WriteLine(error);
         if (result.Settings is not { } settings)

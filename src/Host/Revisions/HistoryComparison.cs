@@ -35,7 +35,7 @@ internal sealed class HistoryComparison(string self, IReadOnlyList<string> seeds
 
     /// <summary>The peers that will not reach this history without an operator.</summary>
     public IEnumerable<PeerHistory> FindRivals(RevisionHistory own) => peers.Where(peer => peer.History.Revisions.IsEmpty
-        ? peer.History.Forks.Any(fork => own.Contains(fork.Head))
+        ? !own.Nodes.Contains(peer.Node) && peer.History.Forks.Any(fork => own.Contains(fork.Head))
         : !own.Contains(peer.History.Head));
 
     /// <summary>Whether a conflicting revision runs on more nodes than this history does.</summary>

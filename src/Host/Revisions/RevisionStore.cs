@@ -49,6 +49,12 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     public static RevisionStore OpenReadOnly(string stateFolder, string cluster) => new(FolderOf(stateFolder, cluster), write: null);
 
+    /// <summary>
+    /// A neighbouring store with revisions, which is left behind when <c>ha.cluster.name</c> changes. Null if there is none.
+    /// </summary>
+    public string? FindStoreOfOtherCluster() => Try(() => Directory.GetDirectories(Path.GetDirectoryName(folder)!, $"{FolderPrefix}*"))
+        ?.FirstOrDefault(other => other != folder && Try(() => Directory.GetFiles(Path.Combine(other, BundlesName))) is [_, ..]);
+
     public void Save(RevisionHistory history)
     {
         if (!IsReadable)

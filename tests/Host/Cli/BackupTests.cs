@@ -128,7 +128,8 @@ public sealed class BackupTests : CommandTest
             }
         }
 
-        static IEnumerable<byte[]> ContentsOf(byte[] bytes) => BackupArchive.Decode(new MemoryStream(bytes)).Files.Select(file => file.Content);
+        static IEnumerable<byte[]> ContentsOf(byte[] bytes) =>
+            BackupArchive.Decode(new MemoryStream(bytes)).Files.Select(file => file.Content);
     }
 
     private void Backup(string file, int status = 0) => Run(status, "backup", file, "--config", _config, "--state", _state);

@@ -51,7 +51,8 @@ public sealed class ReleasedStateTests : IDisposable
     public void Operator_commands_and_servers_are_kept(string release)
     {
         using var state = Open(release);
-        var templates = new StateFile<TemplateAssignment[]>($"{_files.Folder}/templates", new TemplateFormat(), _problems, NullLogger.Instance);
+        var templates = new StateFile<IReadOnlyCollection<TemplateAssignment>>(
+            $"{_files.Folder}/templates", new TemplateFormat(), _problems, NullLogger.Instance);
 
         Assert.Equal(
             ["drain h3=drained", "pin v1=h2", "server app/s3=s3 10.93.0.22:8080", "server-state app/s1=maint", "server-weight app/s1=7"],

@@ -11,7 +11,9 @@ public sealed class RestoreTests
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
-    /// <summary>The path of the machine's disk. Each machine mounts its own folder there, so that paths are equal, as on real ones.</summary>
+    /// <summary>
+    /// The path of the machine's disk. Each machine mounts its own folder there, so that paths are equal, as on real ones.
+    /// </summary>
     private static string Disk => $"{LabNetwork.StateFolder}/disk";
 
     [SkippableFact]
@@ -82,7 +84,8 @@ public sealed class RestoreTests
     private static void Start(LabNode[] nodes)
     {
         Array.ForEach(nodes, node => node.Start(WithDisk(node)));
-        LabFixture.Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 2), WaitTimeout, "both are up");
+        LabFixture.Until(
+            () => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 2), WaitTimeout, "both are up");
     }
 
     private static string DiskOf(LabNode node) => $"{Disk}-{node.Name}";

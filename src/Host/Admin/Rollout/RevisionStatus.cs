@@ -11,7 +11,7 @@ internal sealed class RevisionStatus(NodeProblems problems)
     public const string OutdatedKind = "revision-outdated";
 
     public const string FailureKind = "revision", ForkKind = "revision-fork", StartKind = "revision-start", EditKind = "ignored-edit";
-    public const string UnsavedKind = "revision-unsaved", RejectedKind = "revision-rejected";
+    public const string UnsavedKind = "revision-unsaved", RejectedKind = "revision-rejected", UnusedKind = "revision-unused";
 
     /// <summary>Each attempt to start renews the problem, so it expires only after an operator has stopped the service.</summary>
     private static readonly TimeSpan StartFailureLifetime = TimeSpan.FromHours(1);
@@ -52,6 +52,9 @@ internal sealed class RevisionStatus(NodeProblems problems)
     {
         Set(UnsavedKind, store.WriteError is { } error ? $"{error}. If this node restarts alone, it runs an earlier revision." : null);
         Set(RejectedKind, store.Rejected.FirstOrDefault() is { } file ? $"{file} was unreadable and was set aside. Delete it." : null);
+        Set(UnusedKind, store.History.Revisions.IsEmpty && store.FindStoreOfOtherCluster() is { } other
+            ? $"runs its own file, because the revisions in {other} belong to another ha.cluster.name. Rename or delete that folder."
+            : null);
     }
 
     public void ReportIgnoredEdits(IgnoredEdits edits) => Set(EditKind, edits.Message);
@@ -62,7 +65,7 @@ internal sealed class RevisionStatus(NodeProblems problems)
 
     public void Clear()
     {
-        foreach (var kind in new[] { OutdatedKind, FailureKind, ForkKind, StartKind, EditKind, UnsavedKind, RejectedKind })
+        foreach (var kind in new[] { OutdatedKind, FailureKind, ForkKind, StartKind, EditKind, UnsavedKind, RejectedKind, UnusedKind })
             problems.Clear(kind, _ => true);
     }
 

@@ -96,7 +96,6 @@ public sealed class AncestryTests : IDisposable
         Assert.Contains("of another site", Assert.Single(H1.Problems.Current).Text);
         Assert.Equal(newcomerWeight != siteWeight, H3.ProblemKinds.Contains(RevisionStatus.OutdatedKind));
         Assert.True((await H1.Coordinator.ResolveAsync("current", _cluster.Options)).Ok);
-        await _cluster.SynchronizeAsync();
         Assert.All(_cluster.Nodes, node => Assert.Equal(siteWeight, node.Weight));
         Assert.All(_cluster.Nodes, node => Assert.Empty(node.ProblemKinds));
     }

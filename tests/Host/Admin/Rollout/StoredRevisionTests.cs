@@ -172,6 +172,18 @@ public sealed class StoredRevisionTests : IDisposable
     }
 
     [Fact]
+    public async Task Revisions_of_an_earlier_cluster_name_are_reported()
+    {
+        await _cluster.ApplyAsync(2);
+        Directory.Move(H3.StoreFolder, $"{H3.StateFolder}/config-earlier");
+
+        await RestartH3WithAsync();
+        await _cluster.SynchronizeAsync();
+
+        Assert.Equal([RevisionStatus.UnusedKind], H3.ProblemKinds);
+    }
+
+    [Fact]
     public async Task Failed_start_stays_in_the_status_of_a_peer_until_the_node_runs()
     {
         await H3.SendAsync(H3.Members[0], new RolloutRequest.StartFailed("h3", "port 81 is in use"));
