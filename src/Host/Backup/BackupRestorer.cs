@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using HaActors.Config.Syntax;
+using HaActors.Net.Files;
 using HaActors.Net.Native;
 
 namespace HaActors.Host.Backup;
@@ -20,7 +21,7 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
         {
             if (file.Path != archive.Origin.Config)
                 return file;
-            var text = FileText.Decode(file.Content, out _);
+            var text = FileText.Decode(file.Content);
             var end = OpeningBrace().IsMatch(text) ? text.LastIndexOf('}') : text.Length;
             return file with { Content = Encoding.UTF8.GetBytes(text.Insert(end, $"\n# Set by haactors restore.\n{lines}")) };
         }
