@@ -35,7 +35,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
         loop.Layers.Add(new Http2LoopState(loop, Windows, Violations));
-        loop.Layers.Add(new HttpWorkspace());
+        loop.Layers.Add(new HttpWorkspace(loop));
         loop.Layers.Add(new EncodingBuffer(2 * bufferSize));
         loop.Layers.Add(new SharedCompressors());
         loop.Layers.Add(new RuleEnvironment(loop.Memory)

@@ -98,7 +98,7 @@ internal class HttpSession : Session, IPipelineClient
     {
         Phase.Free => SessionWait.None,
         Phase.Idle => _headBegun || _requests == 0 || Client.HoldsTlsBuffers ? SessionWait.Head : SessionWait.NextRequest,
-        Phase.Transaction => _transaction.IsStalled ? SessionWait.Transfer : SessionWait.Server,
+        Phase.Transaction => _transaction.Wait,
         Phase.Tunnel => _tunnel!.IsStalled ? SessionWait.Transfer : SessionWait.None,
         Phase.Streams when _streams!.IsStalled || Client.HoldsTlsBuffers => SessionWait.Transfer,
         Phase.Streams when _streams.StreamCount > 0 => SessionWait.None,
@@ -446,6 +446,7 @@ internal class HttpSession : Session, IPipelineClient
         catch (Exception error)
         {
             Loop.Contain(error);
+            _transaction.Accounting.Discard();
         }
 
         _phase = Phase.Free;

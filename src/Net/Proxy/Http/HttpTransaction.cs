@@ -60,8 +60,13 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <summary>Valid once <see cref="Process"/> has returned true.</summary>
     public AfterTransaction Next { get; private set; }
 
-    /// <summary>True if the transaction holds data that a peer has not accepted, or the upload is incomplete.</summary>
-    public bool IsStalled => Response.Body.IsBlocked || Request.Upstream.IsBlocked || !Request.Body.IsAllRead;
+    public SessionWait Wait => _phase switch
+    {
+        _ when Response.Body.IsBlocked || Request.Upstream.IsBlocked || Client.HoldsTlsBuffers => SessionWait.Transfer,
+        // Server-sent events and gRPC streams may be quiet for hours, like a tunnel.
+        TransactionPhase.Responding when !IsResponseComplete => SessionWait.None,
+        _ => Request.Body.IsAllRead ? SessionWait.Server : SessionWait.Transfer,
+    };
 
     /// <summary>The phase for logs and session listings.</summary>
     public SessionPhase Phase => _phase switch

@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Wire.Http1;
 
@@ -7,22 +8,12 @@ namespace HaActors.Net.Proxy.Http;
 /// Objects that all sessions of a loop share, such as parsed heads and log text. Sharing is possible because each object is needed for only
 /// one message at a time. Used by one thread.
 /// </summary>
-internal sealed class HttpWorkspace
+internal sealed class HttpWorkspace(EventLoop loop)
 {
-    private const int MaxPooledLogTexts = 256;
-
-    private readonly Stack<RequestLogText> _logTexts = new(MaxPooledLogTexts);
-
     public ResponseHead Response { get; } = new();
 
     public DateHeaderCache Date { get; } = new();
 
-    /// <summary>Rents a buffer for a request that will be logged.</summary>
-    public RequestLogText RentLogText() => _logTexts.TryPop(out var text) ? text : new RequestLogText();
-
-    public void Return(RequestLogText text)
-    {
-        if (_logTexts.Count < MaxPooledLogTexts)
-            _logTexts.Push(text);
-    }
+    /// <summary>The texts of the requests that will be logged.</summary>
+    public LoopPool<RequestLogText> LogTexts { get; } = new(loop, RequestLogText.MaxLength, () => new RequestLogText());
 }

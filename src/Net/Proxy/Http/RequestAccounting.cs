@@ -51,7 +51,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _excerpt.Set(head.RequestLine(bytes));
         if (!session.Frontend.IsLogging)
             return;
-        _logText = Loop.Messages.RentLogText();
+        _logText = Loop.Messages.LogTexts.Rent();
         _logText.Begin(head.RequestLine(bytes));
         if (session.Frontend.Format.NeedsDetails)
             _logText.AddDetails(head, bytes);
@@ -136,7 +136,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         _isOpen = false;
         if (_logText is not null)
-            Loop.Messages.Return(_logText);
+            Loop.Messages.LogTexts.Return(_logText);
         _logText = null;
     }
 

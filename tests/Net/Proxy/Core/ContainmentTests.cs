@@ -1,4 +1,7 @@
+using System.Net.Security;
+using System.Net.Sockets;
 using HaActors.Net.Common;
+using HaActors.Net.Native.Tls;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Http;
@@ -72,6 +75,27 @@ public sealed class ContainmentTests
         ProxyFixture.WaitUntil(() => proxy.Plane.Faults.Total == 6, "each step and each cleanup has thrown");
         proxy.CompleteRequest();
         Assert.Equal(6, proxy.Plane.Faults.Take().Count);
+    }
+
+    [Fact]
+    public void Exception_in_a_callback_of_OpenSSL_fails_the_handshake_and_is_thrown_afterwards()
+    {
+        using var proxy = new HttpProxyFixture();
+        using var client = new TcpClient();
+        client.Client.Connect(proxy.Listeners[0].LocalEndPoint!);
+        _ = new SslStream(client.GetStream()).AuthenticateAsClientAsync("localhost");
+        var server = proxy.Accept();
+        Assert.True(server.Poll(ProxyFixture.TestTimeout, SelectMode.SelectRead));
+        var context = OpenSsl.NewContext(server: true);
+        // The callback throws, because it cannot resolve this handler.
+        HandshakeCallbacks.InstallFirst(context, handler: 0, usesTickets: false);
+        var connection = OpenSsl.Accept(context, (int)server.Handle);
+
+        Assert.Equal(TlsResult.Broken, OpenSsl.Handshake(connection));
+        Assert.Throws<InvalidOperationException>(HandshakeCallbacks.ThrowPending);
+
+        OpenSsl.Free(connection);
+        OpenSsl.FreeContext(context);
     }
 
     private static void ThrowOnce(HttpProxyFixture proxy, int call = 1) =>

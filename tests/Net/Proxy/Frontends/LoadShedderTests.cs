@@ -34,9 +34,13 @@ public sealed class LoadShedderTests : IDisposable
     {
         Start();
         var older = Connect(PartialHead, OpenOtherFrontend(_proxy.Frontend.Http));
+        var subscriber = Connect(Upload);
+        var events = Keep(Accept(_server));
+        events.SendText("HTTP/1.1 200 OK\r\n\r\n");
+        AssertServed(subscriber);
         var first = Connect(PartialHead);
         var accepted = Environment.TickCount64;
-        WaitUntil(() => _proxy.Www.Sessions == 1, "the first client is accepted");
+        WaitUntil(() => _proxy.Www.Sessions == 2, "the first client is accepted");
         _proxy.Plane.RunOnEveryLoop((loop, _) => accepted = loop.Now);
         WaitUntil(() => Environment.TickCount64 > accepted, "the clock has advanced");
         for (var i = 0; i < 190; i++)
@@ -45,6 +49,7 @@ public sealed class LoadShedderTests : IDisposable
         AssertServed(Connect("GET /up HTTP/1.1\r\nHost: a\r\n\r\n"));
 
         first.ExpectReset();
+        Assert.False(subscriber.Poll(0, SelectMode.SelectError), "a quiet streaming response was evicted");
         older.SendText("\r\n\r\n");
         Keep(Accept(_server)).ReceiveExactly(PartialHead.Length);
         Assert.InRange(_proxy.OutcomeCount(SessionOutcome.OverBudget), 1, 100);
