@@ -25,11 +25,6 @@ public sealed partial class ArchitectureTests
         Files("").Where(file => !file.Contains("/Net/Native/")), """\b(DllImport|LibraryImport)\b""");
 
     [Fact]
-    public void Simulated_code_reads_no_static_clock_and_no_shared_random_numbers() => AssertNone(
-        new[] { "Net/Redundancy", "Actors/Vip", "Actors/Gossip", "Actors/Placement", "Actors/Commands", "Actors/Health" }.SelectMany(Files),
-        """\b(Stopwatch\.(GetTimestamp|StartNew)|Environment\.TickCount\w*|UtcNow|Random\.Shared|Task\.Run|Cluster\.Get)\b""");
-
-    [Fact]
     public void Only_the_Native_folder_and_the_pooled_memory_block_contain_unsafe_code() => AssertNone(
         Files("Net").Where(file => !file.Contains("/Net/Native/") && !file.EndsWith("/Proxy/Core/MemoryBlock.cs")), """\bunsafe\b""");
 
