@@ -53,9 +53,13 @@ internal static class TrackProbes
                 ? new(false, number, text)
                 : new(false, null, text.Length == 0 ? "empty" : "not a number");
         }
+        catch (InputFileException e) when (e.Fault == InputFault.Missing)
+        {
+            return new(false, 0, "no such file");
+        }
         catch (InputFileException e)
         {
-            return new(false, e.Fault == InputFault.Missing ? 0 : null, e.Fault == InputFault.TooLarge ? "not a number" : e.Reason);
+            return new(false, null, e.Fault == InputFault.TooLarge ? "not a number" : e.Reason);
         }
     }
 
