@@ -1,6 +1,6 @@
 namespace HaActors.Net.Proxy.Core;
 
-/// <summary>The configuration of one side of TLS. A <see cref="Connection"/> keeps it alive for as long as its TLS session exists.</summary>
+/// <summary>The configuration of one side of TLS. A <see cref="Connection"/> keeps it alive while its TLS session exists.</summary>
 internal interface ITlsContext
 {
     bool IsServer { get; }

@@ -9,10 +9,10 @@ public enum MemoryPressure
     /// <summary>Half or more. Windows shrink, and transfers get no pipes or large buffers.</summary>
     Saving,
 
-    /// <summary>Three quarters or more. Stalled clients are evicted, and the busiest frontend refuses concurrent HTTP/2 streams.</summary>
+    /// <summary>Three quarters or more. Stalled clients are evicted, and heavy frontends refuse concurrent HTTP/2 streams.</summary>
     Evicting,
 
-    /// <summary>Seven eighths or more. The busiest frontend accepts no clients. The rest of the budget is for the other frontends.</summary>
+    /// <summary>Seven eighths or more. Heavy frontends accept no clients, which leaves the rest to the other frontends.</summary>
     Queueing,
 
     /// <summary>All of it. No frontend accepts clients, and stalled clients are evicted without a grace period.</summary>

@@ -59,5 +59,6 @@ internal sealed class RandomBalancer : Balancer
         return _servers[index < 0 ? ~index : index];
     }
 
-    private static bool IsLessLoaded(BalancedServer a, BalancedServer b) => (a.OpenSessions + 1) * b.Weight < (b.OpenSessions + 1) * a.Weight;
+    private static bool IsLessLoaded(BalancedServer a, BalancedServer b) =>
+        (a.OpenSessions + 1) * b.Weight < (b.OpenSessions + 1) * a.Weight;
 }
