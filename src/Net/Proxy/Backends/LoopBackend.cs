@@ -205,6 +205,9 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     {
         if (wanted is null && ServerCount == 0)
             return null;
+        // The backend's queue would soon offer a retry the failed server again, because its slots are released the fastest.
+        if (!failed.IsEmpty)
+            wanted ??= FindShortestQueue(failed);
         var ticket = exchange.Ticket ??= new QueueTicket(exchange);
         ticket.Since = loop.Now;
         var position = (wanted?.Queue ?? _backendQueue!).Add(ticket);
@@ -249,6 +252,21 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     {
         ticket.Cancel();
         ticket.Exchange.OnSlotGranted(server);
+    }
+
+    private LoopServer? FindShortestQueue(ReadOnlySpan<LoopServer> failed)
+    {
+        LoopServer? best = null;
+        foreach (var server in _pool)
+        {
+            if (server.AcceptsNewSessions && !failed.Contains(server)
+                && (best is null || server.Load.Waiting.Count < best.Load.Waiting.Count))
+            {
+                best = server;
+            }
+        }
+
+        return best;
     }
 
     private bool HasWaiters(LoopServer server) => server.Load.Waiting.Count > 0 || (server.AcceptsNewSessions && _queueState!.Count > 0);

@@ -146,6 +146,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     /// <summary>Sends the message with which a stage has responded. Returns false if its head is too large.</summary>
     public bool TrySendMessage()
     {
+        if (Context.Response.Kind == LocalResponseKind.AsServer)
+            return TrySendAsServer();
         var message = Context.Outgoing;
         var headLength = HeadLengthOf(message);
         ClientKeepAlive = CanKeepClient;
@@ -174,6 +176,22 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     }
 
     private static int HeadLengthOf(ReadOnlySpan<byte> message) => message.IndexOf("\r\n\r\n"u8) + 4;
+
+    private bool TrySendAsServer()
+    {
+        var head = Loop.Messages.Response;
+        var bytes = Loop.Memory.Input;
+        if (!Context.Outgoing.TryCopyTo(bytes) || head.Parse(bytes[..Context.Outgoing.Length], request.IsHead) != HeadError.None)
+            return false;
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        if (RewriteFinalHead(null, ref response) is not { } framing)
+            return false;
+        Body.BeginContent(head.Body == BodyKind.None ? default : Context.Response.Content, session.Client);
+        Body.SetOutput(framing, Context.ResponseFilters);
+        Body.Deliver(default, response.Writer.Written);
+        exchange.CountBytes(0, head.Length);
+        return true;
+    }
 
     private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
     {
@@ -250,7 +268,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return ResponseState.Started;
         request.AwaitsContinue &= head.Status != 100;
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
-        RunStages(server, ref response);
+        RunStages(server.Server, ref response);
         if (!TryCompleteHead(server.Server, ref response))
             return ResponseState.TooLarge;
         Body.BeginContent(default, session.Client);
@@ -268,10 +286,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         if (!AdvertisesUpgrade(head))
             head.DropFields(FieldName.Upgrade);
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
-        RunStages(server, ref response);
-        var framing = SelectFraming(ref response);
-        ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
-        if (!TryCompleteHead(server.Server, ref response))
+        if (RewriteFinalHead(server.Server, ref response) is not { } framing)
             return ResponseState.TooLarge;
 
         var upgrades = head.Status == 101;
@@ -290,12 +305,22 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;
     }
 
-    private void RunStages(ServerConnection server, ref ResponseEditor response)
+    /// <param name="server">Null if a stage responds in place of a server.</param>
+    /// <returns>The framing of the body for the client, or null if the head does not fit.</returns>
+    private BodyKind? RewriteFinalHead(LoopServer? server, ref ResponseEditor response)
+    {
+        RunStages(server, ref response);
+        var framing = SelectFraming(ref response);
+        ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
+        return TryCompleteHead(server, ref response) ? framing : null;
+    }
+
+    private void RunStages(LoopServer? server, ref ResponseEditor response)
     {
         response.Writer.Add("HTTP/1.1"u8);
         response.Writer.Add(response.Head.StatusLine(response.Bytes)[8..]);
         response.Writer.Add("\r\n"u8);
-        Context.ServerName = server.Server.Name;
+        Context.ServerName = server?.Name;
         Loop.Pipeline.OnResponse(Context, ref response);
     }
 
@@ -320,11 +345,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     }
 
     /// <returns>False if the head does not fit.</returns>
-    private bool TryCompleteHead(LoopServer server, ref ResponseEditor response)
+    private bool TryCompleteHead(LoopServer? server, ref ResponseEditor response)
     {
         ref var writer = ref response.Writer;
         var head = response.Head;
-        var cookie = head.IsInterim ? null : server.Backend.Cookie;
+        var cookie = head.IsInterim ? null : server?.Backend.Cookie;
         cookie?.DropFromResponse(response.Bytes, head);
         writer.AddFields(response.Bytes, head);
         if (!head.HasDate && !head.IsInterim && response.Changes is not { SetsDate: true })
@@ -333,7 +358,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             writer.Add(changes.Headers.All);
         if (!head.IsInterim)
             writer.Add(Context.ResponseHeaders.All);
-        cookie?.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record);
+        cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record);
         if (AdvertisesUpgrade(head))
             writer.Add("Connection: upgrade\r\n"u8);
         if (head.Status != 101 && !head.IsInterim)

@@ -134,6 +134,9 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
             return Http2Error.Protocol;
         if (_remainingBody >= 0 && ((_remainingBody -= count) < 0 || (isEnd && _remainingBody > 0)))
             return Http2Error.Protocol;
+        // curl 7.88 notices that its own END_STREAM has closed the stream only when it receives another frame.
+        if (isEnd && _output.HasResponded)
+            Parent.WriteFrame(FrameType.Ping, 0, length: 8);
         _input.AddData(bytes, isEnd);
         Parent.CountUnread(count);
         if (count > 0 || isEnd)

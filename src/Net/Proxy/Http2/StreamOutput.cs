@@ -44,6 +44,9 @@ internal struct StreamOutput
     /// <summary>True once END_STREAM has been written.</summary>
     public readonly bool IsEnded => _state == WriteState.Done;
 
+    /// <summary>True once a complete response has been written.</summary>
+    public readonly bool HasResponded => _state == WriteState.Done && _messageKind != OutgoingMessageKind.Request;
+
     /// <summary>True between the final head and the end of the message.</summary>
     public readonly bool AwaitsEnd => _state == WriteState.Data;
 

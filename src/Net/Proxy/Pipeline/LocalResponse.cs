@@ -12,6 +12,11 @@ internal enum LocalResponseKind : byte
     /// <summary>Like <see cref="Message"/>, but the request is neither counted nor logged.</summary>
     UnloggedMessage,
 
+    /// <summary>
+    /// The stage takes the place of a server: the head passes <see cref="RequestStage.OnResponse"/>, and the content passes the filters.
+    /// </summary>
+    AsServer,
+
     /// <summary>Sends the error page for the status, and closes the connection.</summary>
     ErrorPage,
 

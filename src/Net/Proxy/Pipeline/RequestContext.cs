@@ -122,7 +122,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         return StageResult.Respond;
     }
 
-    /// <param name="message">A complete head with Content-Length. A short body may follow it.</param>
+    /// <param name="message">A complete head with Content-Length. A short body may follow it, except with <c>AsServer</c>.</param>
     /// <param name="content">See <see cref="LocalResponse.Content"/>.</param>
     public StageResult Respond(
         scoped ReadOnlySpan<byte> message, ReadOnlyMemory<byte> content = default, string? reason = null, LocalResponseKind kind = default)

@@ -47,6 +47,29 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public void Queued_retry_is_not_given_the_server_that_has_failed()
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var listener = plane.Listen();
+        var pool = Pool(1, listener);
+        plane.Plane.ReplacePool(pool with
+        {
+            Balance = BalanceAlgorithm.First,
+            Balancing = new() { QueueTimeout = TestTimeout },
+            Servers = [pool.Servers[0], new PoolServer("dead", FreePort(), 1)],
+        });
+        using var served = plane.Connect();
+        using var server = Accept(listener);
+
+        using var first = plane.Connect();
+        WaitUntil(() => plane.Server("s1").Waiting == 1, "the first retry to wait");
+        using var second = plane.Connect();
+        WaitUntil(() => plane.Server("s1").Waiting == 2, "the second retry to wait");
+
+        Assert.Equal(2, plane.Server("dead").ConnectErrors);
+    }
+
+    [Fact]
     public void Single_refusing_server_is_retried_after_a_pause_until_retries_run_out()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: QuickConnect);

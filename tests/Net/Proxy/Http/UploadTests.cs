@@ -51,6 +51,7 @@ public sealed class UploadTests
         server.ExpectReset();
 
         client.SendData(1, "rest", isEnd: true);
+        Assert.StartsWith("Ping ", client.Next());
         client.SendRequest(3, isEnd: false, [.. StreamPost, "content-length=3"]);
         Assert.StartsWith("HEADERS 3 :status=413", client.Next());
     }

@@ -133,6 +133,25 @@ public sealed class RequestPipelineTests
         Assert.Equal("HTTP/1.1 200 OK\r\n" + expected, SocketExtensions.WithoutDate(client.ReceiveToEnd()));
     }
 
+    [Fact]
+    public void Content_of_a_stage_passes_response_rules_and_filters()
+    {
+        using var proxy = new HttpProxyFixture(new() { ResponseRules = [new(null, new HttpAction.SetHeader("X", "1"))] });
+        proxy.Plane.RunOnEveryLoop((loop, _) =>
+            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new()), new FooterStage(), new ContentStage()])));
+        var client = new Http2TestPeer(proxy.Connect());
+
+        client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/p");
+
+        client.Expect("HEADERS 1 :status=200 x=1", "DATA 1 end ok/p");
+    }
+
+    private sealed class ContentStage() : RequestStage("content")
+    {
+        public override StageResult OnRequest(RequestContext request) =>
+            request.Respond("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n"u8, "ok"u8.ToArray(), kind: LocalResponseKind.AsServer);
+    }
+
     /// <summary>Appends the path of the request to the response body.</summary>
     private sealed class FooterStage() : RequestStage("footer")
     {
