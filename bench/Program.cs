@@ -8,6 +8,7 @@ using HaActors.Bench.Matching;
 using HaActors.Bench.Placement;
 using HaActors.Bench.Pool;
 using HaActors.Bench.Proxy;
+using HaActors.Bench.Relay;
 using HaActors.Bench.Site;
 using HaActors.Bench.Soak;
 using HaActors.Lab.Network;
@@ -34,6 +35,8 @@ try
             return new SiteBench(programs).Run();
         case ["growth", .. string[] subjects]:
             return GrowthBench.Run(programs, subjects);
+        case ["relay"]:
+            return RelayBench.Run();
         case ["pool"]:
             return new PoolBench(programs).Run();
         case ["overload"]:
@@ -67,6 +70,7 @@ try
                   pool                               one address on one, two and three nodes; the owner's work for a request that it forwards; mode kernel
                                                      vs. direct connections; status 1 if a target is missed
                   overload                           5000 stalled clients of each kind at a node with 512 MB: other clients are still served
+                  relay                              the time that the rules which keep connections through moves add to a packet
                   soak [--seconds N] [--seed N]      3072 idle clients at a node with 1024 descriptors: its address stays; then random aborts of
                                                      clients and servers in every mode: counters, descriptors, buffers, pipes
                   fuzz [NAME...] [--inputs N] [--seed N]

@@ -56,7 +56,7 @@ internal sealed class RoutedSite : IDisposable
 
     public static bool HoldsVip(LabNode node) => LabSite.InterfaceAddresses(node).Contains(Vip);
 
-    public static bool IsOnLoopback(LabNode node) => LabNetwork.ReadAddresses(node.Name, networkInterface: "lo").Contains(Vip);
+    public static bool IsDraining(LabNode node) => MoveLeftovers.Dump(node).Contains($"local {Vip} ", StringComparison.Ordinal);
 
     public static string RunScript(string host, string script) =>
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-ec", script);

@@ -100,6 +100,36 @@ public sealed class RelayRuleTests
     }
 
     [SkippableFact]
+    public void Clients_may_arrive_on_another_interface_than_that_of_the_vip()
+    {
+        using var site = new HandoverSite(V4);
+        LabNetwork.AddSecondNetwork(
+            new Dictionary<string, string> { ["client"] = "10.88.0.1/24", ["h1"] = "10.88.0.11/24", ["h2"] = "10.88.0.12/24" });
+        Run("h1", "sysctl", "-qw", "net.ipv4.conf.eth0.rp_filter=2");
+        Ip("client", "route", "add", EngineUnderTest.Vip, "via", "10.88.0.11");
+        using var before = site.Connect();
+
+        site.Move("h1", "h2");
+        Ip("client", "route", "replace", EngineUnderTest.Vip, "via", "10.88.0.12");
+        using var after = site.Connect();
+
+        Assert.Equal(["h1", "h2"], new[] { before, after }.Select(site.QueryServerName));
+    }
+
+    /// <summary>Operators save the output of <c>nft list ruleset</c>. One invalid line would leave them without a firewall.</summary>
+    [SkippableTheory]
+    [MemberData(nameof(Families))]
+    public void Listed_rules_can_be_loaded_again(string vip)
+    {
+        using var site = new HandoverSite(vip);
+        site.Relay("h1");
+
+        Run("far", "nft", Run("h1", "nft", "list", "ruleset"));
+
+        Assert.DoesNotContain("haactors_relay", Run("far", "nft", "list", "tables"), StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
     public void Flood_of_unknown_segments_is_passed_at_a_limited_rate_and_resets_no_connection()
     {
         const int segments = 60_000;
