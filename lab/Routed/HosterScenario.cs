@@ -54,7 +54,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
                 owner = site.AwaitService(reporter);
             }
         });
-        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsDraining));
+        reporter.Await(MaxWait, "only the owner accepts the address", () => !site.Nodes.Any(IsDraining));
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
@@ -101,7 +101,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
             site.AwaitService(reporter);
         });
         api.Delay = delay;
-        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsDraining));
+        reporter.Await(MaxWait, "only the owner accepts the address", () => !site.Nodes.Any(IsDraining));
         owner.Pbm("vip", "release", "-vip", "web");
     }
 
@@ -135,7 +135,7 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         reporter.Await(MaxWait, "the previous owner still serves", () => site.NextHop == from && LabSite.Fetch(Vip) is not null);
         api.Fault = ApiFault.None;
         AwaitAgreement();
-        reporter.Await(MaxWait, "no address is left on lo", () => !site.Nodes.Any(IsDraining));
+        reporter.Await(MaxWait, "only the owner accepts the address", () => !site.Nodes.Any(IsDraining));
     }
 
     private void StopOwnerGracefully()

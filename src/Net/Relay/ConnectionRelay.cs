@@ -220,7 +220,8 @@ public sealed partial class ConnectionRelay(
         var left = link.Nodes.Update(observed.Select(each => each.Peer), _peers.IsIsolated(link.Vips[0].Interface), Now, _grace);
         foreach (var (peer, node) in observed.Where(each => left.Contains(each.Peer.Mac)))
         {
-            LogNodeLeft(logger, node.Name ?? peer.Mac.ToString(), link.Interface);
+            LogNodeLeft(
+                logger, node.Name ?? peer.Mac.ToString(), link.Interface, peer.State == RelayPeerState.Left ? "ended" : "stayed silent");
             _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
         }
 
@@ -300,8 +301,8 @@ public sealed partial class ConnectionRelay(
                 : null;
     }
 
-    [LoggerMessage(LogLevel.Information, "{Node} has ended or stayed silent on {Interface}; its connections are reset from now on")]
-    private static partial void LogNodeLeft(ILogger logger, string node, string @interface);
+    [LoggerMessage(LogLevel.Information, "{Node} on {Interface} has {Cause}; its connections are reset from now on")]
+    private static partial void LogNodeLeft(ILogger logger, string node, string @interface, string cause);
 
     [LoggerMessage(LogLevel.Warning, "Connections may be lost when a VIP moves: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

@@ -5,12 +5,15 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Relay;
 
 /// <summary>
-/// The nodes on one link that may have connections. An ended process leaves the list immediately, and a silent node after the grace time.
+/// The nodes on one link that may have connections. A silent node leaves the list after the grace time, an ended process without it.
 /// Has no clock and no I/O.
 /// </summary>
 public sealed class NodeList
 {
-    /// <summary>Added to the grace time, because the end of a silence takes a moment to notice.</summary>
+    /// <summary>
+    /// Added to every wait. The end of a silence takes a moment to notice, and a process seems to have ended if one heartbeat is late just
+    /// after a cluster connection has closed.
+    /// </summary>
     public static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(250);
 
     // A node that hears exactly half of the nodes, as in a pair, cannot tell a lost host from a split network.
@@ -20,6 +23,7 @@ public sealed class NodeList
     private const double MinorityFactor = 10;
 
     private Dictionary<MacAddress, TimeSpan> _silentSince = [];
+    private Dictionary<MacAddress, TimeSpan> _endedAt = [];
     private double _factor = 1;
 
     public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
@@ -42,11 +46,17 @@ public sealed class NodeList
             _silentSince.Clear();
         _factor = factor;
 
-        var timeout = grace == TimeSpan.Zero ? grace : (grace * factor) + Margin;
         _silentSince = peers.Where(IsSilent).ToDictionary(peer => peer.Mac, peer => _silentSince.GetValueOrDefault(peer.Mac, now));
-        Peers = [.. peers.Select(peer => IsSilent(peer) && now - _silentSince[peer.Mac] >= timeout ? Leave(peer) : peer)];
-        NextDeadline = Peers.Where(IsSilent).Min(peer => (TimeSpan?)(_silentSince[peer.Mac] + timeout));
+        _endedAt = peers.Where(HasLeft).ToDictionary(peer => peer.Mac, peer => _endedAt.GetValueOrDefault(peer.Mac, now));
+        Peers = [.. peers.Select(peer => peer.State == RelayPeerState.Present || left.Contains(peer.Mac) ? peer : Judge(peer))];
+        NextDeadline = Peers.Where(IsSilent).Min(peer => (TimeSpan?)DeadlineOf(peer));
         return [.. Peers.Where(HasLeft).Select(peer => peer.Mac).Except(left)];
+
+        RelayPeer Judge(RelayPeer peer) =>
+            grace == TimeSpan.Zero || now >= DeadlineOf(peer) ? Leave(peer) : peer with { State = RelayPeerState.Silent };
+
+        TimeSpan DeadlineOf(RelayPeer peer) =>
+            Margin + (_endedAt.TryGetValue(peer.Mac, out var endedAt) ? endedAt : _silentSince[peer.Mac] + (grace * factor));
     }
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)

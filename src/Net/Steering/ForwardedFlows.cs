@@ -14,6 +14,9 @@ internal static class ForwardedFlows
 {
     private const string TrackedCount = "net/netfilter/nf_conntrack_count";
 
+    /// <summary>Whether conntrack has any entries.</summary>
+    public static bool AreAnyTracked() => SystemSettings.Exists(TrackedCount) && SystemSettings.Read(TrackedCount) > 0;
+
     /// <summary>Adds the number of forwarded connections to the count of each local address.</summary>
     public static void CountInto(Dictionary<WireAddress, int> counts) =>
         Visit((in TrackedConnection connection) => counts[connection.Destination] = counts.GetValueOrDefault(connection.Destination) + 1);
@@ -38,7 +41,7 @@ internal static class ForwardedFlows
     public static void VisitAll(TrackedConnections.Visitor visitor)
     {
         // Skip the query if no connections are tracked, because it would load the conntrack modules on a machine that does not use them.
-        if (!SystemSettings.Exists(TrackedCount) || SystemSettings.Read(TrackedCount) == 0)
+        if (!AreAnyTracked())
             return;
         try
         {

@@ -22,6 +22,7 @@ internal sealed class RelayScript
     // Bounds a flood while a silent peer returns nothing. The burst lets the connections of a busy VIP move together.
     private const string MaxNewFlows = "20000/second burst 50000 packets";
 
+    private const int MaxComparedAddresses = 6;
     private const int MaxFlows = 262_144;
     private const string Syn = "tcp flags & (syn | ack) == syn";
     private const string NotSyn = "tcp flags & (syn | ack) != syn";
@@ -36,7 +37,8 @@ internal sealed class RelayScript
     private readonly RelayExits _exits;
 
     /// <param name="table">The family and name of an existing, flushed table.</param>
-    public RelayScript(string table, RelayPlan plan, SentinelSocket sentinel, RelayExits exits)
+    /// <param name="isTracking">Whether the host uses connection tracking.</param>
+    public RelayScript(string table, RelayPlan plan, SentinelSocket sentinel, RelayExits exits, bool isTracking)
     {
         _table = table;
         _plan = plan;
@@ -45,9 +47,16 @@ internal sealed class RelayScript
 
         // A NAT chain sees only packets without a conntrack entry. It stops the DNAT rule of a container from adopting a peer's
         // connection. The filter chain follows DNAT, so a translated connection no longer has the VIP as its destination there.
-        AddBaseChain("untracked", "nat hook prerouting priority -110");
+        AddChain("links");
+        if (isTracking)
+        {
+            AddBaseChain("untracked", "nat hook prerouting priority -110");
+            AddRule("untracked", $"{NotSyn} goto links");
+        }
+
         AddBaseChain("in", "filter hook prerouting priority -90");
         AddAddressSet("vips", plan.Links.SelectMany(link => link.Vips));
+        AddAddressSet("held", plan.Held);
         AddAddressSet("moved", plan.Held.Where(vip => plan.Moved.Contains(vip.Name)));
         AddChain("deliver", "fib daddr type local accept", "drop");
         WriteFloodGuard();
@@ -55,9 +64,9 @@ internal sealed class RelayScript
             WriteLink(number, link);
 
         // A peer's reply to a client on this node has a source address that is also local here, which IPv4 would reject.
-        if (IsV4)
+        foreach (var address in IsV4 ? MatchesFor("vips") : [])
         {
-            AddRule("in", $"ip saddr @vips iif != lo {NotSyn} fib saddr type local socket wildcard 0 "
+            AddRule("in", $"ip saddr {address} iif != lo {NotSyn} fib saddr type local socket wildcard 0 "
                 + $"{RelayExits.CopyToLoopback(IsV4)} drop");
         }
     }
@@ -84,55 +93,45 @@ internal sealed class RelayScript
     public override string ToString() => $"{_declarations}{_rules}";
 
     /// <summary>
-    /// During a flood, a segment above the limit is delivered without asking the peers, because it may belong to a local connection or
-    /// complete a SYN cookie. A reset that it causes is dropped. A real client then retransmits, which gives it a share of its own.
+    /// During a flood, new flows are passed at a limited rate. Real clients get shares of their own: they retransmit a dropped segment, and
+    /// they have just sent a SYN if their segment completes a SYN cookie.
     /// </summary>
     private void WriteFloodGuard()
     {
         AddDynamicSet("flooded", AddressType, "3s");
-        AddDynamicSet("muting", AddressType, "1s");
         AddFlowSet("passed", "1m");
+        AddFlowSet("opening", "1s");
+        AddFlowSet("dropped", "2s");
         AddFlowSet("unrecognized", "1s");
-        AddFlowSet("muted", "2s");
         AddChain(
-            "flood",
-            $"{Flow} @passed return",
-            $"{Flow} @muted {Flow} != @unrecognized {FloodShare} return",
+            "admit",
+            $"limit rate over {MaxNewFlows} {MarkFlooded}",
+            $"{Ip} daddr != @flooded return",
+            $"{Flow} @opening limit rate {MaxNewFlows} delete @opening {{ {Flow} }} return",
+            $"{Flow} @dropped {Flow} != @unrecognized {FloodShare} return",
             $"{FloodShare} return",
-            $"update @muting {{ {Ip} daddr }} accept");
-
-        var reverse = $"{Ip} daddr . tcp dport . {Ip} saddr . tcp sport";
-        AddBaseChain("out", "filter hook output priority -310");
-        AddRule("out", $"tcp flags == rst {Ip} saddr @muting {reverse} != @unrecognized goto mute");
-        AddChain("mute", $"limit rate over {MaxUnrecognizedRate}/second burst 100 packets update @flooded {{ {Ip} saddr }}");
-        AddRule("mute", $"add @muted {{ {reverse} }}");
-        AddRule("mute", "drop");
+            $"{MarkFlooded} add @dropped {{ {Flow} }}",
+            "drop");
     }
 
     private void WriteLink(int n, RelayLink link)
     {
         var listed = link.Peers.Where(peer => peer.State != RelayPeerState.Left).ToArray();
         AddAddressSet($"link{n}", link.Vips);
-        AddRule("in", $"{Ip} daddr @link{n} goto link{n}");
+        foreach (var address in MatchesFor($"link{n}"))
+            AddRule("in", $"{Ip} daddr {address} goto link{n}");
+        AddRule("links", $"{Ip} daddr @link{n} goto link{n}");
+
+        // The first rule is a shortcut for nearly all packets. A node that merely routes a segment to the owner leaves it alone.
         AddChain(
             $"link{n}",
+            $"{_sentinel.IsTcp} tcp flags & syn == 0 {Ttl} != {RelayTags.QueryTtl} {Ttl} != {RelayTags.ReturnTtl} meta priority none "
+                + $"{Ip} daddr @held goto find{n}",
             $"{Ttl} {RelayTags.Ttls} jump relayed{n}",
             $"meta l4proto != tcp goto other{n}",
             $"{Syn} goto syn{n}",
-            $"meta priority != none jump tagged{n}",
-            $"{Ip} daddr @flooded jump flood",
-            $"goto find{n}");
-
-        // The reset of a container cannot be muted, so untracked segments above the limit are dropped.
-        AddRule("untracked", $"{NotSyn} {Ip} daddr @link{n} goto untracked{n}");
-        AddChain(
-            $"untracked{n}",
-            $"{Ttl} {RelayTags.Ttls} jump relayed{n}",
-            $"meta priority != none goto link{n}",
-            $"{Ip} daddr != @flooded goto find{n}",
-            $"{Flow} @passed goto find{n}",
-            $"{FloodShare} goto find{n}",
-            "drop");
+            $"jump tagged{n}",
+            $"fib daddr type local goto find{n}");
 
         AddChain($"tagged{n}", $"meta priority {RelayTags.Recognized} accept");
         if (listed.Any(peer => peer.State == RelayPeerState.Silent))
@@ -143,6 +142,7 @@ internal sealed class RelayScript
         AddChain($"errors{n}", $"jump all{n}", $"jump resort{n}");
         AddChain($"other{n}", $"{IsTcpError} fib daddr type local limit rate 1000/second burst 1000 packets goto errors{n}");
         AddChain($"syn{n}", $"iif lo {Ip} daddr @moved {Ip} saddr != @vips goto local{n}");
+        AddRule($"syn{n}", $"{Ip} daddr @flooded add @opening {{ {Flow} }}");
         AddChain($"local{n}", $"jump all{n}", "drop");
 
         WriteUnknownSegments(n, link, listed);
@@ -164,13 +164,12 @@ internal sealed class RelayScript
 
         AddChain($"last{n}", $"jump resort{n}", "drop");
 
-        // A node that merely routes a segment to the owner leaves it alone.
         var hasReceiver = listed.Length == 0 ? $"{Ip} daddr @resorts{n} " : "";
-        AddChain($"find{n}", $"{hasReceiver}fib daddr type local {_sentinel.IsUnknown} goto unknown{n}");
+        AddChain($"find{n}", $"{hasReceiver}{_sentinel.IsUnknown} goto unknown{n}");
         AddChain(
             $"unknown{n}",
             $"{Ttl} {RelayTags.ReturnTtl} drop",
-            $"{Flow} != @passed limit rate over {MaxNewFlows} {MarkFlooded}",
+            $"{Flow} != @passed jump admit",
             $"update @passed {{ {Flow} }}",
             $"{Ip} daddr @resorts{n} {ReturnedByAll(listed)} goto last{n}");
 
@@ -231,6 +230,9 @@ internal sealed class RelayScript
         from prefix in vip.MovableAddresses()
         where prefix.Address.AddressFamily == (IsV4 ? AddressFamily.InterNetwork : AddressFamily.InterNetworkV6)
         select prefix.Address.ToString();
+
+    // The kernel compares a few IPv4 addresses faster than it searches a set.
+    private string[] MatchesFor(string set) => IsV4 && Sets[set].Length <= MaxComparedAddresses ? Sets[set] : [$"@{set}"];
 
     private void AddAddressSet(string name, IEnumerable<VipSettings> vips)
     {

@@ -19,6 +19,7 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
         [.. new[] { IPAddress.Loopback, IPAddress.IPv6Loopback }.Select(SentinelSocket.TryOpen).OfType<SentinelSocket>()];
 
     private Dictionary<string, Table> _active = [];     // by family
+    private bool _isTracking;
 
     /// <summary>The descriptors that must stay open as long as the rules exist.</summary>
     public IEnumerable<int> Descriptors => _sentinels.Select(sentinel => sentinel.Descriptor);
@@ -51,12 +52,13 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
     /// <returns>Null on success, otherwise the error.</returns>
     public string? Apply(RelayPlan plan, IReadOnlyDictionary<string, Neighbour> interfaces, bool isForced)
     {
+        _isTracking = _isTracking || IsTracking();
         var exits = new RelayExits(interfaces);
         var next = new Dictionary<string, Table>();
         foreach (var sentinel in _sentinels)
         {
             var family = sentinel.IsV4 ? "ip" : "ip6";
-            if (new RelayScript($"{family} {Name}", plan, sentinel, exits) is { IsEmpty: false } script)
+            if (new RelayScript($"{family} {Name}", plan, sentinel, exits, _isTracking) is { IsEmpty: false } script)
                 next[family] = new Table(script.ToString(), script.Sets);
         }
 
@@ -77,6 +79,19 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
     {
         foreach (var sentinel in _sentinels)
             sentinel.Dispose();
+    }
+
+    // A NAT chain adds four hooks to the path of every packet, so it is left out on a host that tracks no connections.
+    private static bool IsTracking()
+    {
+        try
+        {
+            return ForwardedFlows.AreAnyTracked();
+        }
+        catch (IOException)
+        {
+            return true;
+        }
     }
 
     private string? Install(Dictionary<string, Table> active, Dictionary<string, Table> next, bool isForced)

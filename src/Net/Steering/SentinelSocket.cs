@@ -22,8 +22,11 @@ internal sealed class SentinelSocket : IDisposable
 
     public int Descriptor => (int)_socket.Handle;
 
+    /// <summary>The cheapest match for TCP in this family.</summary>
+    public string IsTcp => IsV4 ? "ip protocol tcp" : "meta l4proto tcp";
+
     /// <summary>Matches a segment without a local connection. It is then assigned to this socket, so it must be dropped.</summary>
-    public string IsUnknown => $"meta l4proto tcp tproxy to {_socket.LocalEndPoint} socket mark {Mark}";
+    public string IsUnknown => $"{IsTcp} tproxy to {_socket.LocalEndPoint} socket mark {Mark}";
 
     /// <returns>Null if the kernel lacks the address family, or the process lacks CAP_NET_ADMIN.</returns>
     public static SentinelSocket? TryOpen(IPAddress loopback)

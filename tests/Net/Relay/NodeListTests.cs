@@ -18,6 +18,7 @@ public sealed class NodeListTests
     [InlineData("S", true, 30.25)]
     public void Silent_node_leaves_later_the_fewer_nodes_are_heard(string peers, bool isIsolated, double seconds)
     {
+        Update(0, peers.Replace('S', 'P'), grace: 0);
         Update(0, peers, isIsolated);
 
         Assert.Equal(TimeSpan.FromSeconds(seconds), _list.NextDeadline);
@@ -32,9 +33,15 @@ public sealed class NodeListTests
     [Fact]
     public void Node_that_has_left_is_reported_once_and_gets_a_new_grace_time_after_it_returns()
     {
+        Update(-1, "PL");
+
         Assert.Equal(["PL", "PL", "PP", "PS", "PS"], [Update(0, "PL"), Update(1, "PS"), Update(2, "PP"), Update(3, "PS"), Update(6, "PS")]);
         Assert.Equal(1, _departures);
     }
+
+    [Fact]
+    public void Process_that_seems_to_have_ended_for_a_moment_stays_listed() =>
+        Assert.Equal(["S", "P", "S", "L"], [Update(0, "L"), Update(0.1, "P"), Update(1, "L"), Update(1.25, "L")]);
 
     [Fact]
     public void First_node_to_return_after_a_partition_does_not_make_the_others_leave()

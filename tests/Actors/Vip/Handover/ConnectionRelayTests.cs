@@ -48,6 +48,7 @@ public sealed class ConnectionRelayTests : IDisposable
         Report(Member with { IsReachable = isReachable, IsStopping = isStopping });
         if (phase is not null)
             Hear(phase.Value);
+        _clock.Advance(NodeList.Margin.TotalSeconds);
 
         Assert.Equal(state, Peer.State);
     }
