@@ -52,7 +52,7 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
     /// <returns>Null on success, otherwise the error.</returns>
     public string? Apply(RelayPlan plan, IReadOnlyDictionary<string, Neighbour> interfaces, bool isForced)
     {
-        _isTracking = _isTracking || IsTracking();
+        _isTracking = _isTracking || (!plan.Links.IsEmpty && IsTracking());
         var exits = new RelayExits(interfaces);
         var next = new Dictionary<string, Table>();
         foreach (var sentinel in _sentinels)
@@ -81,12 +81,13 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
             sentinel.Dispose();
     }
 
-    // A NAT chain adds four hooks to the path of every packet, so it is left out on a host that tracks no connections.
-    private static bool IsTracking()
+    // A NAT chain adds four hooks to the path of every packet, so it is left out on a host without NAT or tracked connections.
+    private bool IsTracking()
     {
         try
         {
-            return ForwardedFlows.AreAnyTracked();
+            return ForwardedFlows.AreAnyTracked()
+                || (nft.TryRun("list chains", out var chains) && chains.Contains("type nat ", StringComparison.Ordinal));
         }
         catch (IOException)
         {

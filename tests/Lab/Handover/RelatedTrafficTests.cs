@@ -28,9 +28,6 @@ public sealed class RelatedTrafficTests
                 + $" add rule inet docker in fib daddr type local tcp dport {PublishedPort} {translation}");
         }
 
-        // Real nodes always have tracked connections, because they exchange cluster messages.
-        foreach (var host in Hosts)
-            Run(host, "bash", "-c", $"exec 3<>/dev/tcp/127.0.0.1/{Port}");
         using var client = site.Connect(serverPort: PublishedPort);
 
         site.Move("h1", "h2");
