@@ -156,6 +156,7 @@ internal static partial class NodeCommand
                 Intent = state.OpenIntent(reloader.Current.Cluster.Name),
                 Logs = logs,
             };
+            services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(() => reloader.Current.Services, services);
             foreach (var ban in banFile?.Load() ?? [])
                 services.Bans.TryMerge(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);

@@ -75,7 +75,8 @@ public sealed class ConnectionReplication : IDisposable
     public void SetMembers(IEnumerable<string> nodes) => _peers.SetMembers(nodes);
 
     /// <summary>Call this after the relay has stopped waiting for the node.</summary>
-    public void OnNodeLeft(string node) => _peers.OnNodeLeft(node);
+    /// <param name="node">Null if the name is unknown, because the node is no longer a member.</param>
+    public void OnNodeLeft(string? node) => _peers.OnNodeLeft(node);
 
     public void Dispose() => _timer.Dispose();
 

@@ -32,12 +32,13 @@ internal sealed class PeerConnections(TimeProvider time)
     }
 
     /// <summary>Marks the node's connections as orphaned. The copy stays, because a node that returns sends only its changes.</summary>
-    public void OnNodeLeft(string node)
+    /// <param name="node">Null for all former members.</param>
+    public void OnNodeLeft(string? node)
     {
         lock (_lock)
         {
-            if (_peers.TryGetValue(node, out var peer))
-                _orphaned.AddRange(peer.Buckets.Values);
+            var left = _peers.Where(peer => node is null ? !_members.Contains(peer.Key) : peer.Key == node);
+            _orphaned.AddRange(left.SelectMany(peer => peer.Value.Buckets.Values));
         }
     }
 

@@ -28,8 +28,10 @@ public sealed class ConnectionReplicationTests
         MoveTo(_h1);
     }
 
-    [Fact]
-    public void Next_owner_tickles_the_open_connections_of_a_node_that_left()
+    [Theory]
+    [InlineData("h1")]
+    [InlineData(null)]
+    public void Next_owner_tickles_the_open_connections_of_a_node_that_left(string? name)
     {
         _h1.Sockets.AddRange(Proxied, FromPort(7), Proxied with { Vip = At("10.0.0.11", 22) });
         Run(1);
@@ -37,7 +39,7 @@ public sealed class ConnectionReplicationTests
         Run(1);
         Assert.Empty(_h2.Tickled);
 
-        LoseFirstNode();
+        LoseFirstNode(name);
         Run(60);
 
         Assert.Equal(Enumerable.Repeat(Proxied, 4), _h2.Tickled);
@@ -171,11 +173,11 @@ public sealed class ConnectionReplicationTests
         owner.Owned.Add(Vip.Address);
     }
 
-    private void LoseFirstNode()
+    private void LoseFirstNode(string? name = "h1")
     {
         _running.Remove(_h1);
         MoveTo(_h2);
-        _running.ForEach(node => node.Replication.OnNodeLeft("h1"));
+        _running.ForEach(node => node.Replication.OnNodeLeft(name));
     }
 
     private void Run(int seconds)
