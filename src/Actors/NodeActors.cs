@@ -129,18 +129,10 @@ internal static class NodeActors
                 "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
             .AsCritical()
             .Handles<IntentMessages.Write>()
-            .Receives<IntentMessages.Import>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, timings))
             .Handles<IIntentQuery>()
-            .Receives<ClusterMessages.PinVip>()
-            .Receives<ClusterMessages.UnpinVip>()
-            .Receives<ClusterMessages.DrainNode>()
-            .Receives<ClusterSnapshot>();
-
-        yield return new ChildSpec(
-                "traffic-gossip", Lifetime.Node, settings => LegacyIntentActor.Props(settings.Node.Name, services.Intent, services.Time))
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(

@@ -1,12 +1,8 @@
-using System.Collections.Concurrent;
-using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stick;
 
 namespace HaActors.Cluster.Tests;
 
@@ -39,41 +35,22 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task Bans_stick_entries_and_events_replicate_to_and_from_a_version_0_1_node()
+    public async Task Node_of_release_0_1_is_reported_as_a_skipped_release()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
-        await BanAsync(node, "192.0.2.1/32");
-        node.DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "new", "s1", 1000));
-        node.Guardian.Tell(new EventMessages.CommandExecuted("new", ""));
-
-        var received = new ConcurrentQueue<IClusterMessage>();
         var configuration = ConfigurationFactory.ParseString("akka.cluster.app-version = \"0.1.0\"")
             .WithFallback(ConfigurationFactory.ParseString(TestNode.Configuration("old", 0)));
         var old = ActorSystem.Create("ha", configuration);
         try
         {
-            old.ActorOf(Props.Create(() => new OldActor(received, true)), "ha");
             Akka.Cluster.Cluster.Get(old).Join(node.Address);
-            int Deliveries(string network) =>
-                received.OfType<ClusterMessages.Bans>().Count(bans => bans.Entries.Any(ban => ban.Network == network));
 
-            await TestCluster.UntilAsync(() => Deliveries("192.0.2.1") > 1, "the retransmission of an unacknowledged ban");
-            await BanAsync(node, "192.0.2.2/32");
-            await TestCluster.UntilAsync(() => Deliveries("192.0.2.2") > 0, "a ban that is set while versions are mixed");
-            await TestCluster.UntilAsync(() => received.Contains(new ClusterMessages.BansTaken(77)), "the acknowledgement");
-            Assert.True(node.DataPlane.Guard.Bans.Contains([192, 0, 2, 9]));
-
-            await TestCluster.UntilAsync(() => node.DataPlane.StickEntries.Count == 3, "both pages of the old node's stick table");
             await TestCluster.UntilAsync(
-                () => received.OfType<ClusterMessages.StickBatch>().Any(batch => batch.Entries.Any(entry => entry.Key == "new")),
-                "the stick entry");
-            await TestCluster.UntilAsync(
-                () => received.OfType<EventMessages.EventBatch>().Any(batch => batch.Events.Any(each => each.Subject == "new")),
-                "the event");
-            await HasEventAsync(node, "old event");
-            Assert.DoesNotContain(received, message => message is Actors.Replication.ReplicationMessages.Page);
+                async () => (await node.AskAsync<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows
+                    .Any(row => row is { Kind: "skipped-release", Nodes: ["old"] }),
+                "the warning");
         }
         finally
         {
@@ -81,46 +58,7 @@ public sealed class ReplicationTests
         }
     }
 
-    private static async Task BanAsync(TestNode node, string network) => Assert.True(
-        (await node.AskAsync<AdminMessages.ChangeResult>(
-            new ClientMessages.AddBan(IPNetwork.Parse(network), TimeSpan.FromHours(1), ""))).Accepted);
-
     private static Task HasEventAsync(TestNode node, string subject) => TestCluster.UntilAsync(
         async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(10, subject, 0))).Rows.Length == 1,
         $"the event {subject} on {node.Name}");
-
-    /// <summary>Records what it receives and responds with the messages of release 0.1. It ignores the first batch of bans.</summary>
-    private sealed class OldActor : ReceiveActor
-    {
-        public OldActor(ConcurrentQueue<IClusterMessage> received, bool isGuardian)
-        {
-            foreach (var name in isGuardian ? ["bans", "stick-gossip", "events", "limits", "traffic-totals"] : Array.Empty<string>())
-                Context.ActorOf(Props.Create(() => new OldActor(received, false)), name);
-
-            Receive<IClusterMessage>(message =>
-            {
-                received.Enqueue(message);
-                foreach (var response in Respond(message, received.OfType<ClusterMessages.Bans>().Count()))
-                    Sender.Tell(response);
-            });
-        }
-
-        private static IClusterMessage[] Respond(IClusterMessage message, int banBatches)
-        {
-            var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-            return message switch
-            {
-                ClusterMessages.Bans bans when banBatches > 1 =>
-                [
-                    new ClusterMessages.BansTaken(bans.Number),
-                    new ClusterMessages.Bans([new Ban("192.0.2.9", now, now + 600_000, false, "old", "")]) { Number = 77 },
-                ],
-                ClusterMessages.AskStick ask =>
-                    [new ClusterMessages.StickPiece(
-                        ask.Attempt, [new("app", ["s1"], [new($"{ask.Place}", 0, now)])], "app", ask.Place == 0 ? 8 : -1)],
-                EventMessages.EventBatch => [new EventMessages.EventBatch([new("old", 1, 1, now, "order", "old event", "", -1)])],
-                _ => [],
-            };
-        }
-    }
 }

@@ -116,6 +116,7 @@ internal sealed class AdminActor : ReceiveActor
             .. OwnerProblems.Find(seen),
             .. ProviderProblems.Find(seen),
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
+            .. SkippedRelease.Find(_snapshot.View),
             .. _configs.FindProblems(seen),
             .. ReportedProblems.BuildRows(_snapshot),
         ];

@@ -29,9 +29,6 @@ public sealed record Membership(
 
     private static readonly AppVersion FirstReplicatingVersion = AppVersion.Create("0.2.0");
 
-    /// <summary>True if the leader runs release 0.1.</summary>
-    public bool HasLegacyLeader => Nodes.Values.Any(node => node.IsLegacy && node.Address.Equals(Leader));
-
     /// <summary>Whether this node is the leader, which makes the plans.</summary>
     public bool IsLeader => Leader is not null && Leader.Equals(Self);
 
@@ -99,7 +96,7 @@ public sealed record Membership(
 /// <param name="Reachable">Whether the failure detectors in this partition consider it reachable.</param>
 public sealed record NodeMember(string Name, long Incarnation, Address Address, MemberStatus Status, bool Reachable)
 {
-    /// <summary>True if the member runs release 0.1, which has a separate protocol for each table.</summary>
+    /// <summary>True if the member runs release 0.1, with which this release exchanges neither commands nor tables.</summary>
     public bool IsLegacy { get; init; }
 
     /// <summary>"HOST:PORT" of its cluster port.</summary>

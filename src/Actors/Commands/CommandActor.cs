@@ -14,8 +14,6 @@ namespace HaActors.Actors.Commands;
 /// </summary>
 internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
-    private const string PlannerName = "planner";
-
     private readonly Dictionary<long, PendingCommand> _pending = [];
     private readonly ActiveSettings _settings;
     private readonly IntentHolder _intent;
@@ -39,22 +37,13 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.SetFrontend>(set => Execute(Commands.SetFrontend(set)));
         Receive<AdminMessages.GetFrontendAdminState>(query =>
             Sender.Tell(new AdminMessages.FrontendAdminState(_intent.Current.Overrides.StateOf("", query.Frontend))));
-        Receive<ClusterMessages.PinVip>(pin => ExecuteForLegacyNode(Commands.Pin(pin.Vip, pin.Node)));
-        Receive<ClusterMessages.UnpinVip>(unpin => ExecuteForLegacyNode(Commands.Unpin(unpin.Vip)));
-        Receive<ClusterMessages.DrainNode>(drain => ExecuteForLegacyNode(Commands.Drain(drain.Node, drain.Drain)));
         Receive<IntentMessages.Written>(OnWritten);
         Receive<ClusterSnapshot>(OnSnapshot);
-        Receive<Resend>(_ => SendUnsent());
         Receive<TimedOut>(timeout => OnTimedOut(timeout.Id));
     }
 
     private enum CommandProgress
     {
-        /// <summary>
-        /// The command has not been written yet. If the leader runs release 0.1, the command stays in this state until that leader has put
-        /// it into a placement plan.
-        /// </summary>
-        Unsent,
         Writing,
         Written,
     }
@@ -86,40 +75,9 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             Reply(id, false, $"a later command on {key?.Subject} replaced this one");
 
         var isRedundant = command.Values.All(value => value.MinStamp == 0 && _intent.Current.ValueOf(value.Key) == value.Value);
-        _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, CommandProgress.Unsent, "");
+        _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, CommandProgress.Writing, "");
         Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
-        SendUnsent();
-    }
-
-    // Executes a command from a node of release 0.1. No reply is sent: that node repeats its request until a plan reflects it.
-    private void ExecuteForLegacyNode(IntentCommand command)
-    {
-        if (_snapshot.View.IsLeader && command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
-            Context.Parent.Tell(new IntentMessages.Write(++_lastId, command.Values));
-    }
-
-    /// <summary>
-    /// Sends the waiting commands. If the leader runs release 0.1, the request is repeated, because the leader may be dead or may not know
-    /// yet that it is the leader.
-    /// </summary>
-    private void SendUnsent()
-    {
-        // Drain and pin commands wait until the drains and pins in the last plan of release 0.1 have been imported, because the import
-        // would overwrite the effect of these commands.
-        var isImportDue = LegacyIntent.NeedsImport(_intent.Current, _snapshot.Plan);
-        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress == CommandProgress.Unsent).ToList())
-        {
-            if (pending.Command.LegacyRequest is { } request && (_snapshot.View.HasLegacyLeader || isImportDue))
-            {
-                if (_snapshot.View.HasLegacyLeader)
-                    Context.SelectSiblingOnNode(_snapshot.View.Leader!, PlannerName).Tell(request);
-                Timers.StartSingleTimer(nameof(Resend), Resend.Instance, _timings.ReportInterval);
-                continue;
-            }
-
-            _pending[id] = pending with { Progress = CommandProgress.Writing };
-            Context.Parent.Tell(new IntentMessages.Write(id, pending.Command.Values));
-        }
+        Context.Parent.Tell(new IntentMessages.Write(_lastId, command.Values));
     }
 
     private void OnWritten(IntentMessages.Written written)
@@ -148,14 +106,13 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             var text = pending.Command.Describe(_intent.Current);
             if (pending.Command.IsFollowedBy is not { } isFollowedBy)
                 Reply(id, true, text);
-            else if (isFollowedBy(_snapshot.Plan) && IsPlanCurrent(pending))
+            else if (isFollowedBy(_snapshot.Plan) && IsPlanCurrent)
                 Reply(id, true, $"{text} by plan {_snapshot.Plan.Epoch}");
         }
     }
 
     // A node that has just joined may not have the plan yet.
-    private bool IsPlanCurrent(PendingCommand pending) =>
-        (pending.Progress == CommandProgress.Written && _snapshot.Plan.Epoch > 0) || _snapshot.IsSettled();
+    private bool IsPlanCurrent => _snapshot.Plan.Epoch > 0 || _snapshot.IsSettled();
 
     private void OnTimedOut(long id)
     {
@@ -163,11 +120,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             return;
 
         var seconds = $"{_timings.MoveTimeout.TotalSeconds:0.#} s";
-        if (pending.Progress == CommandProgress.Unsent)
-        {
-            Reply(id, false, $"the leader did not apply the command to a plan for VIP placement within {seconds}");
-        }
-        else if (pending.Command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
+        if (pending.Command.Values.Any(value => _intent.Current.ValueOf(value.Key) != value.Value))
         {
             Reply(id, false, "A later command on another node has replaced this one. See pbm events tail.");
         }
@@ -192,9 +145,4 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     private sealed record PendingCommand(IntentCommand Command, IActorRef Requester, CommandProgress Progress, string Warning);
 
     private sealed record TimedOut(long Id) : INodeMessage;
-
-    private sealed class Resend : INodeMessage
-    {
-        public static readonly Resend Instance = new();
-    }
 }

@@ -42,7 +42,6 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         (_node, _memory, _time, _timings) = (node, memory, time, timings);
 
         Receive<IntentMessages.Write>(OnWrite);
-        Receive<IntentMessages.Import>(import => WriteUnconfirmed(import.Entries));
         Receive<Changed>(OnShardChanged);
         Receive<ApplyReceived>(_ => OnApplyReceived());
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -153,15 +152,11 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
             return;
 
         _memory.Current = before.Merge(newer);
-        LogChanges([.. newer.Where(entry => entry.Kind != IntentKey.ImportedPlan && entry.Value != before.ValueOf(entry.Key))]);
+        LogChanges([.. newer.Where(entry => entry.Value != before.ValueOf(entry.Key))]);
         foreach (var winner in newer)
         {
-            if (before.Entries.TryGetValue(winner.Key, out var loser)
-                && winner.Kind != IntentKey.ImportedPlan
-                && winner.ConflictsWith(loser))
-            {
+            if (before.Entries.TryGetValue(winner.Key, out var loser) && winner.ConflictsWith(loser))
                 ReportConflict(winner, loser);
-            }
         }
 
         Context.Parent.Tell(Intent);

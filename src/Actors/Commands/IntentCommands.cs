@@ -22,11 +22,6 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
     /// <summary>For a drain or pin command, a test of whether a placement plan reflects the command. Null for other commands.</summary>
     public Func<Plan, bool>? IsFollowedBy { get; init; }
 
-    /// <summary>
-    /// For a drain or pin command, the message to send to the leader if it runs release 0.1, which does not read the replicated values.
-    /// </summary>
-    public IClusterMessage? LegacyRequest { get; init; }
-
     public static IntentCommand Refused(string reason) => new([], _ => reason) { Refusal = reason };
 }
 
@@ -38,7 +33,6 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         : EnforceEntryLimit(new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
         {
             IsFollowedBy = plan => plan.Pins.GetValueOrDefault(vip) == node,
-            LegacyRequest = new ClusterMessages.PinVip(vip, node),
         });
 
     public IntentCommand Unpin(string vip) => !snapshot.Intent.Pins.ContainsKey(vip) && !snapshot.Plan.Pins.ContainsKey(vip)
@@ -46,7 +40,6 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         : new IntentCommand(PinValues(vip, ""), _ => $"{vip} is released")
         {
             IsFollowedBy = plan => !plan.Pins.ContainsKey(vip),
-            LegacyRequest = new ClusterMessages.UnpinVip(vip),
         };
 
     public IntentCommand Drain(string node, bool drain) => PlanningPolicy.ValidateDrain(snapshot, node, drain) is { } refusal
@@ -56,7 +49,6 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             _ => $"{node} is {(drain ? "drained" : "no longer drained")}")
         {
             IsFollowedBy = plan => plan.Drains.Contains(node) == drain,
-            LegacyRequest = new ClusterMessages.DrainNode(node, drain),
         });
 
     public IntentCommand ForgetNode(string node)

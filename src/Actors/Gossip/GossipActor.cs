@@ -6,6 +6,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Monitoring;
 
 namespace HaActors.Actors.Gossip;
 
@@ -105,6 +106,8 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
                 SendFullState(Context.SelectOnNode(node.Address));
             if (isNew && wasIn)
                 _log.Info("{0} has joined the cluster from {1}", node.Name, node.Endpoint);
+            if (isNew && node.IsLegacy)
+                _log.Warning("{0}", SkippedRelease.Describe(node.Name));
         }
 
         if (!wasIn && view.SelfIsUp)

@@ -32,9 +32,6 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     /// <summary>Value: <c>HOST:PORT</c> of the node.</summary>
     public const string Forgotten = "forgotten";
 
-    /// <summary>See <see cref="LegacyIntent"/>.</summary>
-    public const string ImportedPlan = "imported-plan";
-
     public int CompareTo(IntentKey other) =>
         string.CompareOrdinal(Kind, other.Kind) is var byKind and not 0 ? byKind : string.CompareOrdinal(Subject, other.Subject);
 

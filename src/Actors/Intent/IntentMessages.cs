@@ -15,9 +15,6 @@ internal static class IntentMessages
     /// </summary>
     /// <param name="Warning">Empty, or sentences for the operator.</param>
     public sealed record Written(long Id, string Warning) : INodeMessage;
-
-    /// <summary>Merges entries that were made from the state of an earlier release.</summary>
-    public sealed record Import(ImmutableArray<IntentEntry> Entries) : INodeMessage;
 }
 
 /// <summary>A new value for a key. An empty value removes the setting.</summary>

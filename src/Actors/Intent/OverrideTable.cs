@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
@@ -10,10 +9,6 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
 {
     // Limits the table so that a peer cannot exhaust memory. The limit exceeds the number of servers in any cluster.
     private const int MaxEntries = 100_000;
-
-    // An entry has three names of at most 63 characters and takes under 300 bytes in JSON. A message thus stays well below Akka's
-    // maximum-frame-size of 128000 bytes, above which it is not sent.
-    private const int MaxPerMessage = 250;
 
     public static readonly OverrideTable Empty = new(ImmutableSortedDictionary<(string, string), TrafficOverride>.Empty);
 
@@ -34,10 +29,6 @@ public sealed record OverrideTable(ImmutableSortedDictionary<(string Backend, st
 
         return changed ? new OverrideTable(merged.ToImmutable()) : this;
     }
-
-    /// <summary>Packs the entries into messages for nodes of release 0.1.</summary>
-    public static IEnumerable<ClusterMessages.Overrides> ToBatches(IEnumerable<TrafficOverride> entries) =>
-        entries.Chunk(MaxPerMessage).Select(chunk => new ClusterMessages.Overrides([.. chunk]));
 
     /// <summary>Returns the effective admin state.</summary>
     /// <param name="isDisabled">True if the configuration disables the server. That setting applies until an operator sets a state.</param>

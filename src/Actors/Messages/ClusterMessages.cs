@@ -201,52 +201,8 @@ public static class ClusterMessages
         public string? Address { get; init; }
     }
 
-    /// <summary>Operator overrides for servers and frontends. Receivers keep the entries that are newer than their own.</summary>
-    public sealed record Overrides(ImmutableArray<TrafficOverride> Entries) : IClusterMessage;
-
-    /// <summary>Bans, in the protocol of release 0.1. See <c>LegacyProtocol</c>.</summary>
-    public sealed record Bans(ImmutableArray<Ban> Entries) : IClusterMessage
-    {
-        /// <summary>Echoed in <see cref="BansTaken"/>.</summary>
-        public long Number { get; init; }
-    }
-
-    /// <summary>Acknowledges <see cref="Bans"/>.</summary>
-    public sealed record BansTaken(long Number) : IClusterMessage;
-
-    /// <summary>Stick entries, in the protocol of release 0.1. See <c>LegacyProtocol</c>.</summary>
-    /// <param name="Servers">The server names. Entries refer to them by index, so that each name is sent only once.</param>
-    public sealed record StickBatch(string Backend, ImmutableArray<string> Servers, ImmutableArray<StickBinding> Entries) : IClusterMessage
-    {
-        /// <summary>Whether every entry names a server.</summary>
-        internal bool IsValid => Entries.All(entry => entry.Server >= 0 && entry.Server < Servers.Length);
-    }
-
-    /// <summary>One key and its server.</summary>
-    /// <param name="Server">An index into the list of servers.</param>
-    /// <param name="UsedUnixMs">When it was last used, in Unix milliseconds by the clock of the node that used it.</param>
-    public sealed record StickBinding(string Key, int Server, long UsedUnixMs);
-
-    /// <summary>Requests one page of a node's stick tables. The reply is <see cref="StickPiece"/>.</summary>
-    /// <param name="Attempt">Echoed in the reply.</param>
-    /// <param name="Backend">
-    /// The backend whose stick table the reply should continue with; the earlier tables have already been received. Empty to start with the
-    /// first table.
-    /// </param>
-    /// <param name="Place">The position in the table of <paramref name="Backend"/>.</param>
-    public sealed record AskStick(long Attempt, string Backend, int Place) : IClusterMessage;
-
-    /// <summary>The reply to <see cref="AskStick"/>.</summary>
-    /// <param name="NextBackend">Where the next page starts. If <paramref name="NextPlace"/> is -1, this is the last page.</param>
-    public sealed record StickPiece(long Attempt, ImmutableArray<StickBatch> Batches, string NextBackend, int NextPlace) : IClusterMessage
-    {
-        /// <summary>Whether every entry names a server.</summary>
-        internal bool IsValid => Batches.All(batch => !batch.Servers.IsDefault && !batch.Entries.IsDefault
-            && batch.Servers.All(server => server is not null) && batch.Entries.All(entry => entry is not null) && batch.IsValid);
-    }
-
     /// <summary>The traffic of one backend through one node.</summary>
-    /// <param name="Backend">Empty if the entries are the node's frontends, as with <see cref="Overrides"/>.</param>
+    /// <param name="Backend">Empty if the entries are the node's frontends.</param>
     /// <param name="Servers">Servers without traffic are omitted.</param>
     public sealed record TrafficReport(
         string Node, long Incarnation, long Version, string Backend, ImmutableArray<ServerSessions> Servers)
@@ -297,15 +253,6 @@ public static class ClusterMessages
 
         public override int GetHashCode() => (Server, Sessions, Total).GetHashCode();
     }
-
-    /// <summary>Asks the planner of the leader to keep a VIP on a node until <see cref="UnpinVip"/>.</summary>
-    public sealed record PinVip(string Vip, string Node) : IClusterMessage;
-
-    /// <summary>Asks the planner of the leader to forget the pin of a VIP.</summary>
-    public sealed record UnpinVip(string Vip) : IClusterMessage;
-
-    /// <summary>Asks the leader's planner to move all VIPs off a node, or to let the node own VIPs again.</summary>
-    public sealed record DrainNode(string Node, bool Drain) : IClusterMessage;
 
     /// <summary>Asks the guardian of any node, member or not, for <see cref="ClusterHere"/>.</summary>
     /// <param name="Asker">The address of the requesting node, for the log.</param>

@@ -37,9 +37,6 @@ public static class EventMessages
     /// <summary>Another program has removed kernel state that this node had set.</summary>
     public sealed record KernelStateRemoved(string Subject, string Text) : INodeMessage;
 
-    /// <summary>Events, in the protocol of release 0.1. See <c>LegacyProtocol</c>.</summary>
-    public sealed record EventBatch(ImmutableArray<NodeEvent> Events) : IClusterMessage;
-
     /// <summary>Asks for <see cref="EventTable"/>.</summary>
     /// <param name="Last">The maximum number of rows; the newest are returned.</param>
     /// <param name="Subject">Only events about this VIP, node or server; empty for all.</param>

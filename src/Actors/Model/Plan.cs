@@ -22,9 +22,6 @@ public sealed record Plan(
     /// <summary>The nodes that the planner considered. Null in a plan of release 0.1.</summary>
     public ImmutableSortedSet<string>? Members { get; init; }
 
-    /// <summary>True if release 0.1 made the plan. That release keeps drains and pins only in its plans.</summary>
-    public bool IsLegacy => Epoch > 0 && Members is null;
-
     /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if an earlier version made it or there is no plan.</summary>
     public long Origin { get; init; }
 

@@ -50,10 +50,6 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
         Receive<PlanNow>(_ => OnPlanTimer());
-        // Release 0.1 sends its operators' commands to the leader's planner.
-        Receive<ClusterMessages.PinVip>(Context.Parent.Tell);
-        Receive<ClusterMessages.UnpinVip>(Context.Parent.Tell);
-        Receive<ClusterMessages.DrainNode>(Context.Parent.Tell);
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
         Receive<AdminMessages.WhatIf>(query => Sender.Tell(Simulate(query)));
         Receive<ClusterMessages.UnreadableMessage>(_ => { });

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
-using HaActors.Actors.Intent;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -21,7 +20,6 @@ internal static class PlanningPolicy
         snapshot.View.IsLeader
         && snapshot.View.SelfIsUp
         && Quorum.FindLeader(snapshot) is not null
-        && !LegacyIntent.NeedsImport(snapshot.Intent, snapshot.Plan)
         && (waited || IsInSync(snapshot));
 
     /// <summary>

@@ -31,7 +31,6 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     private readonly ReplicationContext _context;
     private readonly Dictionary<string, long> _boundLoggedAt = [];
     private readonly Replicator _replicator;
-    private readonly LegacyProtocol<TEntry>? _legacy = LegacyProtocol.ForEntryType<TEntry>();
     private Dictionary<string, NodeMember> _members = [];
     private bool _hasLoggedInvalidEntry;
 
@@ -54,8 +53,6 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         Receive<ReplicationMessages.Ack>(ack => OnAck(SenderId, ack));
         Receive<Retransmit>(_ => OnRetransmit());
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
-        Receive<AssumedAck>(assumed => OnAck(assumed.Peer, LegacyProtocol.CreateAck(assumed.Number)));
-        Receive<IClusterMessage>(TryHandleLegacy);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -128,18 +125,11 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         if (view.Nodes.IsEmpty)
             return;
 
-        var previous = _members;
         _members = view.Nodes.Values
-            .Where(node => !node.Address.Equals(view.Self) && (!node.IsLegacy || _legacy is not null))
+            .Where(node => !node.Address.Equals(view.Self) && !node.IsLegacy)
             .DistinctBy(node => node.Endpoint)
             .ToDictionary(node => node.Endpoint);
         _replicator.SetMembers([.. _members.Select(each => new Replicator.Member(each.Key, each.Value.Incarnation, IsPeer(each.Value)))]);
-        if (_legacy?.CopyRequest is { } request)
-        {
-            foreach (var node in _members.Values.Except(previous.Values).Where(node => node.IsLegacy && IsPeer(node)))
-                Context.SelectOnNode(node.Address).Tell(request);
-        }
-
         Flush();
 
         static bool IsPeer(NodeMember node) => node.IsFullMember && node.Reachable;
@@ -205,38 +195,8 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     private void Send(List<(string To, ReplicationMessages.Page Page)> pages)
     {
         foreach (var (to, page) in pages)
-        {
-            if (_members[to].IsLegacy)
-                SendLegacy(to, page);
-            else
-                Context.SelectOnNode(_members[to].Address).Tell(page);
-        }
+            Context.SelectOnNode(_members[to].Address).Tell(page);
     }
-
-    private void SendLegacy(string to, ReplicationMessages.Page page)
-    {
-        foreach (var message in _legacy!.Encode(page.Number, [.. EntryCodec<TEntry>.Decode(page.Entries.Span).OfType<TEntry>()]))
-            Context.SelectOnNode(_members[to].Address).Tell(message);
-
-        var assumed = new AssumedAck(to, page.Number);
-        if (!_legacy.Acknowledges)
-            Timers.StartSingleTimer(assumed, assumed, LegacyProtocol.AssumedAckDelay);
-    }
-
-    private bool TryHandleLegacy(IClusterMessage message)
-    {
-        if (_legacy?.Decode(message) is not { } input)
-            return false;
-
-        MergeValid(input.Entries);
-        if (input.Reply is { } reply)
-            Sender.Tell(reply);
-        if (input.AcknowledgedPage is { } number)
-            OnAck(SenderId, LegacyProtocol.CreateAck(number));
-        return true;
-    }
-
-    private sealed record AssumedAck(string Peer, long Number) : INodeMessage;
 
     private sealed class Retransmit : INodeMessage
     {

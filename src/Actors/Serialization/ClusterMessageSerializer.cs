@@ -31,7 +31,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public const int MaxBodyBytes = 1 << 20;
 
     // Akka does not send messages over its maximum-frame-size of 128000 bytes. Plans and reports of large sites exceed it and are
-    // compressed. Messages up to this size are not compressed, so that nodes of an earlier version can read them.
+    // compressed.
     private const int MaxUncompressedBytes = 100_000;
 
     // The maximum of ha.node.weight.
@@ -45,11 +45,6 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string GetConfigKeys = "GK1";
     private const string ConfigKeys = "CK1";
     private const string IntentShard = "IS1";
-    private const string PinVip = "PV1";
-    private const string UnpinVip = "UV1";
-    private const string DrainNode = "DN1";
-    private const string EventBatch = "EB1";
-    private const string Overrides = "TO1";
     private const string AskCluster = "AC1";
     private const string ClusterHere = "CH1";
     private const string OfferVip = "OV1";
@@ -58,13 +53,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string HandOverReady = "HO1";
     private const string VipTaken = "VT1";
     private const string KeepingEnded = "KE1";
-    private const string Bans = "BA1";
-    private const string BansTaken = "BT1";
     private const string TablePage = "RP1";
     private const string TableAck = "RA1";
-    private const string StickBatch = "SB1";
-    private const string AskStick = "SA1";
-    private const string StickPiece = "SP1";
 
     // The manifests of unreadable messages are remembered so that each is logged only once. A peer can send arbitrary manifests, so the
     // number remembered is limited.
@@ -86,11 +76,6 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         ClusterMessages.HealthReport => HealthReport,
         Model.Plan => BodyOf(o).IsPacked ? PackedPlan : Plan,
         Intent.IntentShard => IntentShard,
-        ClusterMessages.PinVip => PinVip,
-        ClusterMessages.UnpinVip => UnpinVip,
-        ClusterMessages.DrainNode => DrainNode,
-        EventMessages.EventBatch => EventBatch,
-        ClusterMessages.Overrides => Overrides,
         ClusterMessages.AskCluster => AskCluster,
         ClusterMessages.ClusterHere => ClusterHere,
         RedirectMessages.OfferVip => OfferVip,
@@ -99,13 +84,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         RedirectMessages.HandOverReady => HandOverReady,
         RedirectMessages.VipTaken => VipTaken,
         RedirectMessages.KeepingEnded => KeepingEnded,
-        ClusterMessages.Bans => Bans,
-        ClusterMessages.BansTaken => BansTaken,
         ReplicationMessages.Page => TablePage,
         ReplicationMessages.Ack => TableAck,
-        ClusterMessages.StickBatch => StickBatch,
-        ClusterMessages.AskStick => AskStick,
-        ClusterMessages.StickPiece => StickPiece,
         _ => throw new ArgumentException($"{o.GetType()} has no manifest", nameof(o)),
     };
 
@@ -116,18 +96,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         StatusMessages.ConfigKeys page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.ConfigKeys),
         ClusterMessages.HealthReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.HealthReport),
         Intent.IntentShard shard => IntentShardCodec.Write(shard),
-        ClusterMessages.PinVip pin => JsonSerializer.SerializeToUtf8Bytes(pin, WireJson.Default.PinVip),
-        ClusterMessages.UnpinVip unpin => JsonSerializer.SerializeToUtf8Bytes(unpin, WireJson.Default.UnpinVip),
-        EventMessages.EventBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.EventBatch),
-        ClusterMessages.DrainNode drain => JsonSerializer.SerializeToUtf8Bytes(drain, WireJson.Default.DrainNode),
-        ClusterMessages.Overrides message => JsonSerializer.SerializeToUtf8Bytes(message, WireJson.Default.Overrides),
         ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
         ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
-        ClusterMessages.BansTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.BansTaken),
-        ClusterMessages.Bans bans => JsonSerializer.SerializeToUtf8Bytes(bans, WireJson.Default.Bans),
-        ClusterMessages.StickBatch batch => JsonSerializer.SerializeToUtf8Bytes(batch, WireJson.Default.StickBatch),
-        ClusterMessages.AskStick ask => JsonSerializer.SerializeToUtf8Bytes(ask, WireJson.Default.AskStick),
-        ClusterMessages.StickPiece piece => JsonSerializer.SerializeToUtf8Bytes(piece, WireJson.Default.StickPiece),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
         ClusterMessages.ClusterHere here => JsonSerializer.SerializeToUtf8Bytes(here, WireJson.Default.ClusterHere),
         RedirectMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
@@ -157,36 +127,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
                 ? body.ToPlan() ?? Reject(manifest, "not a plan")
                 : new ClusterMessages.UnreadableMessage(manifest),
             IntentShard => IntentShardCodec.Read(bytes) ?? RejectShard(manifest),
-            PinVip => Read(bytes, manifest, WireJson.Default.PinVip, _ => true),
-            UnpinVip => Read(bytes, manifest, WireJson.Default.UnpinVip, _ => true),
-            EventBatch =>
-                Read(
-                    bytes,
-                    manifest,
-                    WireJson.Default.EventBatch,
-                    batch => HasNoNulls(batch.Events) && batch.Events.All(happened => IsValidTimestamp(happened.UnixMs))),
-            DrainNode => Read(bytes, manifest, WireJson.Default.DrainNode, _ => true),
-            Overrides =>
-                Read(
-                    bytes,
-                    manifest,
-                    WireJson.Default.Overrides,
-                    message => HasNoNulls(message.Entries) && message.Entries.All(entry => entry.IsValid)),
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
-            // Limit counts and traffic reports of release 0.1 are expected during an upgrade, and ignored without a warning.
-            "LC1" or "TR1" => new ClusterMessages.UnreadableMessage(manifest),
-            BansTaken => Read(bytes, manifest, WireJson.Default.BansTaken, _ => true),
-            Bans => Read(
-                bytes, manifest, WireJson.Default.Bans, message => HasNoNulls(message.Entries) && message.Entries.All(ban => ban.IsValid)),
-            StickBatch =>
-                Read(
-                    bytes,
-                    manifest,
-                    WireJson.Default.StickBatch,
-                    batch => HasNoNulls(batch.Servers) && HasNoNulls(batch.Entries) && batch.IsValid),
-            AskStick => Read(bytes, manifest, WireJson.Default.AskStick, ask => ask.Place >= 0),
-            StickPiece => Read(bytes, manifest, WireJson.Default.StickPiece, piece => HasNoNulls(piece.Batches) && piece.IsValid),
             AskCluster => Read(bytes, manifest, WireJson.Default.AskCluster, _ => true),
             ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoNulls(here.Members)),
             OfferVip => Read(bytes, manifest, WireJson.Default.OfferVip, _ => true),
@@ -279,18 +221,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(StatusMessages.GetConfigKeys))]
 [JsonSerializable(typeof(StatusMessages.ConfigKeys))]
 [JsonSerializable(typeof(ClusterMessages.HealthReport))]
-[JsonSerializable(typeof(ClusterMessages.PinVip))]
-[JsonSerializable(typeof(ClusterMessages.UnpinVip))]
-[JsonSerializable(typeof(ClusterMessages.DrainNode))]
-[JsonSerializable(typeof(EventMessages.EventBatch))]
-[JsonSerializable(typeof(ClusterMessages.Overrides))]
-[JsonSerializable(typeof(ClusterMessages.Bans))]
-[JsonSerializable(typeof(ClusterMessages.BansTaken))]
 [JsonSerializable(typeof(ReplicationMessages.Page))]
 [JsonSerializable(typeof(ReplicationMessages.Ack))]
-[JsonSerializable(typeof(ClusterMessages.StickBatch))]
-[JsonSerializable(typeof(ClusterMessages.AskStick))]
-[JsonSerializable(typeof(ClusterMessages.StickPiece))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]
 [JsonSerializable(typeof(ClusterMessages.ClusterHere))]
 [JsonSerializable(typeof(RedirectMessages.OfferVip))]

@@ -47,27 +47,6 @@ public sealed class CommandActorTests : ActorTest
     }
 
     [Fact]
-    public void Drain_command_is_not_stored_while_the_leader_runs_an_older_release()
-    {
-        var commands = StartWith(CreateSnapshot(2, First, leader: 2).With("h2", node => node with { IsLegacy = true }));
-
-        commands.Tell(new AdminMessages.DrainNode("h2", true));
-        commands.Tell(new AdminMessages.SetFrontend("www", AdminState.Drain));
-        Assert.Equal(IntentKey.FrontendState, Assert.Single(Expect<IntentMessages.Write>().Values).Key.Kind);
-        commands.Tell(CreateSnapshot(2, First));
-
-        Assert.Equal(IntentKey.Drain, Assert.Single(Expect<IntentMessages.Write>().Values).Key.Kind);
-    }
-
-    [Fact]
-    public void Leader_stores_a_pin_request_from_a_node_that_runs_an_older_release()
-    {
-        StartWith(CreateSnapshot(2, First)).Tell(new ClusterMessages.PinVip("v1", "h2"));
-
-        Assert.Equal(new IntentValue(new IntentKey(IntentKey.Pin, "v1"), "h2"), Assert.Single(Expect<IntentMessages.Write>().Values));
-    }
-
-    [Fact]
     public void Command_that_exceeds_the_limit_on_entries_is_refused()
     {
         Services.Intent.Current = OperatorIntent.Empty.Merge(

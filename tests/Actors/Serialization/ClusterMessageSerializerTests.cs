@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Actor;
 using HaActors.Actors.Gossip;
-using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
@@ -55,22 +54,9 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "GK1", new StatusMessages.GetConfigKeys("a", 64) },
         { "CK1", new StatusMessages.ConfigKeys("a", 64, 65, [new("ha.vips.web.id", -5)]) },
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", [new("s1", "up", "L4OK", "", 1.5, 5)]) },
-        { "PV1", new ClusterMessages.PinVip("web", "h2") },
-        { "TO1", new ClusterMessages.Overrides([new TrafficOverride("app", "s1", "drain", 50, 9, "h1")]) },
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", []) { Piece = new(2, 1) } },
-        { "BT1", new ClusterMessages.BansTaken(7) },
         { "RP1", new ReplicationMessages.Page(7, 8, "{}\n"u8.ToArray()) },
         { "RA1", new ReplicationMessages.Ack(7, 8) },
-        { "BA1", new ClusterMessages.Bans([new Ban("192.0.2.0/24", 1_700_000_000_000, 1_700_000_060_000, false, "h1", "www: crowd")]) },
-        { "SB1", new ClusterMessages.StickBatch("app", ["s1", "s2"], [new("192.0.2.1", 1, 1_700_000_000_000)]) },
-        { "SA1", new ClusterMessages.AskStick(3, "app", 8) },
-        { "SP1", new ClusterMessages.StickPiece(3, [new("app", ["s1"], [new("192.0.2.1", 0, 1_700_000_000_000)])], "app", 16) },
-        { "UV1", new ClusterMessages.UnpinVip("web") },
-        { "DN1", new ClusterMessages.DrainNode("h2", true) },
-        {
-            "EB1",
-            new EventMessages.EventBatch([new("h1", 7, 8, 1_700_000_000_000, "vip", "web", "backup to master: masterNoResponse", 152.5)])
-        },
         { "AC1", new ClusterMessages.AskCluster("10.0.0.1:4053") },
         { "CH1", new ClusterMessages.ClusterHere(["10.0.0.1:4053", "10.0.0.2:4053"]) },
         { "OV1", new RedirectMessages.OfferVip("web", "h1") },
@@ -86,20 +72,6 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => _system.Terminate();
-
-    [Fact]
-    public void Override_batches_contain_each_entry_once_and_fit_in_a_frame()
-    {
-        var name = new string('n', 63);
-        TrafficOverride[] entries =
-            [.. Enumerable.Range(0, 1001).Select(i => new TrafficOverride(name, $"{name[4..]}{i:D4}", "ready", 256, long.MaxValue, name))];
-
-        var batches = OverrideTable.ToBatches(entries).ToArray();
-
-        Assert.Equal(entries, batches.SelectMany(batch => batch.Entries));
-        // Akka's maximum-frame-size minus its overhead.
-        Assert.All(batches, batch => Assert.InRange(_serializer.ToBinary(batch).Length, 1, 120_000));
-    }
 
     [Fact]
     public void Health_of_1000_servers_is_split_into_messages_that_fit_in_a_frame()
@@ -214,30 +186,17 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
     [Theory]
     [InlineData("NR9", "{}")]
-    [InlineData("BA1", """{"entries":[{"network":"192.0.2.1/24","setUnixMs":1,"endUnixMs":2,"isLifted":false,"node":"h1","cause":""}]}""")]
-    [InlineData(
-        "BA1", """{"entries":[{"network":"192.0.2.1","setUnixMs":1,"endUnixMs":99999999999,"isLifted":false,"node":"h1","cause":""}]}""")]
-    [InlineData("SB1", """{"backend":"app","servers":["s1"],"entries":[{"key":"192.0.2.1","server":1,"usedUnixMs":1}]}""")]
-    [InlineData("SB1", """{"backend":"app","servers":["s1"],"entries":[null]}""")]
-    [InlineData(
-        "SP1",
-        """{"attempt":1,"batches":[{"backend":"app","servers":["s1"],"entries":[{"key":"192.0.2.1","server":-1,"usedUnixMs":1}]}],"nextBackend":"","nextPlace":-1}""")]
-    [InlineData("SP1", """{"attempt":1,"batches":[{"backend":"app","servers":[null],"entries":[]}],"nextBackend":"","nextPlace":-1}""")]
     [InlineData("System.String", "\"x\"")]
     [InlineData("NR1", "{}")]
     [InlineData("NR1", "null")]
     [InlineData("NR1", "not json")]
-    [InlineData("PV1", """{"vip":null,"node":"h1"}""")]
+    [InlineData("AC1", """{"asker":null}""")]
     [InlineData("PL1", """{"epoch":1,"leader":"l","nodes":["h1"],"vips":[{"name":"v","ranks":"AQ==","reason":""}],"pins":{}}""")]
     [InlineData("PL1", """{"epoch":0,"leader":"l","nodes":[],"vips":[],"pins":{}}""")]
     [InlineData("PL1", """{"epoch":1,"leader":"l","nodes":[null],"vips":[{"name":"v","ranks":"AA==","reason":""}],"pins":{}}""")]
     [InlineData("PL1", """{"epoch":1,"leader":"l","nodes":["h1"],"vips":[null],"pins":{}}""")]
     [InlineData("PL1", """{"epoch":1,"leader":"l","nodes":["h1"],"vips":[{"name":"v","ranks":"AA==","reason":""}],"pins":{"v":null}}""")]
     [InlineData("PL1", """{"epoch":1,"leader":"l","nodes":["h1"],"vips":[],"pins":{},"drains":[null]}""")]
-    [InlineData("EB1", """{"events":[null]}""")]
-    [InlineData(
-        "EB1",
-        """{"events":[{"node":"h1","incarnation":1,"sequence":1,"unixMs":9223372036854775807,"kind":"","subject":"","text":"","gapMs":0}]}""")]
     [InlineData(
         "NR1",
         """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":1,"drained":false,"failedBackends":[],"owned":[],"load":{"sessions":0,"bytesIn":0,"bytesOut":0,"unreachable":[null],"idle":[]}}""")]
@@ -253,17 +212,17 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
     [InlineData(
         "NR1",
         """{"node":"h1","incarnation":1,"version":1,"revision":1,"epoch":1,"planLeader":"","weight":-1,"drained":false,"failedBackends":[],"owned":[]}""")]
-    [InlineData("PV1", "{\"vip\":\"\ud800\",\"node\":\"h1\"")]
+    [InlineData("AC1", "{\"asker\":\"\ud800\",\"node\":\"h1\"")]
     public void Invalid_body_is_unreadable_and_does_not_throw(string manifest, string body) =>
         Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(Encoding.UTF8.GetBytes(body), manifest));
 
     [Fact]
     public void Oversize_body_is_not_read()
     {
-        var padded = """{"vip":"v","node":"h1"}""".PadRight(ClusterMessageSerializer.MaxBodyBytes + 1);
+        var padded = """{"asker":"h1"}""".PadRight(ClusterMessageSerializer.MaxBodyBytes + 1);
 
-        Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded), "PV1"));
-        Assert.IsType<ClusterMessages.PinVip>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded[..^1]), "PV1"));
+        Assert.IsType<ClusterMessages.UnreadableMessage>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded), "AC1"));
+        Assert.IsType<ClusterMessages.AskCluster>(_serializer.FromBinary(Encoding.UTF8.GetBytes(padded[..^1]), "AC1"));
     }
 
     [Theory]
