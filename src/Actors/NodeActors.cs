@@ -11,6 +11,7 @@ using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Monitoring;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Providers;
 using HaActors.Actors.Replication;
@@ -36,8 +37,10 @@ internal static class NodeActors
     /// <summary>The children, in the order in which they start and receive a message.</summary>
     public static IEnumerable<ChildSpec> CreateChildSpecs(ActiveSettings active, NodeServices services, NodeTimings timings)
     {
+        var unreached = new UnreachedNodes(active, services.Wire, services.Time);
+
         ReplicationContext Replication(ServiceSettings settings) =>
-            new(settings.Node.Name, settings.Replication, services.Problems, services.Time);
+            new(settings.Node.Name, settings.Replication, services.Problems, services.Time) { FindUnreached = unreached.Find };
 
         yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.DriftEvents))
             .Handles<IEventQuery>()
@@ -129,9 +132,11 @@ internal static class NodeActors
                 "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
             .AsCritical()
             .Handles<IntentMessages.Write>()
+            .Receives<IntentMessages.CleanUp>()
             .Receives<ClusterSnapshot>();
 
-        yield return new ChildSpec("commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, timings))
+        yield return new ChildSpec(
+                "commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
             .Handles<IIntentQuery>()
             .Receives<ClusterSnapshot>();
 

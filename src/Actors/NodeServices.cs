@@ -7,6 +7,7 @@ using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
+using HaActors.Actors.Serving;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Traffic.Limits;
@@ -155,7 +156,9 @@ public sealed record NodeServices(
     public ProviderRoutes Routes { get; init; } = new(Redundancy, new SegmentMonitor(Time), Time);
 
     /// <summary>The part of these services that status is computed from.</summary>
-    public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes);
+    public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes, Requests);
+
+    private RequestMonitor Requests { get; } = new();
 
     private CatalogHistory Catalog { get; } = new(Time);
 

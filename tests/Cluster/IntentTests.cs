@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
@@ -58,6 +59,22 @@ public sealed class IntentTests
         await TestCluster.UntilAsync(
             () => cluster.RunningNodes.All(node => node.Intent.Current.Overrides.StateOf("app", "s1") == AdminState.Maint),
             "the others have it");
+    }
+
+    [Fact]
+    public async Task Replies_to_commands_and_bans_name_a_node_that_has_just_been_cut_off()
+    {
+        await using var cluster = new TestCluster { CanPartition = true };
+        await cluster.StartAsync(3);
+        await cluster.AllUpAsync();
+        await cluster.AgreedVipsAsync();
+
+        await cluster.PartitionAsync("h3", async () => Assert.All(
+            await Task.WhenAll(
+                cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null)),
+                cluster["h1"].AskAsync<AdminMessages.ChangeResult>(
+                    new ClientMessages.AddBan(IPNetwork.Parse("192.0.2.0/24"), TimeSpan.FromHours(1), ""))),
+            result => Assert.Contains("h3", result.Unreached)));
     }
 
     private static async Task SetAsync(TestNode node, string server, AdminState? state, int? weight)

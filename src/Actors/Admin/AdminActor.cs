@@ -5,6 +5,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
+using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
@@ -49,7 +50,7 @@ internal sealed class AdminActor : ReceiveActor
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.BuildTable(_settings, _tracks, time)));
-        Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
+        Receive<TrafficMessages.AllCountersRead>(read => OnCountersRead(read.Counters));
         Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
             new AdminMessages.TrafficCsv(HaproxyLines.Build(_settings, _counters, _backends, time), _counters)
             {
@@ -60,10 +61,11 @@ internal sealed class AdminActor : ReceiveActor
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));
         Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
         Receive<AdminMessages.GetServers>(
-            _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic)));
+            _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic) with { CutOff = CutOff }));
         Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.BuildTable(_settings, _clusterTraffic, get.WithServers)));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
         Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(BuildProblemRows())));
+        Receive<StatusMessages.GetService>(_ => Sender.Tell(BuildServiceReport()));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
             BuildVipRows(),
             ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
@@ -74,6 +76,8 @@ internal sealed class AdminActor : ReceiveActor
             Problems = BuildProblemRows(),
         }));
     }
+
+    private ImmutableArray<string> CutOff => _snapshot is null ? [] : UnreachedNodes.FindRunning(Observe(_snapshot));
 
     public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
@@ -89,6 +93,24 @@ internal sealed class AdminActor : ReceiveActor
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
             Context.SelectOnNode(snapshot.View.Nodes[node].Address).Tell(request);
+    }
+
+    private void OnCountersRead(DataPlaneCounters counters)
+    {
+        _counters = counters;
+        _status.Requests.Update(_settings, counters, backend => _backends.GetValueOrDefault(backend)?.Failed == true, _status.Problems);
+    }
+
+    private StatusMessages.ServiceReport BuildServiceReport()
+    {
+        var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
+        var check = new ServiceCheck(_settings, snapshot);
+        return new([.. check.FindUnserved()], [.. check.Nodes.SelectMany(check.FindFaults)])
+        {
+            Owners = snapshot.Owners(),
+            CutOff = CutOff,
+            Trends = _status.Requests.Trends,
+        };
     }
 
     private void ReplyIfAny(IClusterMessage? reply)
@@ -114,7 +136,8 @@ internal sealed class AdminActor : ReceiveActor
         [
             .. _conflicts.FindProblems(seen),
             .. OwnerProblems.Find(seen),
-            .. ProviderProblems.Find(seen),
+            .. ClockSkew.Find(seen),
+            .. IntentProblems.Find(_settings, _snapshot.Intent),
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
             .. SkippedRelease.Find(_snapshot.View),
             .. _configs.FindProblems(seen),

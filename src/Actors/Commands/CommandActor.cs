@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Monitoring;
 
 namespace HaActors.Actors.Commands;
 
@@ -14,6 +16,10 @@ namespace HaActors.Actors.Commands;
 /// </summary>
 internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
+    private static readonly TimeSpan PruneInterval = TimeSpan.FromSeconds(10);
+
+    private readonly UnreachedNodes _unreached;
+    private readonly IntentPruner _pruner;
     private readonly Dictionary<long, PendingCommand> _pending = [];
     private readonly ActiveSettings _settings;
     private readonly IntentHolder _intent;
@@ -21,9 +27,11 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Context.GetSelfMember().Address);
     private long _lastId;
 
-    public CommandActor(ActiveSettings settings, IntentHolder intent, NodeTimings timings)
+    public CommandActor(ActiveSettings settings, IntentHolder intent, UnreachedNodes unreached, TimeProvider time, NodeTimings timings)
     {
         (_settings, _intent, _timings) = (settings, intent, timings);
+        _unreached = unreached;
+        _pruner = new IntentPruner(time);
 
         Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Pin(move.Vip, move.Node)));
         Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Unpin(release.Vip)));
@@ -31,21 +39,20 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));
         Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
         Receive<ServerMessages.AddServer>(add => Execute(Commands.EnforceEntryLimit(Servers.Add(add))));
-        Receive<ServerMessages.SetAddress>(set => Execute(Commands.EnforceEntryLimit(Servers.SetAddress(set))));
+        Receive<ServerMessages.SetAddress>(set => Execute(Servers.SetAddress(set)));
         Receive<ServerMessages.RemoveServer>(remove => Execute(Servers.Remove(remove)));
         Receive<ServerMessages.GetServerStatus>(query => Sender.Tell(Servers.StatusOf(query.Backend, query.Server)));
         Receive<AdminMessages.SetFrontend>(set => Execute(Commands.SetFrontend(set)));
         Receive<AdminMessages.GetFrontendAdminState>(query =>
             Sender.Tell(new AdminMessages.FrontendAdminState(_intent.Current.Overrides.StateOf("", query.Frontend))));
+        Receive<DrillMessages.Hold>(hold => ExecuteForDrill(Commands.HoldForDrill(hold.Vip, hold.Node), hold.Lifetime));
+        Receive<DrillMessages.Move>(move => ExecuteForDrill(Commands.MoveForDrill(move.Vip, move.Node), move.Lifetime));
+        Receive<DrillMessages.End>(_ => Execute(Commands.EndDrill()));
+        Receive<DrillExpired>(_ => ExpireDrillPins());
+        Receive<PruneDue>(_ => Prune());
         Receive<IntentMessages.Written>(OnWritten);
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<TimedOut>(timeout => OnTimedOut(timeout.Id));
-    }
-
-    private enum CommandProgress
-    {
-        Writing,
-        Written,
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -54,8 +61,43 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private ServerCommands Servers => new(_settings.Current, _settings.Effective, _intent.Current);
 
-    public static Props Props(ActiveSettings settings, IntentHolder intent, NodeTimings timings) =>
-        Akka.Actor.Props.Create(() => new CommandActor(settings, intent, timings));
+    public static Props Props(
+        ActiveSettings settings, IntentHolder intent, UnreachedNodes unreached, TimeProvider time, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new CommandActor(settings, intent, unreached, time, timings));
+
+    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(PruneDue), new PruneDue(), PruneInterval);
+
+    private void ExecuteForDrill(IntentCommand command, TimeSpan lifetime)
+    {
+        Timers.StartSingleTimer(nameof(DrillExpired), new DrillExpired(), lifetime);
+        ExecuteInCluster(command);
+    }
+
+    // The restored pins get the lowest possible stamps, so that they lose against any command that this node has not seen yet.
+    private void ExpireDrillPins()
+    {
+        var intent = _intent.Current;
+        var self = _settings.Current.Node.Name;
+        CleanUp([.. DrillPins.Restore(intent, HasEnded)
+            .Select(value => IntentEntry.CreateNext(intent.Entries[value.Key], value.Key, value.Value, nowUnixMs: 0, self))]);
+
+        bool HasEnded(string node) =>
+            node == self ? !Timers.IsTimerActive(nameof(DrillExpired)) : _snapshot.View.SelfIsUp && !_snapshot.View.Nodes.ContainsKey(node);
+    }
+
+    // A node that is cut off may have accepted commands that a new horizon would delete.
+    private void Prune()
+    {
+        var snapshot = _snapshot with { Intent = _intent.Current };
+        if (IntentPruner.MayPrune(snapshot) && _unreached.Find(snapshot).IsEmpty)
+            CleanUp(_pruner.Prune(_settings.Effective, snapshot));
+    }
+
+    private void CleanUp(ImmutableArray<IntentEntry> entries)
+    {
+        if (!entries.IsEmpty)
+            Context.Parent.Tell(new IntentMessages.CleanUp(entries));
+    }
 
     private void ExecuteInCluster(IntentCommand command) =>
         Execute(_snapshot.View.Leader is null ? IntentCommand.Refused(
@@ -75,7 +117,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             Reply(id, false, $"a later command on {key?.Subject} replaced this one");
 
         var isRedundant = command.Values.All(value => value.MinStamp == 0 && _intent.Current.ValueOf(value.Key) == value.Value);
-        _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, CommandProgress.Writing, "");
+        _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, Written: null);
         Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
         Context.Parent.Tell(new IntentMessages.Write(_lastId, command.Values));
     }
@@ -85,7 +127,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         if (!_pending.TryGetValue(written.Id, out var pending))
             return;
 
-        _pending[written.Id] = pending with { Progress = CommandProgress.Written, Warning = written.Warning };
+        _pending[written.Id] = pending with { Written = written };
         ReplyToCompleted();
     }
 
@@ -96,12 +138,13 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             return;
 
         _snapshot = snapshot;
+        ExpireDrillPins();
         ReplyToCompleted();
     }
 
     private void ReplyToCompleted()
     {
-        foreach (var (id, pending) in _pending.Where(each => each.Value.Progress != CommandProgress.Writing))
+        foreach (var (id, pending) in _pending.Where(each => each.Value.Written is not null))
         {
             var text = pending.Command.Describe(_intent.Current);
             if (pending.Command.IsFollowedBy is not { } isFollowedBy)
@@ -137,12 +180,19 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     {
         _pending.Remove(id, out var pending);
         Timers.Cancel(id);
-        text = pending!.Warning.Length > 0 ? $"{text}\n{pending.Warning}" : text;
-        pending.Requester.Tell(
-            new AdminMessages.ChangeResult(isAccepted, text) { IsRedundant = isAccepted && pending.Command.IsRedundant });
+        text = pending!.Written?.Warning is { Length: > 0 } warning ? $"{text}\n{warning}" : text;
+        pending.Requester.Tell(new AdminMessages.ChangeResult(isAccepted, text)
+        {
+            IsRedundant = isAccepted && pending.Command.IsRedundant,
+            Unreached = isAccepted ? [.. _unreached.Find(_snapshot).Union(pending.Written?.Unconfirmed ?? [])] : [],
+        });
     }
 
-    private sealed record PendingCommand(IntentCommand Command, IActorRef Requester, CommandProgress Progress, string Warning);
+    private sealed record PendingCommand(IntentCommand Command, IActorRef Requester, IntentMessages.Written? Written);
+
+    private sealed record DrillExpired : INodeMessage;
+
+    private sealed record PruneDue : INodeMessage;
 
     private sealed record TimedOut(long Id) : INodeMessage;
 }

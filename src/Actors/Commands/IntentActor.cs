@@ -36,18 +36,20 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private readonly NodeTimings _timings;
     private readonly IActorRef _replicator = Context.GetReplicator();
     private Membership? _view;
+    private IEnumerable<ClusterMessages.NodeReport> _reports = [];
 
     public IntentActor(string node, IntentHolder memory, TimeProvider time, NodeTimings timings)
     {
         (_node, _memory, _time, _timings) = (node, memory, time, timings);
 
         Receive<IntentMessages.Write>(OnWrite);
+        Receive<IntentMessages.CleanUp>(cleanUp => WriteUnconfirmed(cleanUp.Entries));
         Receive<Changed>(OnShardChanged);
         Receive<ApplyReceived>(_ => OnApplyReceived());
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<UpdateSuccess>(success => _writes.OnShardConfirmed(success.Request as long?));
         Receive<IUpdateResponse>(_ => { }); // On failure the write times out, and gossip delivers the shard later.
-        Receive<ReplicationTimedOut>(timeout => _writes.OnReplicationTimedOut(timeout.Id));
+        Receive<ReplicationTimedOut>(timeout => _writes.OnReplicationTimedOut(timeout.Id, [.. LaggingMembers]));
         Receive<Saved>(saved => _writes.OnSaved(saved.Id, saved.Failure));
     }
 
@@ -56,6 +58,10 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private OperatorIntent Intent => _memory.Current;
 
     private IEnumerable<NodeMember> Replicas => _view?.ReachablePeers.Where(node => !node.IsLegacy) ?? [];
+
+    // Akka's replicator does not name the members that failed to confirm a write, but their reports show it.
+    private IEnumerable<string> LaggingMembers => (_view?.Nodes.Keys ?? [])
+        .Except(_reports.Where(report => report.IntentDigest == Intent.Digest).Select(report => report.Node).Append(_node));
 
     public static Props Props(string node, IntentHolder memory, TimeProvider time, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new IntentActor(node, memory, time, timings));
@@ -72,7 +78,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private void OnWrite(IntentMessages.Write write)
     {
-        var entries = write.Values.Select(EntryFor).ToList();
+        var now = _time.GetUtcNow();
+        var entries = write.Values.Select(value => EntryFor(value, now)).ToList();
         Apply(entries, save: false);
         _writes.Add(write.Id, Sender, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true);
         Timers.StartSingleTimer(write.Id, new ReplicationTimedOut(write.Id), _timings.IntentWriteTimeout);
@@ -94,11 +101,11 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         _received.Clear();
     }
 
-    private IntentEntry EntryFor(IntentValue value) => IntentEntry.CreateNext(
+    private IntentEntry EntryFor(IntentValue value, DateTimeOffset now) => IntentEntry.CreateNext(
         Intent.Entries.GetValueOrDefault(value.Key),
         value.Key,
         value.Value,
-        Math.Max(value.MinStamp, _time.GetUtcNow().ToUnixTimeMilliseconds()),
+        Math.Max(Math.Max(value.MinStamp, IntentShard.MinStampOf(Intent.Entries, value.Key)), now.ToUnixTimeMilliseconds()),
         _node);
 
     private void WriteUnconfirmed(ImmutableArray<IntentEntry> entries)
@@ -115,6 +122,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
         var known = Replicas.Select(node => node.Incarnation).ToHashSet();
         _view = snapshot.View;
+        _reports = snapshot.Reports.Values;
 
         // Send the operator state to a new member immediately instead of waiting for gossip, because the member must know which nodes are
         // drained before it makes a placement plan.
@@ -129,7 +137,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         // If an operator ran "node forget" for this node, clear that mark, so that the node is reported as down again if it fails.
         var self = $"{_view.Self.Host}:{_view.Self.Port}";
         if (_view.SelfIsUp && Intent.Forgotten.FirstOrDefault(absence => absence.Node == _node || absence.Node == self) is { } forgotten)
-            WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""))]);
+            WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""), _time.GetUtcNow())]);
     }
 
     /// <returns>The number of shards that the entries were written to.</returns>
@@ -146,13 +154,12 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private void Apply(IEnumerable<IntentEntry> entries, bool save = true)
     {
         var before = Intent;
-        var newer =
-            entries.Where(entry => before.Entries.GetValueOrDefault(entry.Key) is not { } known || entry.Supersedes(known)).ToList();
+        var newer = entries.Where(entry => IntentShard.IsNew(before.Entries, entry)).ToList();
         if (newer.Count == 0)
             return;
 
         _memory.Current = before.Merge(newer);
-        LogChanges([.. newer.Where(entry => entry.Value != before.ValueOf(entry.Key))]);
+        LogChanges([.. newer.Where(entry => entry.Kind != IntentKey.DrillPin && entry.Value != before.ValueOf(entry.Key))]);
         foreach (var winner in newer)
         {
             if (before.Entries.TryGetValue(winner.Key, out var loser) && winner.ConflictsWith(loser))

@@ -30,10 +30,10 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
 {
     public IntentCommand Pin(string vip, string node) => PlanningPolicy.ValidateMove(snapshot, settings, vip, node) is { } refusal
         ? IntentCommand.Refused(refusal)
-        : EnforceEntryLimit(new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
+        : new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")
         {
             IsFollowedBy = plan => plan.Pins.GetValueOrDefault(vip) == node,
-        });
+        };
 
     public IntentCommand Unpin(string vip) => !snapshot.Intent.Pins.ContainsKey(vip) && !snapshot.Plan.Pins.ContainsKey(vip)
         ? IntentCommand.Refused($"{vip} is not pinned") with { IsRedundant = settings.Vips.Any(known => known.Name == vip) }
@@ -42,14 +42,37 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             IsFollowedBy = plan => !plan.Pins.ContainsKey(vip),
         };
 
+    public IntentCommand HoldForDrill(string vip, string node)
+    {
+        if (DrillPins.HolderOf(snapshot.Intent, vip) is { } holder && holder != settings.Node.Name)
+            return IntentCommand.Refused($"a drill on {holder} holds {vip}");
+        return snapshot.Intent.Pins.GetValueOrDefault(vip, node) == node
+            ? PinForDrill(vip, node)
+            : IntentCommand.Refused($"{vip} is pinned to another node");
+    }
+
+    public IntentCommand MoveForDrill(string vip, string node) => DrillPins.HolderOf(snapshot.Intent, vip) == settings.Node.Name
+        ? PinForDrill(vip, node)
+        : IntentCommand.Refused($"a later command has changed the pin of {vip}");
+
+    public IntentCommand EndDrill()
+    {
+        var values = DrillPins.Restore(snapshot.Intent, node => node == settings.Node.Name);
+        var pins = values.Where(value => value.Key.Kind == IntentKey.Pin).ToList();
+        return new IntentCommand(values, _ => "the drill's pins are removed")
+        {
+            IsFollowedBy = plan => pins.TrueForAll(pin => plan.Pins.GetValueOrDefault(pin.Key.Subject, "") == pin.Value),
+        };
+    }
+
     public IntentCommand Drain(string node, bool drain) => PlanningPolicy.ValidateDrain(snapshot, node, drain) is { } refusal
         ? IntentCommand.Refused(refusal)
-        : EnforceEntryLimit(new IntentCommand(
+        : new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Drain, node), drain ? OperatorIntent.Drained : "")],
             _ => $"{node} is {(drain ? "drained" : "no longer drained")}")
         {
             IsFollowedBy = plan => plan.Drains.Contains(node) == drain,
-        });
+        };
 
     public IntentCommand ForgetNode(string node)
     {
@@ -62,9 +85,9 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             return IntentCommand.Refused($"there is no node {node} that is down");
         }
 
-        return EnforceEntryLimit(new IntentCommand(
+        return new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],
-            _ => $"{node} is forgotten"));
+            _ => $"{node} is forgotten");
     }
 
     public IntentCommand SetServer(AdminMessages.SetServer command)
@@ -74,23 +97,35 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
 
         var servers = settings.Backends.First(backend => backend.Name == command.Backend).Servers
             .Select(server => server.Name).Where(name => command.Server.Length == 0 || name == command.Server).ToList();
-        return EnforceEntryLimit(new IntentCommand(
+        return new IntentCommand(
             [
                 .. servers.SelectMany(server =>
                     OperatorIntent.ServerValues(command.Backend, server, command.State?.ToKeyword(), command.Weight)),
             ],
-            intent => string.Join('\n', servers.Select(server => Describe(intent.Overrides.Entries[(command.Backend, server)])))));
+            intent => string.Join('\n', servers.Select(server => Describe(command.Backend, server, intent))));
     }
 
-    public IntentCommand SetFrontend(AdminMessages.SetFrontend command) =>
-        TrafficCommandValidator.Validate(settings, command) is { } refusal
+    public IntentCommand SetFrontend(AdminMessages.SetFrontend command)
+    {
+        var key = new IntentKey(IntentKey.FrontendState, command.Frontend);
+        // A drain can be undone even after its frontend has left the configuration.
+        var isUndo = command.State == AdminState.Ready && snapshot.Intent.ValueOf(key) == AdminState.Drain.ToKeyword();
+        return !isUndo && TrafficCommandValidator.Validate(settings, command) is { } refusal
             ? IntentCommand.Refused(refusal)
-            : EnforceEntryLimit(new IntentCommand(
-                [new IntentValue(new IntentKey(IntentKey.FrontendState, command.Frontend), command.State.ToKeyword())],
-                _ => $"{command.Frontend}: {command.State.ToKeyword()}"));
+            : new IntentCommand([new IntentValue(key, command.State.ToKeyword())], _ => $"{command.Frontend}: {command.State.ToKeyword()}");
+    }
 
-    private static string Describe(TrafficOverride server) =>
-        $"{server.Backend}/{server.Name}: {server.State}{(server.Weight >= 0 ? $", weight {server.Weight}" : "")}";
+    private static string Describe(string backend, string server, OperatorIntent intent)
+    {
+        var set = intent.Overrides.Entries.GetValueOrDefault((backend, server));
+        return $"{backend}/{server}: {set?.State ?? TrafficOverride.NoState}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}";
+    }
+
+    private IntentCommand PinForDrill(string vip, string node)
+    {
+        var command = Pin(vip, node);
+        return command with { Values = [.. command.Values.SelectMany(pin => DrillPins.Mark(snapshot.Intent, pin))] };
+    }
 
     private ImmutableArray<IntentValue> PinValues(string vip, string node) =>
     [
@@ -98,6 +133,10 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             .Select(each => new IntentValue(new IntentKey(IntentKey.Pin, each), node)),
     ];
 
+    /// <summary>
+    /// Limits the commands that create servers. All others refer to objects that exist, so their number is bounded, and a drain must work
+    /// however full the table is.
+    /// </summary>
     public IntentCommand EnforceEntryLimit(IntentCommand command)
     {
         var known = snapshot.Intent.Entries;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Intent;
 
@@ -9,7 +10,7 @@ namespace HaActors.Actors.Commands;
 /// </summary>
 internal sealed class PendingWrites
 {
-    private const string Unconfirmed = "Not all nodes have confirmed the change. They apply it as soon as they can be reached.";
+    private const string NotAMember = "This node is not a member of a cluster now, so only this node has applied the change.";
 
     private readonly Dictionary<long, PendingWrite> _writes = [];
 
@@ -18,12 +19,12 @@ internal sealed class PendingWrites
     /// False if this node is outside the cluster. A confirmation from the replicator then covers only this node.
     /// </param>
     public void Add(long id, IActorRef requester, int shards, bool isMember) =>
-        _writes[id] = new PendingWrite(requester, shards, IsSaved: false, isMember ? [] : [Unconfirmed]);
+        _writes[id] = new PendingWrite(requester, shards, IsSaved: false, isMember ? [] : [NotAMember]);
 
     public void OnShardConfirmed(long? id) => Update(id, write => write with { Shards = write.Shards - 1 });
 
-    public void OnReplicationTimedOut(long id) =>
-        Update(id, write => write.Shards > 0 ? write with { Shards = 0, Warnings = [.. write.Warnings, Unconfirmed] } : write);
+    public void OnReplicationTimedOut(long id, ImmutableArray<string> lagging) =>
+        Update(id, write => write.Shards > 0 ? write with { Shards = 0, Lagging = lagging } : write);
 
     public void OnSaved(long? id, string? failure) => Update(id, write => write with
     {
@@ -38,10 +39,13 @@ internal sealed class PendingWrites
 
         write = change(write);
         if (write is { IsSaved: true, Shards: <= 0 })
-            write.Requester.Tell(new IntentMessages.Written(key, string.Join(' ', write.Warnings.Distinct())));
+            write.Requester.Tell(new IntentMessages.Written(key, string.Join(' ', write.Warnings)) { Unconfirmed = write.Lagging });
         else
             _writes[key] = write;
     }
 
-    private sealed record PendingWrite(IActorRef Requester, int Shards, bool IsSaved, string[] Warnings);
+    private sealed record PendingWrite(IActorRef Requester, int Shards, bool IsSaved, string[] Warnings)
+    {
+        public ImmutableArray<string> Lagging { get; init; } = [];
+    }
 }

@@ -35,11 +35,15 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
     public IntentCommand Remove(ServerMessages.RemoveServer command)
     {
         var (backend, name) = command;
+        if (command.IfDrainedAt is { } version && !StatusOf(backend, name).IsStillDrained(version))
+            return IntentCommand.Refused($"{backend}/{name} was not removed, because a later command has changed it.");
+
+        var all = BuildUnsetValues(
+            backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight, IntentKey.ServerAddress);
         if (IsAdded(backend, name))
-        {
-            var all = BuildUnsetValues(backend, name, IntentKey.AddedServer, IntentKey.ServerState, IntentKey.ServerWeight);
             return new IntentCommand(all, _ => $"Removed {backend}/{name}");
-        }
+        if (Find(effective, backend, name) is null && !all.IsEmpty)
+            return new IntentCommand(all, _ => $"Discarded the commands for {backend}/{name}, which does not exist");
 
         if (BuildUnsetValues(backend, name, IntentKey.AddedServer) is { IsEmpty: false } shadowed)
         {
@@ -83,7 +87,10 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
     }
 
     public ServerMessages.ServerStatus StatusOf(string backend, string name) =>
-        new(IsAdded(backend, name), intent.Overrides.StateOf(backend, name, Find(effective, backend, name)?.Disabled == true));
+        new(IsAdded(backend, name), intent.Overrides.StateOf(backend, name, Find(effective, backend, name)?.Disabled == true))
+        {
+            Version = intent.Entries.GetValueOrDefault(CreateKey(IntentKey.AddedServer, backend, name))?.Stamp ?? 0,
+        };
 
     private bool IsAdded(string backend, string name) =>
         FindAddedEntry(backend, name) is not null && Find(configured, backend, name) is null;

@@ -4,6 +4,7 @@ using Akka.Event;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -17,7 +18,7 @@ namespace HaActors.Actors.Events;
 /// </summary>
 internal sealed class CertificateActor : ReceiveActor, IWithTimers
 {
-    private const string ProblemKind = "certificate";
+    private const string ProblemKind = ServiceProblems.Certificate;
 
     // Limits the delay until the next expiry check, because the wall clock may be changed at any time.
     private static readonly TimeSpan MaxExpiryCheckDelay = TimeSpan.FromMinutes(1);
@@ -79,6 +80,8 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _live.Changed -= _onRenewed;
 
+    private static string SubjectOf(CertificateExpiry certificate) => $"{certificate.Key} {certificate.ChainFile}";
+
     private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
 
     private AdminMessages.CertificateRow RowOf(CertificateExpiry certificate, DateTime now)
@@ -104,12 +107,12 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private void OnCheckExpiry(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
         var expired = certificates.Where(certificate => certificate.Time <= now).ToList();
-        problems.Clear(ProblemKind, file => !expired.Exists(certificate => certificate.ChainFile == file));
+        problems.Clear(ProblemKind, subject => !expired.Exists(certificate => SubjectOf(certificate) == subject));
         foreach (var certificate in expired)
         {
             var text = $"the certificate {certificate.ChainFile} expired at "
                 + $"{DisplayText.Format(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
-            problems.Raise(ProblemKind, certificate.ChainFile, text, ProblemSeverity.Bad);
+            problems.Raise(ProblemKind, SubjectOf(certificate), text, ProblemSeverity.Bad);
         }
 
         if (certificates.IsEmpty)

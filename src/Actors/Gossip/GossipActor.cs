@@ -318,7 +318,10 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     private ClusterMessages.NodeReport BuildOwnReport()
     {
         _version = Math.Max(_version + 1, _services.Time.GetTimestamp());
-        return _services.Sources.BuildReport(_facts, _snapshot, _incarnation, _version);
+        return _services.Sources.BuildReport(_facts, _snapshot, _incarnation, _version) with
+        {
+            ClockUnixMs = _services.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+        };
     }
 
     private void SendFullState(ICanTell peer)

@@ -19,6 +19,7 @@ internal static class ReportComparer
         && AreSame(now.Load?.Unreachable, before.Load?.Unreachable)
         && AreSame(now.Load?.Idle, before.Load?.Idle)
         && AreSame(now.FailedTracks, before.FailedTracks)
+        && AreSame(now.EmptyBackends, before.EmptyBackends)
         && AreSame(now.Absent, before.Absent)
         && AreSame(now.Foreign, before.Foreign)
         && AreSame(now.Routes, before.Routes)
@@ -48,6 +49,8 @@ internal static class ReportComparer
         Owned = [],
         Load = null,
         FailedTracks = null,
+        EmptyBackends = null,
+        ClockUnixMs = null,
         Wire = null,
         Absent = null,
         Foreign = null,

@@ -32,6 +32,15 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     /// <summary>Value: <c>HOST:PORT</c> of the node.</summary>
     public const string Forgotten = "forgotten";
 
+    /// <summary>See <see cref="DrillPins"/>.</summary>
+    public const string DrillPin = "drill-pin";
+
+    /// <summary>See <see cref="IntentShard.HorizonOf"/>. Only the stamp matters.</summary>
+    public const string Horizon = "horizon";
+
+    /// <summary>True if the subject is <c>BACKEND/SERVER</c>.</summary>
+    public bool IsOfServer => Kind is ServerState or ServerWeight or AddedServer or ServerAddress;
+
     public int CompareTo(IntentKey other) =>
         string.CompareOrdinal(Kind, other.Kind) is var byKind and not 0 ? byKind : string.CompareOrdinal(Subject, other.Subject);
 

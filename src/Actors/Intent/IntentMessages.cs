@@ -14,7 +14,14 @@ internal static class IntentMessages
     /// these steps that did not succeed.
     /// </summary>
     /// <param name="Warning">Empty, or sentences for the operator.</param>
-    public sealed record Written(long Id, string Warning) : INodeMessage;
+    public sealed record Written(long Id, string Warning) : INodeMessage
+    {
+        /// <summary>The members that did not confirm in time.</summary>
+        public ImmutableArray<string> Unconfirmed { get; init; } = [];
+    }
+
+    /// <summary>Merges entries that expire or prune others, on all nodes. There is no reply.</summary>
+    public sealed record CleanUp(ImmutableArray<IntentEntry> Entries) : INodeMessage;
 }
 
 /// <summary>A new value for a key. An empty value removes the setting.</summary>

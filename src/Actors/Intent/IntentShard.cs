@@ -15,6 +15,13 @@ internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEn
     /// <summary>The number of shards. Part of the wire format.</summary>
     private const int Count = 64;
 
+    // For each shard, the key of its horizon. The subject is the first number that hashes to that shard.
+    private static readonly ImmutableArray<IntentKey> Horizons =
+    [
+        .. Enumerable.Range(0, int.MaxValue).Select(number => $"{number}").DistinctBy(ShardOf).Take(Count).OrderBy(ShardOf)
+            .Select(subject => new IntentKey(IntentKey.Horizon, subject)),
+    ];
+
     public static readonly IntentShard Empty = new(ImmutableSortedDictionary<IntentKey, IntentEntry>.Empty);
 
     /// <summary>The replicator's keys.</summary>
@@ -25,7 +32,7 @@ internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEn
 
     /// <summary>Groups entries by the replicator's key.</summary>
     public static IEnumerable<(IKey<IntentShard> Key, IntentShard Shard)> Split(IEnumerable<IntentEntry> entries) =>
-        entries.GroupBy(entry => (int)((uint)MurmurHash.StringHash(entry.Subject) % Count)).Select(shard => (Keys[shard.Key], Of(shard)));
+        entries.GroupBy(entry => ShardOf(entry.Subject)).Select(shard => (Keys[shard.Key], Of(shard)));
 
     public IntentShard Merge(IntentShard other) => new(Merge(Entries, other.Entries.Values));
 
@@ -33,9 +40,37 @@ internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEn
 
     /// <summary>Returns <paramref name="known"/> itself if no entry is newer.</summary>
     internal static ImmutableSortedDictionary<IntentKey, IntentEntry> Merge(
-        ImmutableSortedDictionary<IntentKey, IntentEntry> known, IEnumerable<IntentEntry> entries) =>
-        entries.Aggregate(known, (merged, entry) =>
-            merged.TryGetValue(entry.Key, out var current) && !entry.Supersedes(current) ? merged : merged.SetItem(entry.Key, entry));
+        ImmutableSortedDictionary<IntentKey, IntentEntry> known, IEnumerable<IntentEntry> entries)
+    {
+        var hasNewHorizon = false;
+        foreach (var entry in entries)
+        {
+            if (!IsNew(known, entry))
+                continue;
+            known = known.SetItem(entry.Key, entry);
+            hasNewHorizon |= entry.Kind == IntentKey.Horizon;
+        }
+
+        return hasNewHorizon ? known.RemoveRange(known.Values.Where(entry => IsPruned(known, entry)).Select(entry => entry.Key)) : known;
+    }
+
+    internal static bool IsNew(ImmutableSortedDictionary<IntentKey, IntentEntry> known, IntentEntry entry) =>
+        known.TryGetValue(entry.Key, out var current) ? entry.Supersedes(current) : !IsPruned(known, entry);
+
+    /// <summary>
+    /// Returns the key of the horizon of a server's setting. A horizon is one tombstone for all server settings of its shard whose stamps
+    /// do not exceed its own. Entries can thus be deleted, and a returning node cannot restore them.
+    /// </summary>
+    internal static IntentKey HorizonOf(IntentKey key) => Horizons[ShardOf(key.Subject)];
+
+    /// <summary>The lowest stamp that an entry with this key can have.</summary>
+    internal static long MinStampOf(ImmutableSortedDictionary<IntentKey, IntentEntry> known, IntentKey key) =>
+        key.IsOfServer && known.TryGetValue(HorizonOf(key), out var horizon) ? horizon.Stamp + 1 : 0;
+
+    private static bool IsPruned(ImmutableSortedDictionary<IntentKey, IntentEntry> known, IntentEntry entry) =>
+        entry.Stamp < MinStampOf(known, entry.Key);
+
+    private static int ShardOf(string subject) => (int)((uint)MurmurHash.StringHash(subject) % Count);
 
     private sealed class ShardKey(string id) : Key<IntentShard>(id);
 }

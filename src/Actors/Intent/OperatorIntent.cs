@@ -15,7 +15,7 @@ public sealed class OperatorIntent : INodeMessage
     public const string Drained = "drained";
 
     /// <summary>
-    /// Limit on the keys that commands may create, including tombstones. It keeps each <see cref="IntentShard"/> within a frame.
+    /// The number of keys, including tombstones, beyond which no server can be added. Each <see cref="IntentShard"/> must fit a frame.
     /// </summary>
     public const int MaxEntries = 25_000;
 
@@ -27,6 +27,7 @@ public sealed class OperatorIntent : INodeMessage
         var set = entries.Values.Where(entry => entry.Value.Length > 0).ToLookup(entry => entry.Kind);
         Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
         Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
+        DrillMarkers = [.. set[IntentKey.DrillPin]];
         Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
         Servers = set[IntentKey.AddedServer].Concat(set[IntentKey.ServerAddress]).Where(entry => entry.HasValidValue)
             .ToLookup(entry => entry.Subject.Split('/')[0]);
@@ -41,6 +42,9 @@ public sealed class OperatorIntent : INodeMessage
 
     /// <summary>The pinned node, by VIP name.</summary>
     public ImmutableSortedDictionary<string, string> Pins { get; }
+
+    /// <summary>See <see cref="DrillPins"/>.</summary>
+    public ImmutableArray<IntentEntry> DrillMarkers { get; }
 
     public ImmutableArray<Absence> Forgotten { get; }
 

@@ -47,6 +47,9 @@ public static class AdminMessages
         /// True if the requested state was already in effect before the command. This is independent of whether the command was accepted.
         /// </summary>
         public bool IsRedundant { get; init; }
+
+        /// <summary>The nodes that may be serving clients and have not confirmed the change.</summary>
+        public ImmutableArray<string> Unreached { get; init; } = [];
     }
 
     /// <summary>Removes the pin set by <see cref="MoveVip"/>. The reply is <see cref="ChangeResult"/>.</summary>
@@ -274,7 +277,11 @@ public static class AdminMessages
     }
 
     /// <summary>The reply to <see cref="GetServers"/>, in configuration order.</summary>
-    public sealed record ServerTable(ImmutableArray<ServerRow> Rows) : INodeMessage;
+    public sealed record ServerTable(ImmutableArray<ServerRow> Rows) : INodeMessage
+    {
+        /// <summary>The nodes that are running, but whose sessions are unknown.</summary>
+        public ImmutableArray<string> CutOff { get; init; } = [];
+    }
 
     /// <summary>A server's state on this node and its sessions across the cluster.</summary>
     /// <param name="State">The operational state on this node: starting, up, going-down, down, going-up, draining or standby.</param>

@@ -13,7 +13,11 @@ public static class ServerMessages
     public sealed record AddServer(string Backend, ServerEntry Server, AdminState? State = null) : IIntentQuery;
 
     /// <summary>Removes an added server from all nodes. Its open sessions continue.</summary>
-    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery;
+    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery
+    {
+        /// <summary>If set, the command is refused unless <see cref="ServerStatus.IsStillDrained"/> holds for this version.</summary>
+        public long? IfDrainedAt { get; init; }
+    }
 
     /// <summary>Changes the address of a configured or added server on all nodes.</summary>
     /// <param name="Target">The server entry with the new address, or null to restore the configured address.</param>
@@ -24,7 +28,14 @@ public static class ServerMessages
 
     /// <summary>A server's state after all previous commands.</summary>
     /// <param name="IsAdded">True if a command added the server and the configuration does not define it.</param>
-    public sealed record ServerStatus(bool IsAdded, AdminState Admin) : INodeMessage;
+    public sealed record ServerStatus(bool IsAdded, AdminState Admin) : INodeMessage
+    {
+        /// <summary>Changes whenever a command adds the server or changes the address of the added server.</summary>
+        public long Version { get; init; }
+
+        /// <summary>False if a command has replaced the server since that version, or has put it back into service.</summary>
+        public bool IsStillDrained(long version) => !IsAdded || (Version == version && Admin != AdminState.Ready);
+    }
 
     /// <summary>Tells the guardian that <see cref="DiscoveredServers"/> has changed.</summary>
     public sealed record DiscoveredServersChanged : INodeMessage;

@@ -42,6 +42,24 @@ public static class StatusMessages
     /// <param name="Total">Keys in all pages.</param>
     public sealed record ConfigKeys(string Hash, int Offset, int Total, ImmutableArray<KeyDigest> Keys) : IClusterMessage;
 
+    /// <summary>Asks for <see cref="ServiceReport"/>.</summary>
+    public sealed record GetService : ITableQuery;
+
+    /// <summary>Whether the VIPs are served, and whether other nodes could serve them.</summary>
+    /// <param name="Unserved">The faults that affect clients now.</param>
+    /// <param name="Faults">The faults of all reachable nodes, including those that own no affected VIP.</param>
+    public sealed record ServiceReport(ImmutableArray<ServiceFault> Unserved, ImmutableArray<ServiceFault> Faults) : INodeMessage
+    {
+        /// <summary>The owners among the reachable nodes, by VIP name.</summary>
+        public ImmutableDictionary<string, string> Owners { get; init; } = [];
+
+        /// <summary>The nodes that are running, but whose reports do not arrive.</summary>
+        public ImmutableArray<string> CutOff { get; init; } = [];
+
+        /// <summary>This node's frontends, by name.</summary>
+        public ImmutableDictionary<string, SuccessTrend> Trends { get; init; } = [];
+    }
+
     /// <summary>Asks for <see cref="ProblemTable"/>.</summary>
     public sealed record GetProblems : ITableQuery
     {

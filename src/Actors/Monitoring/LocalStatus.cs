@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Providers;
 using HaActors.Net.Status;
@@ -9,11 +10,13 @@ namespace HaActors.Actors.Monitoring;
 
 /// <summary>The local observations that this process adds to its reports. All parts outlive reloads and actor systems.</summary>
 public sealed record LocalStatus(
-    NodeProblems Problems, SegmentMonitor Wire, CatalogHistory Catalog, MembershipClock Membership, ProviderRoutes Routes)
+    NodeProblems Problems,
+    SegmentMonitor Wire,
+    CatalogHistory Catalog,
+    MembershipClock Membership,
+    ProviderRoutes Routes,
+    RequestMonitor Requests)
 {
-    /// <summary>The problem kind for a frontend that cannot listen. The subject of such a problem is the frontend's name.</summary>
-    public const string ListenProblem = "listen";
-
     /// <summary>Raised on any thread when the next report will differ.</summary>
     public event Action Changed
     {
@@ -36,8 +39,8 @@ public sealed record LocalStatus(
     public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterSnapshot snapshot)
     {
         var (problems, wire) = (Problems.Current, Wire.Current);
-        var catalog =
-            Catalog.Update(settings, [.. problems.Where(problem => problem.Kind == ListenProblem).Select(problem => problem.Subject)]);
+        var catalog = Catalog.Update(
+            settings, [.. problems.Where(problem => problem.Kind == ServiceProblems.Listen).Select(problem => problem.Subject)]);
         return report with
         {
             Problems = ReportedProblems.ToReported(problems),

@@ -1,7 +1,7 @@
-using System.Collections.Immutable;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
@@ -11,8 +11,8 @@ internal static class OwnerProblems
 {
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
         FindForeignOwners(observation)
-            .Concat(FindIncompleteOwners(observation))
-            .Concat(FindOwnersWithoutServers(observation))
+            .Concat(FindUnservedVips(observation))
+            .Concat(FindProviderFailures(observation))
             .Concat(FindNodesUnableToOwn(observation));
 
     // Finds VIPs owned by an external router. Only a warning, because during a migration that router may serve the clients correctly.
@@ -34,49 +34,26 @@ internal static class OwnerProblems
                };
     }
 
-    private static IEnumerable<StatusMessages.ProblemRow> FindIncompleteOwners(ClusterObservation observation)
-    {
-        var catalogs = CatalogComparison.From(observation.Snapshot);
-        return from vip in catalogs.Vips
-               let owner = observation.Snapshot.Owners().GetValueOrDefault(vip.Name)
-               let gap = owner is null ? null : catalogs.FindMissingItems(owner, vip.Name)
-               where gap is not null
-               group vip.Name by (Owner: owner, Gap: gap) into owned
-               select BuildRow(
-                   "incomplete-owner",
-                   owned.Key.Gap.IsEstablished ? ProblemSeverity.Bad : ProblemSeverity.Warning,
-                   owned.Key.Owner,
-                   [.. owned],
-                   $"lacks {owned.Key.Gap.Text}, which other nodes have. Give all nodes the same configuration.");
-    }
+    // The VIP table already shows the VIPs without an owner, and it also knows the owners whose reports do not arrive.
+    private static IEnumerable<StatusMessages.ProblemRow> FindUnservedVips(ClusterObservation observation) =>
+        from fault in new ServiceCheck(observation.Settings, observation.Snapshot).FindUnserved()
+        where fault.Kind != FaultKind.NoOwner
+        group fault by (fault.Kind, fault.Text) into same
+        select BuildRow(same.Key.Kind, [.. same]);
 
-    // Finds VIP owners that have no usable server in a backend although another node has one. A backend that no node can use is not
-    // reported here, because the server table already shows it.
-    private static IEnumerable<StatusMessages.ProblemRow> FindOwnersWithoutServers(ClusterObservation observation)
-    {
-        var (health, nodes) = (observation.Snapshot.Health, observation.CurrentReports.Select(report => report.Node).ToList());
-        return from node in nodes
-               from backend in observation.Settings.Backends.Select(backend => backend.Name)
-               where health.AreAllServersDown(node, backend) && nodes.Exists(other => health.HasUsableServer(other, backend))
-               let vips = VipsServing(backend, observation)
-                   .Where(vip => observation.Snapshot.Owners().GetValueOrDefault(vip) == node)
-                   .ToImmutableArray()
-               where !vips.IsEmpty
-               select BuildRow(
-                   "owner-without-servers", ProblemSeverity.Bad, node, vips,
-                       $"has no usable server in {backend}, although other nodes do. See pbm health show.");
-    }
-
-    private static IEnumerable<string> VipsServing(string backend, ClusterObservation observation)
-    {
-        var binds = observation.Settings.Frontends.Where(frontend => frontend.Serves(backend))
-            .SelectMany(frontend => frontend.Binds.AddRange(frontend.Kernel?.UdpBinds ?? [])).ToList();
-        return from vip in observation.Settings.Vips
-               where vip.Requires.Contains(backend)
-                   || vip.Addresses.Any(prefix =>
-                       binds.Exists(bind => Net.Model.Binds.Overlaps(bind, new System.Net.IPEndPoint(prefix.Address, bind.Port))))
-               select vip.Name;
-    }
+    // The row of an unrouted VIP already has its owner's error.
+    private static IEnumerable<StatusMessages.ProblemRow> FindProviderFailures(ClusterObservation observation) =>
+        from report in observation.CurrentReports
+        from route in report.Routes ?? []
+        where route.Error.Length > 0 || route.HasFailedClaim
+        where route.IsRouted || report.Owned.All(owned => owned.Vip != route.Vip)
+        let text = route.Error.Length > 0
+            ? $"cannot use provider {route.Provider}: {route.Error}"
+            : $"failed to claim {route.Vip} at provider {route.Provider}. Check its credentials, then test them with pbm vip move."
+        select new StatusMessages.ProblemRow("provider-api", ProblemSeverity.Warning, $"{report.Node} {text}", "")
+        {
+            Nodes = [report.Node],
+        };
 
     private static IEnumerable<StatusMessages.ProblemRow> FindNodesUnableToOwn(ClusterObservation observation) =>
         from report in observation.CurrentReports
@@ -90,7 +67,23 @@ internal static class OwnerProblems
             Nodes = [report.Node],
         };
 
-    private static StatusMessages.ProblemRow BuildRow(
-        string kind, ProblemSeverity severity, string owner, ImmutableArray<string> vips, string fault) =>
-        new(kind, severity, $"{owner} owns {NameList.Format(vips)} but {fault}", "") { Nodes = [owner], Vips = vips };
+    /// <param name="faults">The same fault on one or more nodes.</param>
+    private static StatusMessages.ProblemRow BuildRow(FaultKind kind, List<ServiceFault> faults)
+    {
+        var nodes = faults.Select(fault => fault.Node).Distinct().ToList();
+        var vips = faults.SelectMany(fault => fault.Vips).Distinct().ToList();
+        var sentence = nodes is [var owner]
+            ? $"{owner} owns {NameList.Format(vips)} but {faults[0].Text}"
+            : $"{NameList.Format(nodes)} own {NameList.Format(vips)}, but each {faults[0].Text}";
+        var (label, text) = kind switch
+        {
+            FaultKind.Unrouted or FaultKind.RoutePending => ("provider-route", faults[0].Describe()),
+            FaultKind.Incomplete or FaultKind.Lagging =>
+                ("incomplete-owner", $"{sentence}, which other nodes have. Give all nodes the same configuration."),
+            FaultKind.Servers => ("owner-without-servers", $"{sentence}. See pbm health show."),
+            _ => ("not-served", $"{sentence}."),
+        };
+        var severity = kind is FaultKind.RoutePending or FaultKind.Lagging ? ProblemSeverity.Warning : ProblemSeverity.Bad;
+        return new(label, severity, text, "") { Nodes = [.. nodes], Vips = [.. vips] };
+    }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Placement.Solver;
+using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
@@ -61,9 +62,11 @@ internal static class PlanningPolicy
         ClusterSnapshot snapshot, ServiceSettings settings, PlanConstraints constraints, FlapScores flaps, bool moving)
     {
         var flapping = flaps.Nodes;
+        var handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot));
         var members = snapshot.View.Nodes.Values
             .Where(node => node.IsFullMember && snapshot.HasReported(node))
             .Select(node => NodeOf(snapshot, node, constraints.Drains) with { IsFlapping = flapping.Contains(node.Name) })
+            .Select(node => node with { Handicaps = handicaps.GetValueOrDefault(node.Name, []) })
             .Select(node => WithUnknownVipsMissing(node, snapshot, settings));
         ImmutableArray<PlannerNode> ranked = [.. members, .. snapshot.View.IsAlone ? FormerMembers(snapshot, constraints.Drains) : []];
         return new PlannerInput(
@@ -155,6 +158,7 @@ internal static class PlanningPolicy
             $"{node.Name},{node.Weight},{node.Drained},{node.IsFlapping},{node.Reachable && missed.Contains(node.Name)},"
             + $"{string.Join('+', node.FailedBackends.Order(StringComparer.Ordinal))},"
             + $"{string.Join('+', node.FailedTracks.Order(StringComparer.Ordinal))},"
+            + $"{string.Join('+', node.Handicaps.Select(each => $"{each.Key} {each.Value.Fitness}").Order(StringComparer.Ordinal))},"
             + $"{string.Join('+', node.UnavailableVips.Order(StringComparer.Ordinal))}"))}"
         + $"|{string.Join(',', input.FlappingVips.Order(StringComparer.Ordinal))}"
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node =>
@@ -190,7 +194,10 @@ internal static class PlanningPolicy
         if (!snapshot.View.Nodes.TryGetValue(node, out var member) || !member.IsFullMember || !snapshot.HasReported(member))
             return $"{node} is not currently a cluster member";
 
-        var target = WithUnknownVipsMissing(NodeOf(snapshot, member, snapshot.Intent.Drains), snapshot, settings);
-        return target.FitnessFor(setting) > Fitness.ZeroWeight ? $"{node} {target.FaultFor(setting)}" : null;
+        var target = WithUnknownVipsMissing(NodeOf(snapshot, member, snapshot.Intent.Drains), snapshot, settings) with
+        {
+            Handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot)).GetValueOrDefault(node, []),
+        };
+        return target.FitnessFor(setting) > Fitness.Doubtful ? $"{node} {target.FaultFor(setting)}" : null;
     }
 }

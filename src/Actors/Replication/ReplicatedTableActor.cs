@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Cluster;
@@ -27,11 +28,15 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     // time.
     private static readonly TimeSpan BoundLifetime = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly List<Confirmation> _confirmations = [];
     private readonly string _table;
     private readonly ReplicationContext _context;
     private readonly Dictionary<string, long> _boundLoggedAt = [];
     private readonly Replicator _replicator;
     private Dictionary<string, NodeMember> _members = [];
+    private ClusterSnapshot? _snapshot;
     private bool _hasLoggedInvalidEntry;
 
     /// <param name="table">The table's name in messages, such as "bans".</param>
@@ -46,11 +51,13 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
         Receive<ClusterSnapshot>(snapshot =>
         {
+            _snapshot = snapshot;
             OnSnapshot(snapshot);
             OnMembership(snapshot.View);
         });
         Receive<ReplicationMessages.Page>(OnPage);
         Receive<ReplicationMessages.Ack>(ack => OnAck(SenderId, ack));
+        Receive<Confirmation>(Complete);
         Receive<Retransmit>(_ => OnRetransmit());
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
@@ -95,6 +102,22 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         }
 
         Flush();
+    }
+
+    /// <summary>Waits briefly for the peers to acknowledge what has been published. Returns the nodes that have not.</summary>
+    protected Task<ImmutableArray<string>> ConfirmAsync()
+    {
+        var confirmation = new Confirmation([.. _members.Values.Where(node => node.Reachable)], new());
+        _confirmations.Add(confirmation);
+        Timers.StartSingleTimer(confirmation, confirmation, ConfirmationTimeout);
+        UpdateConfirmations();
+        return confirmation.Unreached.Task;
+    }
+
+    public override void AroundPostStop()
+    {
+        _confirmations.ToList().ForEach(Complete);
+        base.AroundPostStop();
     }
 
     /// <summary>Makes all peers send their tables again. Call it when this node can store entries that it discarded earlier.</summary>
@@ -146,6 +169,25 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     {
         _replicator.OnAck(peer, ack);
         Flush();
+        UpdateConfirmations();
+    }
+
+    private void UpdateConfirmations()
+    {
+        foreach (var confirmation in _confirmations.ToList())
+        {
+            confirmation.Awaited.RemoveAll(node => _replicator.IsUpToDate(node.Endpoint));
+            if (confirmation.Awaited.Count == 0)
+                Complete(confirmation);
+        }
+    }
+
+    private void Complete(Confirmation confirmation)
+    {
+        Timers.Cancel(confirmation);
+        _confirmations.Remove(confirmation);
+        var disconnected = _snapshot is null ? [] : _context.FindUnreached(_snapshot);
+        confirmation.Unreached.SetResult([.. disconnected.Union(confirmation.Awaited.Select(node => node.Name))]);
     }
 
     private void OnRetransmit()
@@ -197,6 +239,8 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         foreach (var (to, page) in pages)
             Context.SelectOnNode(_members[to].Address).Tell(page);
     }
+
+    private sealed record Confirmation(List<NodeMember> Awaited, TaskCompletionSource<ImmutableArray<string>> Unreached) : INodeMessage;
 
     private sealed class Retransmit : INodeMessage
     {

@@ -31,6 +31,9 @@ internal sealed class Replicator(long session, Func<IEnumerable<byte[]>> readAll
 
     public bool HasPeers => _peers.Count > 0;
 
+    /// <summary>True if the peer is reachable and has acknowledged everything.</summary>
+    public bool IsUpToDate(string id) => _peers.TryGetValue(id, out var peer) && peer.Outbox.IsIdle;
+
     /// <summary>Sets the other members of the cluster.</summary>
     public void SetMembers(IReadOnlyCollection<Member> members)
     {

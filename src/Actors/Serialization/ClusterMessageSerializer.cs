@@ -164,6 +164,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private static bool IsValid(ClusterMessages.NodeReport report) =>
         HasNoNulls(report.FailedBackends)
         && (report.FailedTracks is not { } tracks || HasNoNulls(tracks))
+        && HasNoNulls(report.EmptyBackends ?? [])
+        && IsValidTimestamp(report.ClockUnixMs ?? 0)
         && HasNoNulls(report.Owned)
         && report.Weight is >= 0 and <= MaxWeight
         && (report.Load is not { } load || (HasNoNulls(load.Unreachable) && HasNoNulls(load.Idle)))

@@ -3,7 +3,7 @@ using Akka.Event;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Monitoring;
+using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Status;
@@ -63,7 +63,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
                 string.Join(' ', _frontend.Endpoints),
                 _frontend.Backend.Length == 0 ? "its rules" : $"backend {_frontend.Backend}");
             ReportFailure(null);
-            _problems.Clear(LocalStatus.ListenProblem, _frontend.Name);
+            _problems.Clear(ServiceProblems.Listen, _frontend.Name);
             return null;
         }
         catch (ListenException refused)
@@ -71,7 +71,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
             ReportFailure(refused.Message);
             // Each retry raises the problem again. Once the frontend is drained or removed, the retries stop and the problem expires.
             _problems.Raise(
-                LocalStatus.ListenProblem,
+                ServiceProblems.Listen,
                 _frontend.Name,
                 $"frontend {_frontend.Name} cannot listen: {refused.Message}",
                 lifetime: RetryInterval * 5);

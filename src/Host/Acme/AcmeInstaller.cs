@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -14,7 +15,7 @@ namespace HaActors.Host.Acme;
 /// </summary>
 internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificates live)
 {
-    private const string ProblemKind = "acme";
+    private const string ProblemKind = ServiceProblems.Acme;
 
     private readonly Lock _challengeLock = new();
     private List<Challenge> _challenges = [];

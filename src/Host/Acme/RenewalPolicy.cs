@@ -28,6 +28,10 @@ internal static class RenewalPolicy
         return new[] { planned, earliest, retryAt }.Max();
     }
 
+    /// <summary>True for half a lifetime after the certificate was obtained, by the clock of the node that obtained it.</summary>
+    public static bool IsRecent(AcmeCertificate current, DateTimeOffset now) =>
+        now - DateTimeOffset.FromUnixTimeMilliseconds(current.Stamp) < LifetimeOf(current) / 2;
+
     /// <param name="failures">The number of consecutive failures, at least 1.</param>
     public static TimeSpan GetBackoff(AcmeCertificate? current, int failures) =>
         TimeSpan.FromSeconds(Math.Min(FirstBackoffSeconds * Math.Pow(4, failures - 1), MaxBackoffSeconds(current)));

@@ -5,11 +5,13 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;
 
-/// <summary>Contacts the CA for the certificates that are due, if this node is responsible for ordering certificates.</summary>
+/// <summary>Contacts the CA for the certificates that are due, if this node is responsible for them or they are overdue.</summary>
 internal sealed partial class Renewer(AcmeContext context)
 {
     // The interval between requests for the CA's suggested renewal window (RFC 9773 section 4.3).
     private static readonly TimeSpan SuggestionInterval = TimeSpan.FromHours(6);
+
+    private readonly RenewalDuty _duty = new(context.Node, context.Time);
 
     /// <summary>Makes one pass over the certificates.</summary>
     public async Task RunAsync(ServiceSettings services, CancellationToken cancel)
@@ -35,10 +37,12 @@ internal sealed partial class Renewer(AcmeContext context)
     private (AcmeRenewal Renewal, AcmeCertificate? Current, bool IsDue)? FindWork(string id)
     {
         var (renewal, current, peers) = (context.Table.RenewalOf(id), context.Table.Find<AcmeCertificate>(id), context.Table.Peers);
-        if (peers.ReasonNotToOrder(context.Time) is not null || peers.SelectOrderingNode(context.Node, renewal) != context.Node)
+        if (peers.ReasonNotToOrder(context.Time) is not null)
             return null;
         var now = context.Time.GetUtcNow();
         var isDue = RenewalPolicy.GetDueTime(current, renewal, now) <= now;
+        if (peers.SelectOrderingNode(context.Node, renewal) != context.Node && !(isDue && _duty.IsOverdue(renewal, current, peers)))
+            return null;
         return isDue || (current is not null && renewal.Failures == 0 && renewal.NextSuggestionAt <= now)
             ? (renewal, current, isDue)
             : null;

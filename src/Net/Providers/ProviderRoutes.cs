@@ -136,6 +136,7 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, SegmentMonitor wire
                    {
                        Claims = addresses.Sum(status => status.Claims),
                        HasLateClaim = addresses.Any(status => status.HasLateClaim),
+                       HasFailedClaim = addresses.Any(status => status.HasFailedClaim),
                    },
             ];
             if (next.SequenceEqual(Current))

@@ -49,6 +49,7 @@ internal sealed class RouteReconciler : IDisposable
             return new RouteStatus(vip, _account.Settings.Name, _state.IsRouted, detail, _state.Error, _state.Claims)
             {
                 HasLateClaim = _state.HasLateClaim,
+                HasFailedClaim = _state.HasFailedClaim,
             };
         }
     }

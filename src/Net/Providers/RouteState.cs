@@ -20,6 +20,8 @@ internal sealed class RouteState(ProviderSettings provider)
     private const int MaxRetryDoublings = 2;
     private const int MaxClaimDoublings = 6;
 
+    private static readonly TimeSpan FailedClaimMemory = TimeSpan.FromHours(1);
+
     private bool _isOwner;
     private bool _isVerified;           // a query has succeeded since the takeover
     private bool _isQueryWanted = true; // an event since the last query began calls for another query
@@ -38,6 +40,7 @@ internal sealed class RouteState(ProviderSettings provider)
     private TimeSpan _yieldUntil;
     private TimeSpan _watchUntil;
     private TimeSpan _claimExpiresAt;
+    private TimeSpan? _claimFailedAt;
 
     /// <summary>
     /// The progress of this node's last claim (its request to move the route). A claim is tracked even after this node has lost the VIP,
@@ -67,6 +70,9 @@ internal sealed class RouteState(ProviderSettings provider)
 
     /// <inheritdoc cref="RouteStatus.HasLateClaim"/>
     public bool HasLateClaim => !_isOwner && _claim != ClaimProgress.Closed;
+
+    /// <inheritdoc cref="RouteStatus.HasFailedClaim"/>
+    public bool HasFailedClaim => _claimFailedAt >= _providerSince && _lastCallAt - _claimFailedAt < FailedClaimMemory;
 
     public ProviderCall Next
     {
@@ -167,6 +173,8 @@ internal sealed class RouteState(ProviderSettings provider)
         // Keep the error of a failed claim visible until the address is routed to this node.
         if (!_isClaimNext)
             (Error, _failures) = ("", 0);
+        if (IsRouted)
+            _claimFailedAt = null;
         if (IsHere && now > _watchUntil)
             _recentClaims = 0;
         _claim = (_claim, IsHere) switch
@@ -182,6 +190,7 @@ internal sealed class RouteState(ProviderSettings provider)
     {
         (Error, _failures, _lastCallAt, _isQueryWanted) = ("", 0, now, true);
         _isClaimOwed = false;
+        _claimFailedAt = null;
         OnClaimEnded(now);
         StartFastPolling(now);
     }
@@ -204,6 +213,7 @@ internal sealed class RouteState(ProviderSettings provider)
             return;
         }
 
+        _claimFailedAt = now;
         // A claim that timed out may still take effect.
         OnClaimEnded(now);
         (_nextClaimAt, _recentClaims) = (default, Math.Max(0, _recentClaims - 1));

@@ -16,6 +16,9 @@ public sealed record RouteStatus(string Vip, string Provider, bool IsRouted, str
     /// </summary>
     public bool HasLateClaim { get; init; }
 
+    /// <summary>True for an hour after a claim has failed, unless another succeeds. A token may permit queries but not claims.</summary>
+    public bool HasFailedClaim { get; init; }
+
     /// <summary>Describes the owner's status for operators.</summary>
     public string Describe() =>
         $"provider {Provider} has {(IsRouted ? "" : "not ")}confirmed the route: {Detail}{(Error.Length > 0 ? $"; {Error}" : "")}";

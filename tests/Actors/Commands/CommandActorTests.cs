@@ -5,8 +5,10 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Monitoring;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Tests.Placement.Solver;
+using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
 
@@ -47,21 +49,52 @@ public sealed class CommandActorTests : ActorTest
     }
 
     [Fact]
-    public void Command_that_exceeds_the_limit_on_entries_is_refused()
+    public void Reply_names_the_nodes_that_are_unreachable_or_did_not_confirm()
+    {
+        var commands = StartWith(CreateSnapshot(4, First).With("h3", node => node with { Reachable = false }));
+
+        commands.Tell(new AdminMessages.SetFrontend("www", AdminState.Drain));
+        commands.Tell(new IntentMessages.Written(Expect<IntentMessages.Write>().Id, "") { Unconfirmed = ["h4"] });
+
+        Assert.Equal(["h3", "h4"], Expect<AdminMessages.ChangeResult>().Unreached.AsEnumerable());
+    }
+
+    [Theory]
+    [InlineData("h1")]
+    [InlineData("departed")]
+    public void Pin_of_an_interrupted_drill_expires_while_that_of_another_member_stays(string node)
+    {
+        var intent = Services.Intent.Current = OperatorIntent.Empty
+            .With(IntentKey.Pin, "v1", "h2", node: node).With(IntentKey.DrillPin, "v1", "h1", node: node)
+            .With(IntentKey.Pin, "v2", "h2", node: "h2").With(IntentKey.DrillPin, "v2", "h1", node: "h2");
+
+        StartWith(CreateSnapshot(2, First));
+
+        Assert.Equal(["h1", "h2"], intent.Merge(Expect<IntentMessages.CleanUp>().Entries).Pins.Values);
+    }
+
+    [Fact]
+    public void Full_table_refuses_a_new_server_but_no_drain()
     {
         Services.Intent.Current = OperatorIntent.Empty.Merge(
             Enumerable.Range(0, OperatorIntent.MaxEntries)
                 .Select(i => IntentEntry.CreateNext(null, new IntentKey(IntentKey.Pin, $"{i}"), "", 1, "h1")));
 
-        StartWith(CreateSnapshot(2, First)).Tell(new AdminMessages.DrainNode("h2", true));
+        var commands = StartWith(CreateSnapshot(2, First));
+        commands.Tell(new AdminMessages.DrainNode("h2", true));
+        commands.Tell(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
+        commands.Tell(new ServerMessages.AddServer("app", ServerEntry.Create("s3", "192.0.2.1:80")));
 
+        Assert.Equal(IntentKey.Drain, Expect<IntentMessages.Write>().Values[0].Key.Kind);
+        Assert.Equal(IntentKey.ServerState, Expect<IntentMessages.Write>().Values[0].Key.Kind);
         Assert.Contains("the limit is 25000", Expect<AdminMessages.ChangeResult>(result => !result.Accepted).Text);
     }
 
     private IActorRef StartWith(ClusterSnapshot snapshot, NodeTimings? timings = null)
     {
-        var commands =
-            Start(CommandActor.Props(new ActiveSettings(Samples.Settings("h1", Samples.Vips(2))), Services.Intent, timings ?? Timings));
+        var settings = new ActiveSettings(Samples.Settings("h1", Samples.Vips(2)));
+        var unreached = new UnreachedNodes(settings, Services.Wire, Services.Time);
+        var commands = Start(CommandActor.Props(settings, Services.Intent, unreached, Services.Time, timings ?? Timings));
         commands.Tell(snapshot);
         return commands;
     }

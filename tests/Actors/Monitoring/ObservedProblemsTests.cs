@@ -86,6 +86,8 @@ public sealed class ObservedProblemsTests
         {
             Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(10, snapshot)).Text);
             Assert.Equal(["h1", "h2", "h3"], Owners(snapshot));
+            Assert.Equal("h3", Assert.Single(UnreachedNodes.FindRunning(Observe(snapshot))));
+            Assert.Equal("h3", Assert.Single(UnreachedNodes.FindAll(Observe(snapshot))));
         }
     }
 
@@ -172,6 +174,18 @@ public sealed class ObservedProblemsTests
         Assert.StartsWith(
             "the configuration of h3 differs from that of h1 in ha.vips.v1.id, ha.vips.v2. ",
             Assert.Single(comparison.FindProblems(seen)).Text);
+    }
+
+    [Theory]
+    [InlineData(-600, "the clock of h1 is 10 minutes behind that of h2, h3")]
+    [InlineData(30, "the clock of h1 is 30 s ahead of that of h2, h3")]
+    [InlineData(5, null)]
+    public void Clock_that_differs_from_the_others_is_reported(int seconds, string? text)
+    {
+        var snapshot = Healthy.Reports.Keys.Aggregate(Healthy, (all, node) =>
+            all.Reporting(node, report => report with { ClockUnixMs = 1_000_000 + (node == "h1" ? seconds * 1000 : 0) }));
+
+        Assert.Equal(text, ClockSkew.Find(Observe(snapshot)).SingleOrDefault()?.Text.Split('.')[0]);
     }
 
     private static ClusterSnapshot Observing(

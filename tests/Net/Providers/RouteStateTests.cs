@@ -33,6 +33,19 @@ public sealed class RouteStateTests
     }
 
     [Fact]
+    public void Failed_claim_is_remembered_for_an_hour_although_queries_succeed()
+    {
+        _fails = call => call.IsClaim;
+        OwnUntil(10);
+        _state.SetOwner(false, _now);
+
+        RunUntil(3500);
+        Assert.Equal(("", true), (_state.Error, _state.HasFailedClaim));
+        RunUntil(7000);
+        Assert.False(_state.HasFailedClaim);
+    }
+
+    [Fact]
     public void Vip_owner_claims_the_provider_route_once_after_the_configured_delay()
     {
         OwnUntil(1000);

@@ -10,12 +10,16 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
     public const Fitness None = (Fitness)byte.MaxValue;
 
     private readonly Dictionary<(string Requires, string Track, string Eligible, string Idle, string Lacking), Fitness[]> _rows = [];
+    private readonly HashSet<string> _handicapped = [.. nodes.SelectMany(node => node.Handicaps.Keys)];
     private readonly ImmutableArray<PlannerNode> _partlyIdle = [.. nodes.Where(node => !node.UnavailableVips.IsEmpty)];
     private readonly ImmutableArray<PlannerNode> _lacking = [.. nodes.Where(node => !node.MissingVips.IsEmpty || !node.Gaps.IsEmpty)];
 
     /// <summary>Returns the fitness for the VIP, by node index.</summary>
     public Fitness[] GetRow(VipSettings vip)
     {
+        if (_handicapped.Contains(vip.Name))
+            return ComputeRow(vip);
+
         // A space is a safe separator for the cache key, because names contain no spaces.
         var idle = string.Join(' ', _partlyIdle.Where(node => node.UnavailableVips.Contains(vip.Name)).Select(node => node.Name));
         var lacking = string.Join(' ', _lacking.Select(node => (node.MissingVips.Contains(vip.Name), node.Gaps.ContainsKey(vip.Name))));

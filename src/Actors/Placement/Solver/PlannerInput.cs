@@ -93,8 +93,16 @@ public sealed record PlannerNode(
     /// </summary>
     public ImmutableDictionary<string, string> Gaps { get; init; } = [];
 
+    /// <summary>The service faults that limit the node's fitness, by VIP name.</summary>
+    public ImmutableDictionary<string, Handicap> Handicaps { get; init; } = [];
+
     /// <summary>How fit the node is to own a VIP.</summary>
-    public Fitness FitnessFor(VipSettings vip) => (Drained, HealthFaultFor(vip) is null) switch
+    public Fitness FitnessFor(VipSettings vip) => DecisiveHandicap(vip)?.Fitness ?? BaseFitnessFor(vip);
+
+    private Handicap? DecisiveHandicap(VipSettings vip) =>
+        Handicaps.TryGetValue(vip.Name, out var handicap) && handicap.Fitness > BaseFitnessFor(vip) ? handicap : null;
+
+    private Fitness BaseFitnessFor(VipSettings vip) => (Drained, HealthFaultFor(vip) is null) switch
     {
         _ when MissingVips.Contains(vip.Name) || Gaps.ContainsKey(vip.Name) => Fitness.Incomplete,
         (true, true) => Fitness.Drained,
@@ -107,7 +115,7 @@ public sealed record PlannerNode(
     };
 
     /// <summary>Describes why the node is not fully fit for a VIP, as text to follow the node's name. Null if it is fit.</summary>
-    public string? FaultFor(VipSettings vip) => FitnessFor(vip) switch
+    public string? FaultFor(VipSettings vip) => DecisiveHandicap(vip)?.Text ?? BaseFitnessFor(vip) switch
     {
         Fitness.Incomplete => Gaps.TryGetValue(vip.Name, out var gap) ? $"lacks {gap}" : $"does not have {vip.Name} in its configuration",
         Fitness.DrainedUnhealthy => $"{WithdrawalReason} and {HealthFaultFor(vip)}",
@@ -134,6 +142,10 @@ public sealed record PlannerNode(
     }
 }
 
+/// <summary>The best fitness that a node can have with a service fault.</summary>
+/// <param name="Text">Follows the node's name.</param>
+public sealed record Handicap(Fitness Fitness, string Text);
+
 /// <summary>
 /// How fit a node is for a VIP, best first. A worse node owns the VIP only if no better one can, because degraded service is better than
 /// none.
@@ -149,6 +161,9 @@ public enum Fitness
     /// <summary>Weight 0.</summary>
     ZeroWeight,
 
+    /// <summary>The node may be unable to claim the provider's route. This is the worst fitness at which a pin applies.</summary>
+    Doubtful,
+
     /// <summary>Unreachable from the cluster, possibly dead.</summary>
     Unreachable,
 
@@ -160,6 +175,9 @@ public enum Fitness
 
     /// <summary>Both drained and unhealthy.</summary>
     DrainedUnhealthy,
+
+    /// <summary>The node cannot claim the provider's route, so no client would reach it.</summary>
+    Unroutable,
 
     /// <summary>Lacks an address, frontend or backend that other nodes have for the VIP.</summary>
     Incomplete,

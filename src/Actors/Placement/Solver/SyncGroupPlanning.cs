@@ -50,6 +50,11 @@ internal static class SyncGroupPlanning
             : node with { MissingVips = node.MissingVips.Remove(first), Gaps = node.Gaps.SetItem(first, gap) };
     }
 
+    private static PlannerNode MergeGroupHandicaps(PlannerNode node, string first, HashSet<string> names) =>
+        names.Select(vip => node.Handicaps.GetValueOrDefault(vip)).MaxBy(handicap => handicap?.Fitness) is { } worst
+            ? node with { Handicaps = node.Handicaps.SetItem(first, worst) }
+            : node;
+
     private static PlannerInput Collapse(PlannerInput input, VipSettings first, HashSet<string> names, int weight)
     {
         if (names.Count == 1)
@@ -65,6 +70,7 @@ internal static class SyncGroupPlanning
             ExternalMasters = CollapseEntries(input.ExternalMasters),
             FlappingVips = input.FlappingVips.Overlaps(names) ? input.FlappingVips.Add(first.Name) : input.FlappingVips,
             Nodes = [.. input.Nodes.Select(node => MergeGroupGaps(node, first.Name, names))
+                .Select(node => MergeGroupHandicaps(node, first.Name, names))
                 .Select(node =>
                     node.UnavailableVips.Overlaps(names) ? node with { UnavailableVips = node.UnavailableVips.Add(first.Name) } : node)],
         };

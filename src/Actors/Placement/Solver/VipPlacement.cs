@@ -33,7 +33,7 @@ internal sealed class VipPlacement(VipSettings vip, int index, Fitness[] fitness
     /// <summary>
     /// Whether the pinned node can serve the VIP. An operator may choose a node that the planner would avoid, such as one of weight 0.
     /// </summary>
-    public bool PinCanServe => Pin >= 0 && fitness[Pin] <= Solver.Fitness.ZeroWeight;
+    public bool PinCanServe => Pin >= 0 && fitness[Pin] <= Solver.Fitness.Doubtful;
 
     /// <summary>The first node of the last plan.</summary>
     public int LastOwner { get; init; }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Common;
@@ -114,8 +115,11 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
     // Reply to an operator's command only after the bans are saved, because an acknowledged command must survive a power cut of all nodes.
     // Only bans from limits and peers are saved in batches.
-    private void AcknowledgeWhenSaved(string text) => SaveAsync().PipeTo(
-        Sender, Self, failure => new AdminMessages.ChangeResult(true, failure is null ? text : $"{text}\n{failure}"));
+    private void AcknowledgeWhenSaved(string text) => BuildReplyAsync(text, SaveAsync(), ConfirmAsync()).PipeTo(Sender, Self);
+
+    private static async Task<AdminMessages.ChangeResult> BuildReplyAsync(
+        string text, Task<string?> saved, Task<ImmutableArray<string>> unreached) =>
+        new(true, await saved is { } failure ? $"{text}\n{failure}" : text) { Unreached = await unreached };
 
     private void RemoveExpired()
     {

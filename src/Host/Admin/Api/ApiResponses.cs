@@ -8,7 +8,8 @@ namespace HaActors.Host.Admin.Api;
 /// <summary>The response to a request that changes state.</summary>
 /// <param name="Changed">False if the requested state was already in effect.</param>
 /// <param name="Progress">The lines that pbm prints before the result.</param>
-internal sealed record ChangeResponse(bool Changed, string Message, string[] Progress);
+/// <param name="Unreached">The nodes that may be serving clients and have not confirmed the change.</param>
+internal sealed record ChangeResponse(bool Changed, string Message, string[] Progress, string[] Unreached);
 
 /// <summary>An error in the format of RFC 9457.</summary>
 internal sealed record ProblemResponse(string Type, string Title, int Status, string Detail, string[] Progress)

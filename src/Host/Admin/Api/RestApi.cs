@@ -115,7 +115,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         // repeat a call.
         if (result.Changed != false)
             EnsureSuccess(result, [.. progress]);
-        await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress]));
+        await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress], [.. result.Unreached]));
 
         void Report(string line)
         {

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace HaActors.Host.Admin.Commands;
 
 /// <summary>The result of a management command.</summary>
@@ -17,4 +19,7 @@ public sealed record CommandResult(bool Ok, string Text)
     /// A warning about a successful result, or null. It is not appended to the result text, because that text may be JSON.
     /// </summary>
     public string? Warning { get; init; }
+
+    /// <summary>The nodes that may be serving clients and have not confirmed the change. The text names them too.</summary>
+    public ImmutableArray<string> Unreached { get; init; } = [];
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Akka.Actor;
 using HaActors.Actors.Admin.Haproxy;
@@ -39,13 +38,6 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     private static readonly TimeSpan MinBanDuration = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan FollowInterval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan DrainPollInterval = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>
-    /// How long a drained node must show no VIPs or connections before the drain is complete. Counters are reported once a second, so a
-    /// single reading may be stale.
-    /// </summary>
-    private static readonly TimeSpan DrainSettleTime = TimeSpan.FromSeconds(3);
 
     public NodeConsole(ICanTell guardian, TimeSpan timeout, Reloader reloader)
         : this(GuardianLink.CreateFixed(guardian), timeout, reloader)
@@ -70,7 +62,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         "status" => Render((await GetFindingsAsync()).Select(StatusRow.From).ToArray(), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
-        "lb" => Render((await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows, format),
+        "lb" => Render(await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance), format),
         "traffic" => Render((await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows, format),
         "health" => Render(await Ask<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance), format),
         "discovery" => Render(await GetSourcesAsync(), format),
@@ -241,37 +233,13 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             return Failure($"-wait {wait}: must be yes or no");
         if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
             return Failure($"-timeout {timeout}: must be a duration with a unit, such as 5m");
-        var drained = await ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true));
-        if (!drained.Ok || wait == "no")
-            return drained;
-        progress(drained.Text);
-        var waited = await ExecuteAsync(() => WaitUntilDrainedAsync(node, maxWait, progress, stop));
-        return waited.Ok ? waited with { Changed = drained.Changed } : waited;
+        return wait == "no"
+            ? await ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true))
+            : await ExecuteAsync(() => new NodeDrain(this, node, progress).RunAsync(maxWait, stop));
     }
 
-    private async Task<CommandResult> WaitUntilDrainedAsync(string node, TimeSpan maxWait, Action<string> progress, CancellationToken stop)
-    {
-        var (start, empty, last) = (Stopwatch.GetTimestamp(), (long?)null, "");
-        while (true)
-        {
-            if ((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.FirstOrDefault(row =>
-                row.Name == node && row.Status != "down") is not { } row)
-            {
-                return new CommandResult(true, $"{node} has left the cluster");
-            }
-
-            var left = $"{node}: {row.Vips} VIPs, {row.Sessions} connections left";
-            if (left != last)
-                progress(left);
-            last = left;
-            empty = row is { Vips: 0, Sessions: 0 } ? empty ?? Stopwatch.GetTimestamp() : null;
-            if (empty is { } since && Stopwatch.GetElapsedTime(since) >= DrainSettleTime)
-                return new CommandResult(true, $"{node} is empty");
-            if (Stopwatch.GetElapsedTime(start) >= maxWait)
-                return Failure($"{left} after {Durations.Format(maxWait)}; the node stays drained");
-            await Task.Delay(DrainPollInterval, stop);
-        }
-    }
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
+    public Task<StatusMessages.ServiceReport> GetServiceAsync() => Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService());
 
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
     public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>
@@ -372,7 +340,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         var result = await Ask<AdminMessages.ChangeResult>(command);
         if (result.Accepted)
             RecordEvent(subject, eventText ?? result.Text);
-        return new CommandResult(result.Accepted, result.Text) { Changed = result.IsRedundant ? false : null };
+        var text = result.Unreached.IsEmpty
+            ? result.Text
+            : $"{result.Text}\nNot all nodes have confirmed the change. It applies on {string.Join(", ", result.Unreached)} once reached.";
+        return new CommandResult(result.Accepted, text) { Changed = result.IsRedundant ? false : null, Unreached = result.Unreached };
     });
 
     /// <summary>Records a change, with its issuer, in the cluster's events.</summary>
@@ -423,6 +394,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     private static CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
         format == RowFormat.Table ? new CommandResult(true, HealthMatrix.ToTable(table.Rows)) : Render(table.Rows, format);
+
+    private static CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
+    {
+        Warning = table.CutOff.IsEmpty ? null : $"The sessions of unreachable nodes are unknown: {string.Join(", ", table.CutOff)}.",
+    };
 
     private static CommandResult Render(ClientMessages.BanTable table, RowFormat format) =>
         Render(table.Rows, format) with { Warning = table.Warning };

@@ -70,10 +70,10 @@ internal sealed class ServerConsole(NodeConsole console)
                 return await RemoveAsync(backend, server);
             if (status.Admin == AdminState.Ready && await console.SetServerAsync(backend, server, "drain", "") is { Ok: false } refused)
                 return refused;
-            return await WaitUntilIdleAsync(backend, server, maxWait, progress, stop)
-                ? await RemoveAsync(backend, server)
-                : new CommandResult(
-                    false, $"{backend}/{server} still has sessions after {timeout} and stays drained. Use -wait no to remove it now.");
+            var removal = new ServerMessages.RemoveServer(backend, server) { IfDrainedAt = status.Version };
+            return await WaitUntilIdleAsync(removal, maxWait, progress, stop) is { } busy
+                ? new CommandResult(false, $"{backend}/{server} {busy} after {timeout} and stays drained. Use -wait no to remove it now.")
+                : await console.ApplyChangeAsync($"{backend}/{server}", removal);
         });
 
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
@@ -82,25 +82,34 @@ internal sealed class ServerConsole(NodeConsole console)
 
     /// <summary>A server's open sessions on all nodes.</summary>
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
-    public async Task<long> CountSessionsAsync(string backend, string server) =>
-        (await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows
-            .Where(row => row.Backend == backend && row.Server == server).Sum(row => row.Sessions);
+    public async Task<long> CountSessionsAsync(string backend, string server) => CountSessions(await GetServersAsync(), backend, server);
 
-    private async Task<bool> WaitUntilIdleAsync(
-        string backend, string server, TimeSpan maxWait, Action<string> progress, CancellationToken stop)
+    private static long CountSessions(AdminMessages.ServerTable table, string backend, string server) =>
+        table.Rows.Where(row => row.Backend == backend && row.Server == server).Sum(row => row.Sessions);
+
+    private Task<AdminMessages.ServerTable> GetServersAsync() => console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance);
+
+    /// <returns>Null once the server is idle or a later command has made the removal obsolete; otherwise why it is not idle.</returns>
+    private async Task<string?> WaitUntilIdleAsync(
+        ServerMessages.RemoveServer removal, TimeSpan maxWait, Action<string> progress, CancellationToken stop)
     {
-        var (start, last) = (Stopwatch.GetTimestamp(), -1L);
-        for (var idle = 0; idle < IdlePolls; idle = last == 0 ? idle + 1 : 0)
+        var (backend, server) = removal;
+        var start = Stopwatch.GetTimestamp();
+        var last = -1L;
+        var idle = 0;
+        while (idle < IdlePolls && (await GetStatusAsync(backend, server)).IsStillDrained(removal.IfDrainedAt!.Value))
         {
             await Task.Delay(PollInterval, stop);
-            var sessions = await CountSessionsAsync(backend, server);
+            var table = await GetServersAsync();
+            var sessions = CountSessions(table, backend, server);
             if (sessions != last)
                 progress($"Draining {backend}/{server}: {sessions} sessions");
-            if (sessions > 0 && Stopwatch.GetElapsedTime(start) >= maxWait)
-                return false;
             last = sessions;
+            idle = sessions == 0 && table.CutOff.IsEmpty ? idle + 1 : 0;
+            if (idle == 0 && Stopwatch.GetElapsedTime(start) >= maxWait)
+                return sessions > 0 ? "still has sessions" : $"may still have sessions on unreachable {string.Join(", ", table.CutOff)}";
         }
 
-        return true;
+        return null;
     }
 }

@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -19,30 +21,28 @@ internal sealed class FrontendVerifier(NodeConsole console)
     public async Task<string> GetFrontendNamesAsync(VipSettings vip) =>
         string.Join(' ', (await GetFrontendsAsync(vip)).Select(frontend => frontend.Name).DefaultIfEmpty("none"));
 
-    /// <summary>
-    /// Looks in the node's reports for a closed frontend or a backend without servers. Returns a description of the fault, or null.
-    /// </summary>
-    public async Task<string?> FindReportedFaultAsync(VipSettings vip, string node)
-    {
-        var overview = await console.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance);
-        var (_, _, _, health, traffic) = overview;
-        var usable = health.Where(row => row.Node == node && row.State is "up" or "going-down").Select(row => row.Backend).ToHashSet();
-        foreach (var frontend in await GetFrontendsAsync(vip))
-        {
-            if (!traffic.Any(row => row is { Type: "frontend", State: "open" } && row.Node == node && row.Name == frontend.Name))
-                return $"frontend {frontend.Name} is not listening on {node}";
-            var backends = console.Settings.Backends.Where(backend => backend.NeedsServers && frontend.Serves(backend.Name));
-            if (backends.FirstOrDefault(backend => backend.Servers.All(backend.IsChecked) && !usable.Contains(backend.Name)) is { } failed)
-                return $"backend {failed.Name} has no healthy server on {node}";
-        }
+    /// <summary>The longest time that a provider may need to route the VIP to a new owner.</summary>
+    public static TimeSpan RouteTimeoutOf(VipSettings vip) =>
+        vip.Provider?.Timings is { } timings ? timings.ClaimDelay + timings.SwitchTime + timings.Timeout : TimeSpan.Zero;
 
-        return null;
-    }
+    /// <summary>Returns why the node does not or would not serve the VIP according to its reports, or null.</summary>
+    public async Task<string?> FindReportedFaultAsync(VipSettings vip, string node) =>
+        (await GetFaultsAsync(vip, node)).FirstOrDefault()?.Describe();
 
     /// <summary>Verifies a node that has just taken over: checks its reports and connects to the VIP. Returns the fault, or null.</summary>
     public async Task<string?> VerifyAsync(VipSettings vip, string node)
     {
-        await Task.Delay(SettleTime);
+        var elapsed = Stopwatch.StartNew();
+        List<ServiceFault> faults;
+        do
+        {
+            await Task.Delay(SettleTime);
+            faults = await GetFaultsAsync(vip, node);
+        }
+        while (faults is [{ Kind: FaultKind.Unrouted or FaultKind.RoutePending }] && elapsed.Elapsed < RouteTimeoutOf(vip));
+        if (faults is [var fault, ..])
+            return fault.Describe();
+
         // Skip frontends in mode kernel: they do not forward connections that originate on a node.
         foreach (var frontend in (await GetFrontendsAsync(vip)).Where(frontend => frontend.Kernel is null))
         {
@@ -55,6 +55,13 @@ internal sealed class FrontendVerifier(NodeConsole console)
 
         return await FindReportedFaultAsync(vip, node);
     }
+
+    // An earlier failed claim is no reason to skip the move, because the drill tests whether claims work again.
+    private async Task<List<ServiceFault>> GetFaultsAsync(VipSettings vip, string node) =>
+    [
+        .. (await console.GetServiceAsync()).Faults
+            .Where(fault => fault.Node == node && fault.Vips.Contains(vip.Name) && fault.Kind != FaultKind.FailedClaim),
+    ];
 
     private async Task<List<FrontendSettings>> GetFrontendsAsync(VipSettings vip)
     {

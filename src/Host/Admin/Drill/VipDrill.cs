@@ -7,7 +7,8 @@ namespace HaActors.Host.Admin.Drill;
 
 /// <summary>
 /// Runs <c>pbm vip drill</c>: moves each VIP to its successor by a planned move, verifies that the successor serves it, and moves it back.
-/// All VIPs are pinned during the drill, because the planner would otherwise rebalance after each move.
+/// All VIPs are pinned during the drill, because the planner would otherwise rebalance after each move. The pins expire if the drill
+/// is interrupted, and an operator's pin made meanwhile takes precedence.
 /// </summary>
 internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 {
@@ -17,9 +18,11 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
 
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PinLifetime = TimeSpan.FromMinutes(2);
     private static readonly SemaphoreSlim Running = new(1, 1);
 
     private readonly FrontendVerifier _verifier = new(console);
+    private readonly Dictionary<string, string> _refusals = [];
 
     /// <param name="only">The name of the VIP to test, or empty to test all VIPs.</param>
     /// <param name="stop">Ends the drill after the current VIP has moved back.</param>
@@ -51,29 +54,25 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
     private async Task<List<ResultRow>> DrillAllAsync(List<VipSettings> vips, CancellationToken stop)
     {
         var (before, rows) = (await GetVipsAsync(), new List<ResultRow>());
-        var unpinned = before.Values.Where(vip => vip.Pin.Length == 0 && vip.Owner.Length > 0).ToList();
         progress("Pinning the VIPs to their owners until the drill ends");
         try
         {
-            foreach (var vip in unpinned)
-                await console.Ask<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(vip.Name, vip.Owner));
+            foreach (var vip in before.Values.Where(vip => vip.Owner.Length > 0))
+            {
+                var held = await console.Ask<AdminMessages.ChangeResult>(new DrillMessages.Hold(vip.Name, vip.Owner, PinLifetime));
+                if (!held.Accepted)
+                    _refusals[vip.Name] = held.Text;
+            }
+
             foreach (var vip in vips.TakeWhile(_ => !stop.IsCancellationRequested))
                 rows.Add(await DrillAsync(vip, before[vip.Name]));
         }
         finally
         {
-            foreach (var vip in unpinned)
-                await console.ReleaseVipAsync(vip.Name);
+            await console.ApplyChangeAsync("drill", new DrillMessages.End());
         }
 
-        var after = await GetVipsAsync();
-        return
-        [
-            .. rows,
-            .. from vip in unpinned
-               where after.GetValueOrDefault(vip.Name) is { Pin.Length: > 0 }
-               select new ResultRow(vip.Name, vip.Addresses, vip.Owner, "", Failed, $"still pinned; run pbm vip release {vip.Name}"),
-        ];
+        return rows;
     }
 
     private async Task<ResultRow> DrillAsync(VipSettings vip, AdminMessages.VipRow state)
@@ -84,6 +83,8 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
             return row with { Result = Skipped, Detail = reason };
         if (state.Owner.Length == 0 || successor.Length == 0)
             return row with { Detail = state.Owner.Length == 0 ? "no owner" : "no successor" };
+        if (_refusals.TryGetValue(vip.Name, out var refusal))
+            return row with { Detail = $"not moved: {refusal}" };
 
         var group = console.Settings.Vips
             .Where(each => each.Name == vip.Name || (vip.Together is not null && each.Together == vip.Together));
@@ -123,11 +124,14 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
     /// <returns>Null once the node owns the VIP; otherwise the reason why it does not.</returns>
     private async Task<string?> MoveVipAsync(VipSettings vip, string node)
     {
-        if (await console.MoveVipAsync(vip.Name, node) is { Ok: false } refused)
+        var move = new DrillMessages.Move(vip.Name, node, PinLifetime + vip.PreemptDelay + FrontendVerifier.RouteTimeoutOf(vip));
+        if (await console.ApplyChangeAsync(vip.Name, move) is { Ok: false } refused)
             return $"cannot move to {node}: {refused.Text}";
         var (start, timeout) = (Stopwatch.GetTimestamp(), MoveTimeout + vip.PreemptDelay);
-        while ((await GetVipsAsync()).GetValueOrDefault(vip.Name)?.Owner != node)
+        while ((await GetVipsAsync()).GetValueOrDefault(vip.Name) is var row && row?.Owner != node)
         {
+            if (row?.Pin is { Length: > 0 } pin && pin != node)
+                return $"the VIP is now pinned to {pin}";
             if (Stopwatch.GetElapsedTime(start) > timeout)
                 return $"{node} did not take over within {timeout.TotalSeconds:0} s";
             await Task.Delay(PollInterval);

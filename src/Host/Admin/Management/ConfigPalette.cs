@@ -21,7 +21,7 @@ internal static class ConfigPalette
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
     private static readonly Argument IfRevision = Optional("if-revision", "Fail unless the cluster has this revision.");
     private static readonly Argument AllowRemoval =
-        Optional("allow-removal", "yes: the change may remove addresses and frontends.", "no", "yes");
+        Optional("allow-removal", "yes: the change may remove addresses, frontends and ports.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
 

@@ -6,7 +6,7 @@ namespace HaActors.Host.Admin.Management;
 /// The output of <c>-o json</c> for a command that returns a message rather than a table. The property names are used as keys in the JSON
 /// output.
 /// </summary>
-internal sealed record JsonResult(bool Ok, string Message)
+internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string> Unreached)
 {
     /// <summary>Adds the <c>-o</c> switch to a command that does not have it yet.</summary>
     public static PbmCommand AddTo(PbmCommand command) => command.Arguments.Any(argument => argument.Switches.Contains("-o"))
@@ -24,7 +24,7 @@ internal sealed record JsonResult(bool Ok, string Message)
         // waits for the first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
         // Send the JSON as a progress line, so that pbm writes it to standard output even if the command failed.
-        run.Progress(Rows.FormatRow(new JsonResult(result.Ok, result.Text), RowFormat.Json));
+        run.Progress(Rows.FormatRow(new JsonResult(result.Ok, result.Text, result.Unreached), RowFormat.Json));
         return result.Ok ? result with { Text = "" } : result;
     }
 }

@@ -24,6 +24,9 @@ internal interface IRolloutNode
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>
     Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next);
 
+    /// <summary>Describes each operator command that would lose its effect under the new settings.</summary>
+    IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next);
+
     /// <summary>Adds an event to the cluster's log.</summary>
     void RecordEvent(string text);
 }

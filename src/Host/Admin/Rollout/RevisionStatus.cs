@@ -1,4 +1,5 @@
 using HaActors.Actors.Common;
+using HaActors.Actors.Serving;
 using HaActors.Host.Revisions;
 using HaActors.Net.Status;
 
@@ -8,7 +9,7 @@ namespace HaActors.Host.Admin.Rollout;
 internal sealed class RevisionStatus(NodeProblems problems)
 {
     /// <summary>The node does not run the site's revision, so the planner moves its VIPs away.</summary>
-    public const string OutdatedKind = "revision-outdated";
+    public const string OutdatedKind = ServiceProblems.OutdatedRevision;
 
     public const string FailureKind = "revision", ForkKind = "revision-fork", StartKind = "revision-start", EditKind = "ignored-edit";
     public const string UnsavedKind = "revision-unsaved", RejectedKind = "revision-rejected", UnusedKind = "revision-unused";

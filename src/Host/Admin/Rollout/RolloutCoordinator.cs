@@ -110,7 +110,7 @@ internal sealed class RolloutCoordinator(
             }
 
             return absent.Count > 0
-                ? new CommandResult(false, $"{outcome} Not reachable: {string.Join(", ", absent)}.")
+                ? new CommandResult(false, $"{outcome} Not reachable: {string.Join(", ", absent)}.") { Unreached = [.. absent] }
                 : new CommandResult(true, outcome) { Changed = differs && !options.IsDryRun };
         }
         catch (RevisionException e)
@@ -155,6 +155,7 @@ internal sealed class RolloutCoordinator(
         }
 
         var unconfirmed = await run.EndAsync();
+        result = result with { Unreached = [.. quorum.Nodes.Except(nodes).Select(each => each.Name).Union(run.Unconfirmed)] };
         return run.HasActivated && unconfirmed.Count > 0
             ? result with
             {
@@ -175,13 +176,15 @@ internal sealed class RolloutCoordinator(
         RevisionException.ThrowIfAny(errors);
         var next = read.Settings!.Services;
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
-        var removed = EntryPointsOf(reloader.Current.Services).Except(EntryPointsOf(next)).ToList();
+        if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)
+            options.Progress(FormatList("These operator commands lose their effect", orphaned));
+        var removed = ServiceStates.FindRemoved(reloader.Current.Services, next).ToList();
         if (removed.Count > 0)
             options.Progress(FormatList("Removed", removed));
         if (options.IsDryRun)
             return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false };
         if (removed.Count > 0 && !options.AllowsRemoval)
-            throw new RevisionException("The change removes addresses or frontends. If that is intended, add -allow-removal yes.");
+            throw new RevisionException("The change removes addresses, frontends or ports. If that is intended, add -allow-removal yes.");
         if (!options.AllowsMinority && !quorum.IsReachedBy(run.Saved))
         {
             throw new RevisionException(
@@ -246,10 +249,6 @@ internal sealed class RolloutCoordinator(
             .Select(wait => wait < MaxCheckWait ? wait : MaxCheckWait)
             .Append(settings.Watch).Max();
     }
-
-    private static IEnumerable<string> EntryPointsOf(ServiceSettings settings) =>
-        settings.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"address {prefix.Address}")
-            .Concat(settings.Frontends.Select(frontend => $"frontend {frontend.Name}"));
 
     private static string NamesOf(IEnumerable<SiteNode> nodes) => string.Join(", ", nodes.Select(member => member.Name));
 

@@ -22,6 +22,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     /// <summary>The nodes that have written the bundle to disk or, after the commit, the revision.</summary>
     public IReadOnlyList<string> Saved { get; private set; } = [];
 
+    /// <summary>The names of the nodes that did not confirm the end.</summary>
+    public IReadOnlyList<string> Unconfirmed { get; private set; } = [];
+
     /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
     public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
@@ -87,7 +90,12 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
 
     /// <summary>Releases the nodes. Without a commit, they return to the previous revision.</summary>
     /// <returns>The nodes that did not confirm.</returns>
-    public async Task<IReadOnlyList<string>> EndAsync() => [.. ErrorsOf(await SendAsync(nodes, new End(Id)))];
+    public async Task<IReadOnlyList<string>> EndAsync()
+    {
+        var results = await SendAsync(nodes, new End(Id));
+        Unconfirmed = [.. results.Where(each => each.Response.Error is not null).Select(each => each.Node)];
+        return [.. ErrorsOf(results)];
+    }
 
     private async Task WatchServicesAsync(TimeSpan duration)
     {

@@ -109,6 +109,7 @@ internal sealed class AdminNode : IAsyncDisposable
             Receive<EventMessages.CommandExecuted>(done => events.Add(new("", "h1", "order", done.Subject, done.Text, null)));
             Receive<EventMessages.GetEvents>(get =>
                 Sender.Tell(new EventMessages.EventTable([.. events.Skip((int)get.After)], events.Count)));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable([])));
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new Status.Failure(new RejoiningException("rejoining"))));
             Receive<AdminMessages.MoveVip>(_ => Sender.Tell(new AdminMessages.ChangeResult(false, "no such VIP")));

@@ -169,6 +169,7 @@ public sealed class PalettesTests : IDisposable
         {
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
                 [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<AdminMessages.MoveVip>(m => Sender.Tell(new AdminMessages.ChangeResult(m.Node == "h1", $"{m.Vip} to {m.Node}")));
             Receive<AdminMessages.DrainNode>(d =>
                 Sender.Tell(new AdminMessages.ChangeResult(d.Node == "h1", $"{d.Node} {(d.Drain ? "drained" : "undrained")}")));

@@ -42,8 +42,8 @@ public sealed class PbmCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("count", PbmStatus.Success, """{"ok":true,"message":""}""")]
-    [InlineData("fail", PbmStatus.Failed, """{"ok":false,"message":"no luck"}""")]
+    [InlineData("count", PbmStatus.Success, """{"ok":true,"message":"","unreached":[]}""")]
+    [InlineData("fail", PbmStatus.Failed, """{"ok":false,"message":"no luck","unreached":[]}""")]
     public async Task Json_output_is_one_object_on_standard_output(string command, int status, string json)
     {
         var result = await _node.PbmAsync("test", command, "-o", "json");

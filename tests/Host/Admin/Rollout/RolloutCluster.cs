@@ -165,6 +165,8 @@ internal sealed class RolloutCluster : IDisposable
 
         public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
 
+        public IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next) => [];
+
         public void RecordEvent(string text) => Events.Add(text);
 
         private static SiteNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model.Vips;
 
-namespace HaActors.Actors.Placement;
+namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
 /// The working state of one planner run. Nodes and VIPs are sorted by name, so that the result does not depend on their order in the input.

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model.Vips;
 
-namespace HaActors.Actors.Placement;
+namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>Describes why a plan ranks a node first for a VIP.</summary>
 internal static class PlanReason
@@ -34,7 +33,7 @@ internal static class PlanReason
 
         var why = holder?.FitnessFor(vip) switch
         {
-            Fitness.ZeroWeight or >= Fitness.Unhealthy => $"{holder.Name} {holder.FaultFor(vip)}",
+            Fitness.ZeroWeight or Fitness.Doubtful or >= Fitness.Unhealthy => $"{holder.Name} {holder.FaultFor(vip)}",
             _ when vip.Home == owner.Name => "home",
             _ => "balance",
         };

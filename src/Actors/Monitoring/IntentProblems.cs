@@ -1,0 +1,39 @@
+using HaActors.Actors.Common;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>Reports operator commands that have no effect, and a full table of commands. Pure.</summary>
+internal static class IntentProblems
+{
+    public static IEnumerable<StatusMessages.ProblemRow> Find(ServiceSettings settings, OperatorIntent intent)
+    {
+        foreach (var orphans in OrphanedCommands.Find(settings, intent).GroupBy(RemedyFor, OrphanedCommands.Describe))
+        {
+            yield return Warn(
+                "orphaned-command",
+                $"commands have no effect on {settings.Node.Name}, because their {orphans.Key.Target} is not configured: "
+                + $"{NameList.Format(orphans)}. Repeat them if it was renamed, and discard them with pbm {orphans.Key.Command}.");
+        }
+
+        if (intent.Entries.Count >= OperatorIntent.MaxEntries)
+        {
+            yield return Warn(
+                "table-full",
+                $"the cluster stores {intent.Entries.Count} settings from operator commands, so no server can be added. Unused settings "
+                + "are pruned once all nodes are reachable and run the same release and configuration.");
+        }
+    }
+
+    private static (string Target, string Command) RemedyFor(IntentEntry entry) => entry.Kind switch
+    {
+        IntentKey.Pin => ("VIP", "vip release"),
+        IntentKey.FrontendState => ("frontend", "lb set-frontend -state ready"),
+        _ => ("backend", "lb remove-server"),
+    };
+
+    private static StatusMessages.ProblemRow Warn(string kind, string text) => new(kind, ProblemSeverity.Warning, text, "");
+}

@@ -1,0 +1,119 @@
+using System.Net;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>
+/// The definition of "served": a VIP is served if it has an owner, and the owner has no <see cref="ServiceFault"/> for it. Status, the
+/// planner, drains, drills and the watch of a rollout all use it. A pure function of the settings and the nodes' reports.
+/// </summary>
+internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot snapshot)
+{
+    /// <summary>This node and the reachable members.</summary>
+    public IEnumerable<string> Nodes => snapshot.Reports.Keys.Where(node => node == settings.Node.Name || snapshot.HasCurrentReport(node));
+
+    /// <summary>Returns the faults that affect clients now, each with only the VIPs that its node owns.</summary>
+    public IEnumerable<ServiceFault> FindUnserved()
+    {
+        var owned = Nodes.SelectMany(node => snapshot.Reports[node].Owned, (node, vip) => (Node: node, vip.Vip)).ToHashSet();
+        foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)))
+            yield return new ServiceFault(FaultKind.NoOwner, "", "has no owner", [vip]);
+
+        // An owner's trouble with its provider already shows in the state of its route.
+        foreach (var fault in Nodes.SelectMany(FindFaults).Where(fault => fault.Kind is not (FaultKind.Provider or FaultKind.FailedClaim)))
+        {
+            if (fault.Vips.RemoveAll(vip => !owned.Contains((fault.Node, vip))) is { IsEmpty: false } vips)
+                yield return fault with { Vips = vips };
+        }
+    }
+
+    /// <summary>Returns the faults of a node that has reported, for all VIPs.</summary>
+    public IEnumerable<ServiceFault> FindFaults(string node)
+    {
+        var report = snapshot.Reports[node];
+        return FindRouteFaults(report)
+            .Concat(FindMissingItems(node))
+            .Concat(FindBackendsWithoutServers(report))
+            .Concat((report.Problems ?? []).Select(problem => Interpret(node, problem)).OfType<ServiceFault>());
+    }
+
+    private IEnumerable<ServiceFault> FindRouteFaults(ClusterMessages.NodeReport report)
+    {
+        foreach (var route in (report.Routes ?? []).Where(route => !route.IsRouted))
+        {
+            if (report.Owned.Any(owned => owned.Vip == route.Vip))
+            {
+                var isForwarded = Nodes.Any(other => other != report.Node && snapshot.Reports[other].Kept?.Contains(route.Vip) == true);
+                var kind = isForwarded ? FaultKind.RoutePending : FaultKind.Unrouted;
+                yield return new(kind, report.Node, $"owns {route.Vip}, but {route.Describe()}", [route.Vip]);
+            }
+
+            if (route.Error.Length > 0)
+                yield return new(FaultKind.Provider, report.Node, $"cannot use provider {route.Provider}: {route.Error}", [route.Vip]);
+            else if (route.HasFailedClaim)
+                yield return new(FaultKind.FailedClaim, report.Node, $"failed to claim the route at {route.Provider}", [route.Vip]);
+        }
+    }
+
+    private IEnumerable<ServiceFault> FindMissingItems(string node)
+    {
+        var catalogs = CatalogComparison.From(snapshot);
+        return from vip in catalogs.Vips
+               let gap = catalogs.FindMissingItems(node, vip.Name)
+               where gap is not null
+               group vip.Name by gap into vips
+               let kind = vips.Key.IsEstablished ? FaultKind.Incomplete : FaultKind.Lagging
+               select new ServiceFault(kind, node, $"lacks {vips.Key.Text}", [.. vips]);
+    }
+
+    private IEnumerable<ServiceFault> FindBackendsWithoutServers(ClusterMessages.NodeReport report)
+    {
+        var backends = report.EmptyBackends
+            ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
+        return backends.Select(name => ForBackend(new(FaultKind.Servers, report.Node, $"has no usable server in {name}", []), name));
+    }
+
+    private ServiceFault? Interpret(string node, StatusMessages.ReportedProblem problem)
+    {
+        var subject = problem.Subject;
+        return problem.Kind switch
+        {
+            ServiceProblems.Listen or ServiceProblems.Forwarding =>
+                ForFrontends(Fault(FaultKind.Listener, $"cannot accept clients of frontend {subject}"), each => each.Name == subject),
+            ServiceProblems.Certificate => ForFrontends(
+                Fault(FaultKind.Certificate, "has an expired certificate"),
+                each => subject.StartsWith($"ha.frontends.{each.Name}.tls.", StringComparison.Ordinal)),
+            ServiceProblems.Acme when problem.IsBad => ForFrontends(
+                Fault(FaultKind.Certificate, "has no certificate yet"),
+                each => each.Tls?.Certificates.Any(certificate => certificate.Acme?.Id == subject) == true),
+            ServiceProblems.OutdatedRevision =>
+                new(FaultKind.Revision, node, "does not run the site's revision", [.. settings.Vips.Select(vip => vip.Name)]),
+            ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>
+                ForBackend(Fault(FaultKind.Requests, $"fails requests to {subject}"), backend),
+            ServiceProblems.FailedRequests =>
+                ForFrontends(Fault(FaultKind.Requests, $"fails requests to {subject}"), each => subject == $"frontend {each.Name}"),
+            _ => null,
+        };
+
+        ServiceFault Fault(FaultKind kind, string text) => new(kind, node, text, []);
+    }
+
+    private ServiceFault ForBackend(ServiceFault fault, string backend) =>
+        ForFrontends(fault with { Backend = backend }, frontend => frontend.Serves(backend));
+
+    // A frontend that an operator has drained is not expected to serve.
+    private ServiceFault ForFrontends(ServiceFault fault, Func<FrontendSettings, bool> isAffected)
+    {
+        var frontends = settings.Frontends
+            .Where(frontend => isAffected(frontend) && snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready).ToList();
+        var binds = frontends.SelectMany(frontend => frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])).ToList();
+        var vips = from vip in settings.Vips
+                   where vip.Requires.Contains(fault.Backend)
+                       || vip.Addresses.Any(prefix => binds.Exists(bind => bind.Overlaps(new IPEndPoint(prefix.Address, bind.Port))))
+                   select vip.Name;
+        return fault with { Vips = [.. vips], Frontends = [.. frontends.Select(frontend => frontend.Name)] };
+    }
+}

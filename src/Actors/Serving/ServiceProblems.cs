@@ -1,0 +1,22 @@
+namespace HaActors.Actors.Serving;
+
+/// <summary>The kinds of node problems that keep a node from serving. <see cref="ServiceCheck"/> interprets their subjects.</summary>
+public static class ServiceProblems
+{
+    /// <summary>Subject: the frontend's name.</summary>
+    public const string Listen = "listen";
+
+    /// <summary>Subject: the frontend's name.</summary>
+    public const string Forwarding = "forwarding";
+
+    /// <summary>Subject: the configuration key, a space, and the file.</summary>
+    public const string Certificate = "certificate";
+
+    /// <summary>Subject: the ID of the certificate.</summary>
+    public const string Acme = "acme";
+
+    public const string OutdatedRevision = "revision-outdated";
+
+    /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
+    public const string FailedRequests = "failed-requests";
+}

@@ -1,0 +1,80 @@
+using System.Diagnostics;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Config.Values;
+
+namespace HaActors.Host.Admin.Commands;
+
+/// <summary>Runs <c>node drain -wait yes</c>, which succeeds only when the node can be stopped without harming clients.</summary>
+/// <param name="progress">Receives a line on every change.</param>
+internal sealed class NodeDrain(NodeConsole console, string node, Action<string> progress)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    // How long the node must stay empty. Counters are reported once a second, so a single reading may be stale.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
+
+    /// <summary>Returns a reason other than its own VIPs and connections why the node is still needed, or null.</summary>
+    /// <param name="moved">The VIPs that the node owned before the drain.</param>
+    public static string? FindObstacle(string node, IReadOnlySet<string> moved, StatusMessages.ServiceReport service)
+    {
+        if (service.CutOff.Contains(node))
+            return $"{node} cannot be reached, so it may still serve clients";
+
+        return service.Unserved.FirstOrDefault(fault => fault.Kind switch
+        {
+            // The route may still lead to this node even if an earlier command moved the VIP.
+            FaultKind.Unrouted or FaultKind.RoutePending => true,
+            // An idle node has no requests to compare.
+            FaultKind.Requests or FaultKind.Lagging => false,
+            _ => moved.Overlaps(fault.Vips) && !service.Faults.Any(own => own.Node == node && own.Text == fault.Text),
+        })?.Describe();
+    }
+
+    public async Task<CommandResult> RunAsync(TimeSpan maxWait, CancellationToken stop)
+    {
+        var moved = (await console.GetServiceAsync()).Owners.Where(vip => vip.Value == node).Select(vip => vip.Key).ToHashSet();
+        var drained = await console.ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true));
+        if (!drained.Ok)
+            return drained;
+
+        progress(drained.Text);
+        var waited = await WaitAsync(moved, maxWait, stop);
+        return waited with { Changed = waited.Ok ? drained.Changed : null, Unreached = drained.Unreached };
+    }
+
+    private async Task<CommandResult> WaitAsync(HashSet<string> moved, TimeSpan maxWait, CancellationToken stop)
+    {
+        var elapsed = Stopwatch.StartNew();
+        TimeSpan? emptySince = null;
+        var wasDrained = false;
+        var last = "";
+        while (true)
+        {
+            var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
+            var obstacle = FindObstacle(node, moved, await console.GetServiceAsync());
+            // A node that is reloading or rejoining knows nothing about the others.
+            if (nodes is [{ Status: "joining" }])
+                obstacle = "this node is not a member of the cluster now";
+
+            var row = nodes.FirstOrDefault(each => each.Name == node && each.Status != "down");
+            if (row is null && obstacle is null)
+                return new CommandResult(true, $"{node} has left the cluster");
+            if (wasDrained && row is { Drained: false, Status: "up" })
+                return new CommandResult(false, $"{node} is no longer drained: a later command has undone the drain");
+            wasDrained |= row?.Drained == true;
+
+            var isBusy = row is { Vips: > 0 } or { Sessions: > 0 };
+            var left = isBusy || obstacle is null ? $"{node}: {row!.Vips} VIPs, {row.Sessions} connections left" : obstacle;
+            if (left != last)
+                progress(left);
+            last = left;
+            emptySince = isBusy || obstacle is not null ? null : emptySince ?? elapsed.Elapsed;
+            if (elapsed.Elapsed - emptySince >= SettleTime)
+                return new CommandResult(true, $"{node} is empty");
+            if (elapsed.Elapsed >= maxWait)
+                return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained");
+            await Task.Delay(PollInterval, stop);
+        }
+    }
+}
