@@ -181,10 +181,11 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         _pending.Remove(id, out var pending);
         Timers.Cancel(id);
         text = pending!.Written?.Warning is { Length: > 0 } warning ? $"{text}\n{warning}" : text;
+        var unreached = ImmutableArray.CreateRange(_unreached.Find(_snapshot).Union(pending.Written?.Unconfirmed ?? []));
         pending.Requester.Tell(new AdminMessages.ChangeResult(isAccepted, text)
         {
             IsRedundant = isAccepted && pending.Command.IsRedundant,
-            Unreached = isAccepted ? [.. _unreached.Find(_snapshot).Union(pending.Written?.Unconfirmed ?? [])] : [],
+            Unreached = isAccepted ? unreached : [],
         });
     }
 

@@ -24,7 +24,7 @@ internal static class ClockSkew
                where skew.Duration() > MaxSkew
                let reference = clocks.Where(each => (each.Now - median.Now).Duration() <= MaxSkew).Select(each => each.Node)
                let text = $"the clock of {clock.Node} is {Format(skew.Duration())} {(skew.Ticks > 0 ? "ahead of" : "behind")} that of "
-                   + $"{NameList.Format(reference)}. Check the time synchronization of these nodes."
+                   + $"{NameList.Format(reference.Order(StringComparer.Ordinal))}. Check their time synchronization."
                select new StatusMessages.ProblemRow("clock", ProblemSeverity.Warning, text, "") { Nodes = [clock.Node] };
     }
 

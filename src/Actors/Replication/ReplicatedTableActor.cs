@@ -187,7 +187,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         Timers.Cancel(confirmation);
         _confirmations.Remove(confirmation);
         var disconnected = _snapshot is null ? [] : _context.FindUnreached(_snapshot);
-        confirmation.Unreached.SetResult([.. disconnected.Union(confirmation.Awaited.Select(node => node.Name))]);
+        confirmation.Unreached.SetResult(ImmutableArray.CreateRange(disconnected.Union(confirmation.Awaited.Select(node => node.Name))));
     }
 
     private void OnRetransmit()

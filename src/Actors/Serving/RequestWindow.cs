@@ -29,7 +29,7 @@ internal sealed class RequestWindow(RequestCounts first)
     public SuccessTrend Trend => _recent switch
     {
         { Total: >= MinRequests, Succeeded: 0 } => SuccessTrend.NoneSucceed,
-        _ when Since(MinReadings) is { Total: > 0, Succeeded: 0 } || Since(1) is { Total: > 0, Succeeded: 0 } => SuccessTrend.Unclear,
+        _ when Since(1) is { Total: > 0, Succeeded: 0 } || Since(MinReadings) is { Total: > 0, Succeeded: 0 } => SuccessTrend.Unclear,
         { Total: >= MinRequests } when _recent.Succeeded * 2 >= _recent.Total => SuccessTrend.MostSucceed,
         _ => SuccessTrend.Unknown,
     };
