@@ -34,8 +34,15 @@ internal sealed class TruthfulStatus : Invariant
     private void Check(Machine machine, AdminMessages.Overview overview)
     {
         var findings = StatusSummary.CollectFindings(overview.Vips, overview.Nodes, overview.Servers, overview.Traffic, overview.Problems);
-        if (findings.All(finding => finding.Level < StatusLevel.Warning) && FindOutage() is { } outage)
-            Fail($"{machine.Name} reports \"{string.Join("; ", findings.Select(finding => finding.Text))}\", but {outage}");
+        if (findings.Any(finding => finding.Level >= StatusLevel.Warning))
+            return;
+
+        // The outage may have ended since the last request, as when a frozen owner resumes and replies. The next request decides.
+        Site.Simulation.After(Clients.Interval, () =>
+        {
+            if (FindOutage() is { } outage)
+                Fail($"{machine.Name} reports \"{string.Join("; ", findings.Select(finding => finding.Text))}\", but {outage}");
+        });
     }
 
     private string? FindOutage() => _outages
