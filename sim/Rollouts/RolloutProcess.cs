@@ -88,6 +88,8 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
 
+    public IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next) => [];
+
     public void RecordEvent(string text) => _site.Simulation.Record(Name, text.Replace(_site.Folder, ""));
 
     private bool Reaches(RolloutMachine other) =>

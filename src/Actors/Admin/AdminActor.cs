@@ -24,6 +24,7 @@ internal sealed class AdminActor : ReceiveActor
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private readonly OwnerConflicts _conflicts = new();
     private readonly ConfigComparison _configs = new();
+    private readonly StallDetector _stalls;
     private readonly LocalStatus _status;
     private readonly TimeProvider _time;
     private TrafficMessages.ClusterTraffic _clusterTraffic = TrafficMessages.ClusterTraffic.None;
@@ -35,6 +36,7 @@ internal sealed class AdminActor : ReceiveActor
     public AdminActor(ServiceSettings settings, LocalStatus status, TimeProvider time)
     {
         (_settings, _status, _time) = (settings, status, time);
+        _stalls = new StallDetector(time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.GetKeyPage(_settings.Fingerprint, request)));
@@ -89,6 +91,7 @@ internal sealed class AdminActor : ReceiveActor
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
         _snapshot = snapshot;
+        _stalls.OnSnapshot();
         _status.Membership.Update(snapshot.View.SelfIsUp);
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
@@ -139,6 +142,8 @@ internal sealed class AdminActor : ReceiveActor
             .. ClockSkew.Find(seen),
             .. IntentProblems.Find(_settings, _snapshot.Intent),
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
+            .. NetworkProblems.FindLateReports(seen),
+            .. _stalls.FindProblems(seen.Self),
             .. SkippedRelease.Find(_snapshot.View),
             .. _configs.FindProblems(seen),
             .. ReportedProblems.BuildRows(_snapshot),

@@ -9,19 +9,35 @@ namespace HaActors.Actors.Monitoring;
 /// </summary>
 internal static class NetworkProblems
 {
+    // A report without changes can take two intervals to appear in a snapshot.
+    private const int MaxMissedReports = 3;
+
     /// <summary>How long a node that starts or reloads may take to join before that is a problem.</summary>
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan ReportInterval = new NodeTimings().ReportInterval;
 
     /// <param name="timeOutside">See <see cref="MembershipClock.TimeOutside"/>.</param>
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation, TimeSpan timeOutside) =>
     [
         .. FindBlockedPorts(observation, timeOutside),
+        .. FindJoiningOwners(observation),
         .. FindNotAMember(observation, timeOutside),
         .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
             $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
         .. BuildHeartbeatRows("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
             $"heartbeats from {node} to {observers} are being lost. Check the network between them."),
     ];
+
+    /// <summary>
+    /// Finds members that seem alive but whose state is unknown: this node has stalled, or their heartbeats have resumed before TCP has.
+    /// </summary>
+    public static IEnumerable<StatusMessages.ProblemRow> FindLateReports(ClusterObservation observation) =>
+        from report in observation.CurrentReports
+        let receivedAt = observation.Snapshot.ReceivedAt[report.Node]
+        let missed = observation.Time.GetElapsedTime(receivedAt) / ReportInterval
+        where observation.PeersOf(report.Node).Any(peer => !peer.IsSilent && missed > (peer.Since > receivedAt ? 1 : MaxMissedReports))
+        select BuildRow("late-report", report.Node, $"the report of {report.Node} is late, so its state is unknown.");
 
     private static IEnumerable<StatusMessages.ProblemRow> FindBlockedPorts(ClusterObservation observation, TimeSpan timeOutside)
     {
@@ -39,13 +55,18 @@ internal static class NetworkProblems
                    + "and that they have the same cluster key.");
     }
 
+    private static IEnumerable<StatusMessages.ProblemRow> FindJoiningOwners(ClusterObservation observation) =>
+        from report in observation.CurrentReports
+        where report.Node != observation.Self && !report.Owned.IsEmpty && !observation.Snapshot.View.Nodes[report.Node].IsFullMember
+        select BuildRow("not-a-member", report.Node, $"{report.Node} owns addresses, but is not a full member of the cluster.");
+
     // Reports that this node is not a cluster member. Without heartbeats or cluster peers, it may own VIPs that other nodes own too.
     private static IEnumerable<StatusMessages.ProblemRow> FindNotAMember(ClusterObservation observation, TimeSpan timeOutside)
     {
         var isCutOff = observation.Wire.Peers.Any(peer => peer.IsSilent && observation.NameOf(peer) is not null);
         if (!observation.Snapshot.View.SelfIsUp
-            && !observation.Snapshot.IsStopping(observation.Self)
-            && (timeOutside >= JoinTime || isCutOff))
+            && observation.Snapshot.Reports.GetValueOrDefault(observation.Self)?.Drained != true
+            && (timeOutside >= JoinTime || isCutOff || observation.Settings.Seeds.Length > 1))
         {
             yield return BuildRow(
                 "not-a-member",
