@@ -6,6 +6,7 @@ using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Net.Proxy;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests.Admin.Commands;
@@ -13,6 +14,18 @@ namespace HaActors.Host.Tests.Admin.Commands;
 public sealed partial class MetricsTests : IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
+
+    private static readonly ResourceUsage Usage = new()
+    {
+        MemoryBudget = 800,
+        MemoryUsed = 700,
+        MaxSockets = 60,
+        Sockets = 50,
+        Evictions = 4,
+        RefusedStreams = 3,
+        AcceptPauses = 2,
+        InternalErrors = 1,
+    };
 
     private readonly ActorSystem _system = ActorSystem.Create("metrics-test");
 
@@ -22,7 +35,9 @@ public sealed partial class MetricsTests : IDisposable
     [Fact]
     public async Task Every_status_table_is_exported_as_metrics()
     {
-        var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#'));
+        var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#')).ToList();
+        // The labels of this metric differ from build to build.
+        Assert.Equal(1, lines.RemoveAll(line => line.StartsWith("haactors_build_info{version=", StringComparison.Ordinal)));
         Assert.Equal(
             """
             haactors_status 2
@@ -106,6 +121,14 @@ public sealed partial class MetricsTests : IDisposable
             haactors_frontend_sent_bytes_total{frontend="www",node="h1"} 200
             haactors_frontend_denied_total{frontend="www",node="h1"} 0
             haactors_frontend_bad_requests_total{frontend="www",node="h1"} 0
+            haactors_proxy_memory_budget_bytes 800
+            haactors_proxy_memory_used_bytes 700
+            haactors_proxy_max_sockets 60
+            haactors_proxy_sockets 50
+            haactors_proxy_evictions_total 4
+            haactors_proxy_refused_streams_total 3
+            haactors_proxy_accept_pauses_total 2
+            haactors_proxy_internal_errors_total 1
 
             """,
             string.Join('\n', lines));
@@ -191,7 +214,8 @@ public sealed partial class MetricsTests : IDisposable
             [
                 new("frontend", "", "www", trafficNode, "open", 2, 1, 0, 5, 9, 100, 200) { Requests = 12, Answers2xx = 11, Answers5xx = 1 },
             ])));
-            Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []))));
+            Receive<AdminMessages.GetTrafficCsv>(
+                _ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []) { Resources = Usage })));
             Receive<AdminMessages.GetTracks>(_ => Sender.Tell(new AdminMessages.TrackTable(
                 [
                     new("uplink", "interface", "eth1", "passed", 0, "", "web", ""),
