@@ -120,6 +120,7 @@ internal static class NodeActors
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ClusterSnapshot>()
             .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
+            .Receives<VipMessages.VipWarning>()
             .Receives<VipMessages.VipStateChanged>()
             .Receives<SpreadMessages.SlotsAssigned>()
             .Receives<TrackMessages.TrackChanged>()

@@ -17,6 +17,8 @@ namespace HaActors.Actors.Admin;
 /// <summary>Serves operator queries from the state that the guardian forwards to it. One per node, created by the guardian.</summary>
 internal sealed class AdminActor : ReceiveActor
 {
+    private const string GatewayProblem = "silent-gateway";
+
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
     private readonly Dictionary<string, HealthMessages.BackendChanged> _backends = [];
     private readonly Dictionary<string, TrafficMessages.BackendTraffic> _traffic = [];
@@ -42,6 +44,7 @@ internal sealed class AdminActor : ReceiveActor
         Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.GetKeyPage(_settings.Fingerprint, request)));
         Receive<StatusMessages.ConfigKeys>(page => ReplyIfAny(_configs.AddPage(page)));
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
+        Receive<VipMessages.VipWarning>(OnVipWarning);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<HealthMessages.BackendChanged>(changed => _backends[changed.Backend] = changed);
@@ -160,6 +163,13 @@ internal sealed class AdminActor : ReceiveActor
         }
     }
 
+    // The gateway's next chance to learn the owner is the repeated announcement.
+    private void OnVipWarning(VipMessages.VipWarning warning)
+    {
+        if (warning.IsGatewaySilent && _settings.Vips.FirstOrDefault(vip => vip.Name == warning.Vip) is { } vip)
+            _status.Problems.Raise(GatewayProblem, vip.Name, warning.Text, lifetime: vip.Garp.Delay);
+    }
+
     private void OnVipStateChanged(VipMessages.VipStateChanged changed)
     {
         if (changed is { State: VipState.Master, GapMs: >= 0 }
@@ -169,6 +179,8 @@ internal sealed class AdminActor : ReceiveActor
             _gaps = _gaps.With(changed.GapMs / 1000);
         }
 
+        if (changed.State != VipState.Master)
+            _status.Problems.Clear(GatewayProblem, changed.Vip);
         _vips[changed.Vip] = changed;
     }
 }

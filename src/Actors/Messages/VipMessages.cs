@@ -47,7 +47,11 @@ public static class VipMessages
     }
 
     /// <summary>A warning about a VIP that this node owns, for example that another host claims one of its addresses.</summary>
-    public sealed record VipWarning(string Vip, string Text) : INodeMessage;
+    public sealed record VipWarning(string Vip, string Text) : INodeMessage
+    {
+        /// <summary>True if a gateway did not confirm the announcement of a new owner.</summary>
+        public bool IsGatewaySilent { get; init; }
+    }
 
     /// <summary>The connection to a node has closed. Its process, its actor system or the network may have failed.</summary>
     /// <param name="IsSudden">

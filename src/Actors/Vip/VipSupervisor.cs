@@ -154,7 +154,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (step.Remark is { } warning)
         {
             _log.Warning("{0}: {1}", step.Vip, warning);
-            Context.Parent.Tell(new VipMessages.VipWarning(step.Vip, warning));
+            Context.Parent.Tell(new VipMessages.VipWarning(step.Vip, warning) { IsGatewaySilent = step.IsGatewaySilent });
             return;
         }
 

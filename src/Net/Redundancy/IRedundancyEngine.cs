@@ -132,6 +132,9 @@ public sealed record VipTransition(
     /// this node has announced the address again. That warning is reported at most once a second.
     /// </summary>
     public string? Remark { get; init; }
+
+    /// <summary>True if <see cref="Remark"/> reports a gateway that did not confirm the announcement.</summary>
+    public bool IsGatewaySilent { get; init; }
 }
 
 /// <summary>A router outside the cluster that owns a VIP, such as keepalived or a firewall.</summary>

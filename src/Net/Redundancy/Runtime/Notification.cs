@@ -114,6 +114,7 @@ internal readonly record struct Notification
     {
         Trigger = State.Cause,
         IsReturn = State is { State: VipState.Backup, Cause: not TransitionCause.HigherPriority },
+        IsGatewaySilent = UnansweredProbe != default,
         Remark = Conflict != default ? $"{Conflict.Address} is also claimed by {Conflict.Mac}, this node has {OwnMac}"
             : UnansweredProbe != default
                 ? $"gateway {UnansweredProbe.Neighbour.Address} at {UnansweredProbe.Neighbour.Mac} does not answer "
