@@ -69,7 +69,10 @@ public sealed partial class ConnectionRelay(
         Update(() =>
         {
             _grace = grace;
+            var spread = _vips.Where(vip => vip.Spread != VipSpread.None).Select(vip => vip.Name).Except(_owned).ToHashSet();
             _vips = [.. vips.Where(vip => vip.IsRelayed)];
+            foreach (var vip in _vips.Where(vip => spread.Contains(vip.Name) && NeedsHolding(vip)))
+                _drains.Begin(vip, Now);
             _links = [.. _vips.Where(vip => vip.RelayInterface is not null).GroupBy(Link.KeyOf).Select(group => CreateLink([.. group]))];
             _drains.Abort(
                 old => !vips.Any(vip => vip.Name == old.Name && vip.Addresses.Intersect(old.Addresses).Any()),

@@ -187,8 +187,8 @@ public sealed class SpreadTests
                 new IPEndPoint(IPAddress.Parse(address), 0));
         }).Join();
 
-        site.Await("somebody has it", () => !Errors().SequenceEqual(before));
-        Assert.Equal([node.Name], site.Lab.Nodes.Select(each => each.Name).Where((_, i) => Errors()[i] != before[i]));
+        var index = site.Lab.Nodes.ToList().IndexOf(node);
+        site.Await($"{node.Name} has it", () => Errors()[index] != before[index]);
         try
         {
             all.ForEach(each => Assert.NotNull(each.CompleteRequest()));

@@ -132,6 +132,17 @@ public sealed class ConnectionRelayTests : IDisposable
     }
 
     [Fact]
+    public void Backup_drains_a_vip_that_is_no_longer_spread()
+    {
+        Report(Member);
+        _relay.Configure([Vip with { Spread = VipSpread.Clients }], Grace);
+        Assert.False(_kernel.Holds("v1"));
+
+        _relay.Configure([Vip], Grace);
+        Assert.True(_kernel.Holds("v1"));
+    }
+
+    [Fact]
     public void Vip_that_a_foreign_router_owns_is_not_held()
     {
         OwnAndRelease();
