@@ -7,7 +7,7 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Tests.Health;
 
-public sealed class SharedProbingTests : ActorTest
+public sealed class SharedProbingTests : VirtualTimeTest
 {
     private const string ServerAddress = "10.0.0.1:80";
 
@@ -64,7 +64,7 @@ public sealed class SharedProbingTests : ActorTest
     [InlineData(null, true)]
     public void Peer_result_for_a_server_with_the_same_name_but_another_address_is_ignored(string? address, bool counts)
     {
-        var snapshot = CreateSnapshot(3, Plan.None).With(new ClusterMessages.HealthReport(
+        var snapshot = Snapshots.Of(3, Plan.None).With(new ClusterMessages.HealthReport(
             "h2", 1, 2, "app", [new ClusterMessages.ServerHealth("s1", "up", "L4OK", "", 1, 0) { Address = address }]));
 
         Assert.Equal(counts, SharedProbing.PeerHealthOf(snapshot, "h1", new ServerName("app", "s1"), ServerAddress, ["h2"]) is not null);
@@ -80,7 +80,7 @@ public sealed class SharedProbingTests : ActorTest
 
     internal static ClusterSnapshot SnapshotWith(string states, string check) => states.Split(' ', StringSplitOptions.RemoveEmptyEntries)
         .Select(verdict => verdict.Split(':'))
-        .Aggregate(CreateSnapshot(3, Plan.None), (snapshot, parts) => snapshot.With(new ClusterMessages.HealthReport(
+        .Aggregate(Snapshots.Of(3, Plan.None), (snapshot, parts) => snapshot.With(new ClusterMessages.HealthReport(
             parts[0],
             1,
             2,

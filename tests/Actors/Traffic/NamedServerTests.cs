@@ -11,7 +11,7 @@ using HaActors.Tests.Fakes;
 namespace HaActors.Actors.Tests.Traffic;
 
 /// <summary>A backend whose server has a name instead of an address.</summary>
-public sealed class NamedServerTests : ActorTest
+public sealed class NamedServerTests : VirtualTimeTest
 {
     private static readonly ServerSettings Web = new("s1", "web.example", 80, 100, false);
 
@@ -19,20 +19,20 @@ public sealed class NamedServerTests : ActorTest
         new("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
 
     [Fact]
-    public async Task Server_address_is_updated_when_its_host_name_resolves_to_a_new_address()
+    public void Server_address_is_updated_when_its_host_name_resolves_to_a_new_address()
     {
         Start(Backend(check: null));
         Assert.True(Expect<HealthMessages.BackendChanged>().IsResolving);
 
         Names.Set("web.example", "10.77.0.12");
         Assert.False(Expect<HealthMessages.BackendChanged>().IsResolving);
-        await InUseAsync("10.77.0.12");
+        InUse("10.77.0.12");
         Names.Set("web.example", "10.77.0.13");
-        await InUseAsync("10.77.0.13");
+        InUse("10.77.0.13");
     }
 
     [Fact]
-    public async Task Last_address_stays_in_use_while_the_name_does_not_resolve()
+    public void Last_address_stays_in_use_while_the_name_does_not_resolve()
     {
         Names.Set("web.example", "10.77.0.12");
         Start(Backend(check: null));
@@ -41,7 +41,7 @@ public sealed class NamedServerTests : ActorTest
         Names.Set("web.example", "10.77.0.12", "no name server");
 
         Assert.False(Expect<HealthMessages.BackendChanged>().Failed);
-        await InUseAsync("10.77.0.12");
+        InUse("10.77.0.12");
     }
 
     [Fact]
@@ -95,7 +95,7 @@ public sealed class NamedServerTests : ActorTest
             Samples.Settings("h1", []).Node,
             Services.Traffic);
 
-    private Task InUseAsync(string address) => UntilAsync(() =>
+    private void InUse(string address) => Until(() =>
         DataPlane.Pools.TryGetValue("app", out var pool) && pool.Servers is [var server] && server.Endpoint.Address.ToString() == address);
 
     private static HealthMessages.ServerChecked CheckResult(HealthState state) =>

@@ -7,7 +7,7 @@ using HaActors.Net.Proxy.Stick;
 
 namespace HaActors.Actors.Tests.Traffic;
 
-public sealed class RowLimitedReplyTests : ActorTest
+public sealed class RowLimitedReplyTests : VirtualTimeTest
 {
     [Theory]
     [InlineData(RowLimitedReply.MaxRows, false)]

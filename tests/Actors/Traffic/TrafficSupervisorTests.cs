@@ -13,7 +13,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic;
 
-public sealed class TrafficSupervisorTests : ActorTest
+public sealed class TrafficSupervisorTests : VirtualTimeTest
 {
     [Fact]
     public void Configured_frontend_is_opened_at_startup_after_its_backend_has_a_pool()
@@ -47,12 +47,12 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Frontend_that_fails_to_reopen_after_a_drain_is_retried()
+    public void Frontend_that_fails_to_reopen_after_a_drain_is_retried()
     {
         var traffic = Start(Traffic());
         Expect<TrafficMessages.ListenersReady>();
         traffic.Tell(Drained(true));
-        await UntilAsync(() => DataPlane.Frontends.IsEmpty);
+        Until(() => DataPlane.Frontends.IsEmpty);
 
         DataPlane.ListenError = new ListenException("0.0.0.0:80 is in use", 98);
         traffic.Tell(Drained(false));
@@ -64,11 +64,11 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Pool_is_updated_when_health_check_results_change()
+    public void Pool_is_updated_when_health_check_results_change()
     {
         var traffic = Start(Traffic());
         traffic.Tell(Checked("s1", HealthState.Up));
-        Assert.Equal("s1", Assert.Single((await PoolAsync(pool => pool.Servers.Length == 1)).Servers).Name);
+        Assert.Equal("s1", Assert.Single((Pool(pool => pool.Servers.Length == 1)).Servers).Name);
         Assert.False(Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up).Failed);
         traffic.Tell(Checked("s1", HealthState.Down));
         traffic.Tell(Checked("s2", HealthState.Down));
@@ -95,51 +95,51 @@ public sealed class TrafficSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Unchecked_servers_receive_clients_at_startup()
+    public void Unchecked_servers_receive_clients_at_startup()
     {
         var traffic = Start(Traffic());
-        await PoolAsync(pool => pool.Servers.Length == 2);
+        Pool(pool => pool.Servers.Length == 2);
         traffic.Tell(Checked("s1", HealthState.Down));
-        Assert.Equal("s2", Assert.Single((await PoolAsync(pool => pool.Servers.Length == 1)).Servers).Name);
+        Assert.Equal("s2", Assert.Single((Pool(pool => pool.Servers.Length == 1)).Servers).Name);
 
         traffic.Tell(Checked("s2", HealthState.Down));
 
-        await PoolAsync(pool => pool.Servers.IsEmpty);
+        Pool(pool => pool.Servers.IsEmpty);
     }
 
     [Fact]
-    public async Task Disabled_server_gets_traffic_once_an_operator_enables_it()
+    public void Disabled_server_gets_traffic_once_an_operator_enables_it()
     {
         var servers = Samples.Backend.Servers;
         var prepared = Samples.Backend with { Check = null, Servers = [servers[0], servers[1] with { Disabled = true }] };
         var traffic = Start(TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [prepared] }, Services.Traffic, Timings));
 
-        Assert.Equal("s1", Assert.Single((await PoolAsync(pool => !pool.Servers.IsEmpty)).Servers).Name);
+        Assert.Equal("s1", Assert.Single((Pool(pool => !pool.Servers.IsEmpty)).Servers).Name);
         Assert.Equal(AdminState.Maint, Expect<HealthMessages.BackendChanged>().Servers[1].Admin);
         traffic.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s2", "ready", TrafficOverride.AsConfigured, 1, "h1")]));
 
-        await PoolAsync(pool => pool.Servers.Length == 2);
+        Pool(pool => pool.Servers.Length == 2);
     }
 
     [Fact]
-    public async Task Tracking_server_inherits_the_admin_and_agent_state_of_the_tracked_one()
+    public void Tracking_server_inherits_the_admin_and_agent_state_of_the_tracked_one()
     {
         var trackers = Samples.Backend with { Name = "app-tls", Check = null, Servers = [.. Samples.Backend.Servers.Select(Tracking)] };
         var traffic = Start(
             TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, trackers] }, Services.Traffic, Timings));
         traffic.Tell(Checked("s1", HealthState.Up) with { Backend = "app-tls" });
         traffic.Tell(Checked("s2", HealthState.Up) with { Backend = "app-tls" });
-        await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
+        Pool(pool => pool.Servers.Length == 2, "app-tls");
 
         traffic.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", "maint", TrafficOverride.AsConfigured, 1, "h1")]));
-        Assert.Empty((await PoolAsync(pool => pool.Servers is [{ Name: "s2" }], "app-tls")).BoundOnly);
+        Assert.Empty((Pool(pool => pool.Servers is [{ Name: "s2" }], "app-tls")).BoundOnly);
         traffic.Tell(OverrideTable.Empty);
-        await PoolAsync(pool => pool.Servers.Length == 2, "app-tls");
+        Pool(pool => pool.Servers.Length == 2, "app-tls");
 
         traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.ApplyReply("drain")));
-        Assert.Equal("s2", Assert.Single((await PoolAsync(pool => pool.Servers is [{ Name: "s1" }], "app-tls")).BoundOnly).Name);
+        Assert.Equal("s2", Assert.Single((Pool(pool => pool.Servers is [{ Name: "s1" }], "app-tls")).BoundOnly).Name);
         traffic.Tell(new HealthMessages.AgentStateChanged("app", "s2", AgentState.Initial.ApplyReply("ready 50% down")));
-        Assert.Empty((await PoolAsync(pool => pool.BoundOnly.IsEmpty, "app-tls")).BoundOnly);
+        Assert.Empty((Pool(pool => pool.BoundOnly.IsEmpty, "app-tls")).BoundOnly);
 
         static ServerSettings Tracking(ServerSettings server) =>
             server with
@@ -326,9 +326,9 @@ public sealed class TrafficSupervisorTests : ActorTest
 
     private Props Traffic() => TrafficSupervisor.Props(Samples.Settings("h1", []), Services.Traffic, Timings);
 
-    private async Task<ServerPool> PoolAsync(Func<ServerPool, bool> condition, string backend = "app")
+    private ServerPool Pool(Func<ServerPool, bool> condition, string backend = "app")
     {
-        await UntilAsync(() => DataPlane.Pools.TryGetValue(backend, out var pool) && condition(pool));
+        Until(() => DataPlane.Pools.TryGetValue(backend, out var pool) && condition(pool));
         return DataPlane.Pools[backend];
     }
 

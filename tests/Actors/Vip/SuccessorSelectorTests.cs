@@ -4,7 +4,7 @@ using HaActors.Actors.Vip;
 
 namespace HaActors.Actors.Tests.Vip;
 
-public sealed class SuccessorSelectorTests : ActorTest
+public sealed class SuccessorSelectorTests : VirtualTimeTest
 {
     private readonly SuccessorSelector _succession = new();
 
@@ -52,7 +52,7 @@ public sealed class SuccessorSelectorTests : ActorTest
         Assert.Equal("h2 h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.Idle("h2", "v2"), "h1")));
     }
 
-    private static ClusterSnapshot ThreeNodes() => CreateSnapshot(3, Plan.None with
+    private static ClusterSnapshot ThreeNodes() => Snapshots.Of(3, Plan.None with
     {
         Epoch = 1,
         Leader = "leader",

@@ -7,7 +7,7 @@ using HaActors.Net.Proxy.Limits;
 
 namespace HaActors.Actors.Tests.Traffic.Limits;
 
-public sealed class LimitActorTests : ActorTest
+public sealed class LimitActorTests : VirtualTimeTest
 {
     [Fact]
     public void Client_over_a_limit_is_reported_once_and_banned()
