@@ -38,7 +38,7 @@ internal static class ForwardedRequest
     /// <summary>True if the request has NTLM or Negotiate credentials, from the client or from a rule.</summary>
     public static bool AuthenticatesConnection(RequestContext request)
     {
-        for (var at = 0; request.Changes.Headers.TryGetNext("authorization"u8, ref at, out var value);)
+        for (var at = 0; request.ChangesIfAny is { } changes && changes.Headers.TryGetNext("authorization"u8, ref at, out var value);)
         {
             if (ConnectionAuth.NamesScheme(value))
                 return true;
@@ -53,19 +53,19 @@ internal static class ForwardedRequest
     {
         var head = request.Head;
         var bytes = request.Bytes;
-        var changes = request.Changes;
+        var changes = request.ChangesIfAny;
         var backend = request.Backend!;
         var frontend = request.Http;
         var upgrades = Upgrades(request);
         var http = frontend.Settings;
-        var setsHost = changes.SetsHost;
+        var setsHost = changes is { SetsHost: true };
         var hasHost = setsHost || head.IsAbsolute || head.TryFind(FieldName.Host, out _);
         writer.Add(head.MethodText(bytes));
         writer.Add((byte)' ');
-        var normalized = changes.HasTarget ? changes.Normalized : head.Normalized;
-        var path = changes.HasTarget ? changes.Path : head.Path(bytes);
+        var normalized = changes is { HasTarget: true } ? changes.Normalized : head.Normalized;
+        var path = changes is { HasTarget: true } ? changes.Path : head.Path(bytes);
         writer.Add(normalized.HasDotSegments ? normalized.Path : path);
-        writer.Add(changes.HasTarget ? changes.Query : head.Query(bytes));
+        writer.Add(changes is { HasTarget: true } ? changes.Query : head.Query(bytes));
         // An HTTP/1.0 request without Host has no valid HTTP/1.1 form.
         writer.Add(hasHost ? " HTTP/1.1\r\n"u8 : " HTTP/1.0\r\n"u8);
         if (head.IsAbsolute)
@@ -92,11 +92,13 @@ internal static class ForwardedRequest
             writer.Add("Connection: close\r\n"u8);
         var addsForwardedFor = http.ForwardedFor || backendHttp.ForwardedFor;
         var addsForwarded = http.Forwarded || backendHttp.Forwarded;
+        addsForwardedProto &= changes is not { SetsProtocol: true };
         if (addsForwardedFor || addsForwarded)
-            AddForwardedHeaders(ref writer, request.Client, addsForwardedFor, addsForwardedProto && !changes.SetsProtocol, addsForwarded);
-        if (frontend.RequestIdHeader.Length > 0 && !changes.Headers.Contains(frontend.RequestIdHeader))
+            AddForwardedHeaders(ref writer, request.Client, addsForwardedFor, addsForwardedProto, addsForwarded);
+        if (frontend.RequestIdHeader.Length > 0 && changes?.Headers.Contains(frontend.RequestIdHeader) != true)
             writer.AddField(frontend.RequestIdHeader, request.Id.Format(stackalloc byte[RequestId.Length]));
-        writer.Add(changes.Headers.All);
+        if (changes is not null)
+            writer.Add(changes.Headers.All);
         writer.Add("\r\n"u8);
         return cookieServer;
     }

@@ -134,7 +134,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         Http = _session.Http;
         _phase = TransactionPhase.Routing;
         _reuse.IsFirst = isFirst;
-        Context.Begin(_session, Http, Client.Loop.Memory.Input);
+        Context.Begin(_session, _session.Frontend, Http, Client.Loop.Memory.Input);
         Accounting.Begin(Http, Context.Head, Context.Bytes);
         Request.BeginBody(available);
     }

@@ -20,7 +20,8 @@ internal interface IStreamOwner : IFaultScope
 /// One stream of an HTTP/2 connection. A <see cref="Connection"/> uses it like a socket, and as the protocol of its
 /// messages. Reused for successive streams. Used only on the loop's thread.
 /// </summary>
-internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : IStreamChannel, IMessageProtocol
+internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
+    : MessageProtocol(isPersistent: false, usesChunkedCoding: false, supportsRefusal: true), IStreamChannel
 {
     private StreamInput _input = new(memory);
     private StreamOutput _output;
@@ -74,22 +75,16 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
     /// <summary>True if either side has reset the stream. It stays open until its owner closes it.</summary>
     public bool IsReset => _isReset;
 
-    public MessageEnd InputEnd => _input switch
+    public override MessageEnd InputEnd => _input switch
     {
         { IsEnded: true, UnreadBody: 0 } => MessageEnd.Complete,
         { IsEnded: false } when _isReset => MessageEnd.Truncated,
         _ => MessageEnd.Pending,
     };
 
-    public ReadOnlySpan<byte> InputTrailers => _input.Trailers;
+    public override ReadOnlySpan<byte> InputTrailers => _input.Trailers;
 
-    public bool AwaitsEnd => !_isReset && _output.AwaitsEnd;
-
-    public bool IsPersistent => false;
-
-    public bool UsesChunkedCoding => false;
-
-    public bool SupportsRefusal => true;
+    public override bool AwaitsEnd => !_isReset && _output.AwaitsEnd;
 
     /// <summary>Opens the stream. The owner's connection object must be attached to it.</summary>
     /// <param name="kind">The kind of message that will be written.</param>
@@ -206,7 +201,7 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
     }
 
     /// <summary>Resets a request that no server has processed, so that the client may send it again (RFC 9113 section 8.7).</summary>
-    public bool TryRefuse()
+    public override bool TryRefuse()
     {
         if (!_isReset)
             Parent.SendReset(Id, Http2Error.RefusedStream);
@@ -215,17 +210,17 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner) : ISt
     }
 
     // RFC 8441 section 5.
-    public bool IsUpgradeStatus(int status) => status is 101 or (>= 200 and < 300);
+    public override bool IsUpgradeStatus(int status) => status is 101 or (>= 200 and < 300);
 
-    public HeadError ParseRequestHead(RequestHead head, Span<byte> received) => head.Parse(received, isStream: true);
+    public override HeadError ParseRequestHead(RequestHead head, Span<byte> received) => head.Parse(received, isStream: true);
 
-    public ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop)
+    public override ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop)
     {
         _output.IsFinalPart = part.IsEnd && part.Trailers.IsEmpty;
         return part.JoinHeadAndData(loop);
     }
 
-    public void WriteEnd(ReadOnlySpan<byte> trailers)
+    public override void WriteEnd(ReadOnlySpan<byte> trailers)
     {
         _output.WriteEnd(this, trailers);
         Parent.ScheduleFlush();

@@ -6,37 +6,31 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Messages;
 
 /// <summary>HTTP/1.0 and HTTP/1.1 (RFC 9112). All parts of a message are bytes on the socket, so there is no state.</summary>
-internal sealed class Http1Protocol : IMessageProtocol
+internal sealed class Http1Protocol() : MessageProtocol(isPersistent: true, usesChunkedCoding: true, supportsRefusal: false)
 {
     public static readonly Http1Protocol Instance = new();
 
     // A chunk size, the last chunk and four line ends.
     private const int MaxFraming = 8 + 1 + (4 * 2);
 
-    public bool IsPersistent => true;
+    public override MessageEnd InputEnd => MessageEnd.Complete;
 
-    public bool UsesChunkedCoding => true;
+    public override ReadOnlySpan<byte> InputTrailers => default;
 
-    public MessageEnd InputEnd => MessageEnd.Complete;
+    public override bool AwaitsEnd => false;
 
-    public ReadOnlySpan<byte> InputTrailers => default;
+    public override HeadError ParseRequestHead(RequestHead head, Span<byte> received) => head.Parse(received);
 
-    public bool AwaitsEnd => false;
-
-    public bool SupportsRefusal => false;
-
-    public HeadError ParseRequestHead(RequestHead head, Span<byte> received) => head.Parse(received);
-
-    public ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop) =>
+    public override ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop) =>
         part.NeedsFraming ? EncodeChunk(part, loop.Layers.Get<EncodingBuffer>()) : part.JoinHeadAndData(loop);
 
-    public void WriteEnd(ReadOnlySpan<byte> trailers)
+    public override void WriteEnd(ReadOnlySpan<byte> trailers)
     {
     }
 
-    public bool TryRefuse() => false;
+    public override bool TryRefuse() => false;
 
-    public bool IsUpgradeStatus(int status) => status == 101;
+    public override bool IsUpgradeStatus(int status) => status == 101;
 
     private static ReadOnlySpan<byte> EncodeChunk(scoped in MessagePart part, EncodingBuffer buffer)
     {

@@ -7,8 +7,6 @@ namespace HaActors.Net.Proxy.Pipeline;
 /// <summary>The sender of a request, as stages see it.</summary>
 internal interface IPipelineClient : IRuleClient
 {
-    LoopFrontend Frontend { get; }
-
     /// <summary>The result of checking the connection against the client limits.</summary>
     LimitDecision LimitDecision { get; }
 

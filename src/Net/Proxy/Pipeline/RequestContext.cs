@@ -30,6 +30,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public IPipelineClient Client { get; private set; } = null!;
 
+    public LoopFrontend Frontend { get; private set; } = null!;
+
     /// <summary>The frontend's settings when the request began. A reload does not change them.</summary>
     public HttpFrontend Http { get; private set; } = null!;
 
@@ -38,7 +40,10 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The text to which the offsets of <see cref="Head"/> refer.</summary>
     public ReadOnlySpan<byte> Bytes => _received.Span[..head.Length];
 
-    public MessageChanges Changes { get; } = new(loop.Rules);
+    public MessageChanges Changes => ChangesIfAny ??= new MessageChanges(loop.Rules);
+
+    /// <summary>Null until a request needs <see cref="Changes"/>, so that a site without rules does not pay for them.</summary>
+    public MessageChanges? ChangesIfAny { get; private set; }
 
     /// <summary>The position in the <see cref="RequestPipeline"/>.</summary>
     public int StageIndex { get; set; }
@@ -84,9 +89,10 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public long Deadline { get; private set; }
 
     /// <summary>Starts a request after <see cref="Head"/> has been parsed.</summary>
-    public void Begin(IPipelineClient client, HttpFrontend http, ReadOnlySpan<byte> received)
+    public void Begin(IPipelineClient client, LoopFrontend frontend, HttpFrontend http, ReadOnlySpan<byte> received)
     {
         Client = client;
+        Frontend = frontend;
         Http = http;
         _received = Memory.Rent(head.Length);
         received[..head.Length].CopyTo(_received.Span);
@@ -98,7 +104,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Returns the request as the input of conditions and templates.</summary>
     /// <param name="changes">Null to view the request as it was received.</param>
     public MessageView View(MessageChanges? changes = null) =>
-        new(Bytes, head, head, 0, Client, changes) { State = this, Identity = Changes.Identity };
+        new(Bytes, head, head, 0, Client, changes) { State = this, Identity = ChangesIfAny?.Identity };
 
     public void SelectBackend(LoopBackend backend)
     {
@@ -182,7 +188,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         pool.Return(this);
         _received.Return();
         ClearOutgoing();
-        Changes.Clear();
+        ChangesIfAny?.Clear();
         _responseChanges?.Clear();
         ResponseHeaders.Clear();
         ResponseFilters.Release();

@@ -10,10 +10,13 @@ internal sealed class RequestPipeline
     private const int ContextSize = 4 * 1024;
 
     private readonly RequestStage[] _stages;
+    private readonly RequestStage[] _responseStages;
 
     public RequestPipeline(EventLoop loop, RequestStage[] stages)
     {
-        _stages = stages;
+        // Each direction calls only the stages that handle it, because even an empty virtual call is measurable here.
+        _stages = [.. stages.Where(stage => IsOverridden(stage.OnRequest))];
+        _responseStages = [.. stages.Where(stage => IsOverridden(stage.OnResponse)).Reverse()];
         var hostBuffer = new byte[loop.Memory.BufferSize];
         Contexts = new(loop, ContextSize, () => new RequestContext(loop, new RequestHead(hostBuffer), Contexts!));
     }
@@ -38,9 +41,11 @@ internal sealed class RequestPipeline
 
     public void OnResponse(RequestContext request, ref ResponseEditor response)
     {
-        for (var i = _stages.Length - 1; i >= 0; i--)
-            _stages[i].OnResponse(request, ref response);
+        foreach (var stage in _responseStages)
+            stage.OnResponse(request, ref response);
     }
+
+    private static bool IsOverridden(Delegate handler) => handler.Method.DeclaringType != typeof(RequestStage);
 }
 
 internal static class PipelineLoopExtensions

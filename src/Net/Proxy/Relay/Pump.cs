@@ -77,7 +77,7 @@ internal sealed class Pump
     public BodyReplay? Replay { get; set; }
 
     /// <summary>True if all data has been forwarded, and the sink waits for the source's trailers or end.</summary>
-    public bool AwaitsTrailers => _allRead && _sink?.Protocol.AwaitsEnd == true;
+    public bool AwaitsTrailers => _allRead && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
 
     /// <summary>Returns the number of bytes read since the last call.</summary>
     public int TakeByteCount()
@@ -316,13 +316,14 @@ internal sealed class Pump
     /// <summary>True if content reaches the sink without being filtered or framed.</summary>
     private bool IsVerbatim => _filters is null && (!_isOutputChunked || ForwardsChunks);
 
-    private MessageEnd SourceEnd => _input == Input.Content ? MessageEnd.Complete : _source.Protocol.InputEnd;
+    private MessageEnd SourceEnd => HasSeparateEnd ? _source.Protocol.InputEnd : MessageEnd.Complete;
+
+    private bool HasSeparateEnd => _input != Input.Content && !_source.Protocol.UsesChunkedCoding;
 
     private ReadOnlySpan<byte> Trailers => _input switch
     {
-        Input.Content => default,
         Input.Chunks => _chunked!.Trailers[..^2],
-        _ => _source.Protocol.InputTrailers,
+        _ => HasSeparateEnd ? _source.Protocol.InputTrailers : default,
     };
 
     /// <summary>The number of bytes that can be forwarded without parsing.</summary>

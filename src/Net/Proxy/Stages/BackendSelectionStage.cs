@@ -11,7 +11,7 @@ internal sealed class BackendSelectionStage() : RequestStage("backend-selection"
 
     public override StageResult OnRequest(RequestContext request)
     {
-        var backend = (LoopBackend?)request.Rules.Backend ?? request.Client.Frontend.Backend;
+        var backend = (LoopBackend?)request.Rules.Backend ?? request.Frontend.Backend;
         if (backend.Name.Length == 0)
             return request.Fail(503, NoBackend, SessionOutcome.NoServer);
         request.SelectBackend(backend);

@@ -11,7 +11,7 @@ internal sealed class ClientCertificateStage() : RequestStage("client-certificat
 {
     public override StageResult OnRequest(RequestContext request)
     {
-        if (request.Client.Frontend.Tls is not { AuthenticatesByName: true } tls)
+        if (request.Frontend.Tls is not { AuthenticatesByName: true } tls)
             return StageResult.Continue;
         request.Head.TryGetValue(request.Bytes, "host"u8, out var hosts);
         // Check every comma-separated item of the Host header, because hdr(host) matches each item and so any of them can select a backend.

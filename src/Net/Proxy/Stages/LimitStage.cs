@@ -11,7 +11,7 @@ internal sealed class LimitStage() : RequestStage("limits")
 
     public override StageResult OnRequest(RequestContext request)
     {
-        var frontend = request.Client.Frontend;
+        var frontend = request.Frontend;
         var decision = request.Client.LimitDecision;
         if (!decision.Blocks && !frontend.Limits.IsEmpty)
             decision = frontend.Limits.OnRequest(request.View());

@@ -67,7 +67,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
             var error = FitsInBuffer ? request.Head.Parse(_bytes) : HeadError.TooLarge;
             if (error != HeadError.None)
                 return $"The proxy responds with status {error.ToStatusCode()}, because the request is invalid.";
-            request.Begin(_client, http, _bytes);
+            request.Begin(_client, frontend, http, _bytes);
             return loop.Pipeline.Run(request) switch
             {
                 StageResult.Continue => Describe(request.Backend!),

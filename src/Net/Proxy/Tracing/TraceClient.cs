@@ -18,8 +18,6 @@ internal sealed class TraceClient(EventLoop loop, LoopFrontend frontend, RouteQu
 
     public long Id => 0;
 
-    public LoopFrontend Frontend => frontend;
-
     public string FrontendName => frontend.Name;
 
     public Connection Connection { get; } = new(loop);

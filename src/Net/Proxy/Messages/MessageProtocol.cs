@@ -4,46 +4,47 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Messages;
 
 /// <summary>
-/// The HTTP version of a <see cref="Connection"/>. Shared code handles a message as a head, data, trailers and an end, and this interface
+/// The HTTP version of a <see cref="Connection"/>. Shared code handles a message as a head, data, trailers and an end, and this class
 /// maps them to what the connection receives and sends. Heads and trailers are field lines in HTTP/1 syntax for every version. A head
 /// declares a body of unknown length as chunked.
 /// </summary>
-internal interface IMessageProtocol
+/// <remarks>Not a C# interface, because the dispatch of those costs about 2% of a request.</remarks>
+internal abstract class MessageProtocol(bool isPersistent, bool usesChunkedCoding, bool supportsRefusal)
 {
     /// <summary>True if the connection can carry one request after another. False if it ends with its only request.</summary>
-    bool IsPersistent { get; }
+    public bool IsPersistent => isPersistent;
 
     /// <summary>
     /// True if data of unknown length is received and sent in chunked coding, which includes the trailers and the end. Otherwise the data
     /// is plain content, followed by <see cref="InputTrailers"/> and <see cref="InputEnd"/>.
     /// </summary>
-    bool UsesChunkedCoding { get; }
+    public bool UsesChunkedCoding => usesChunkedCoding;
 
     /// <summary>Always <see cref="MessageEnd.Complete"/> if the protocol has no end marker apart from the data.</summary>
-    MessageEnd InputEnd { get; }
+    public abstract MessageEnd InputEnd { get; }
 
     /// <summary>The trailer lines that followed the received data, without an empty line.</summary>
-    ReadOnlySpan<byte> InputTrailers { get; }
+    public abstract ReadOnlySpan<byte> InputTrailers { get; }
 
     /// <summary>True while the outgoing message is open and needs <see cref="WriteEnd"/>.</summary>
-    bool AwaitsEnd { get; }
+    public abstract bool AwaitsEnd { get; }
 
     /// <summary>True if a server can refuse a request in a way that guarantees that it was not processed.</summary>
-    bool SupportsRefusal { get; }
+    public bool SupportsRefusal => supportsRefusal;
 
-    HeadError ParseRequestHead(RequestHead head, Span<byte> received);
+    public abstract HeadError ParseRequestHead(RequestHead head, Span<byte> received);
 
     /// <summary>Returns the bytes for <see cref="Connection.Send"/>. All of them must be sent before the next part is encoded.</summary>
-    ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop);
+    public abstract ReadOnlySpan<byte> Encode(scoped in MessagePart part, EventLoop loop);
 
     /// <summary>Sends the trailers and the end if the last part could not carry them. Never blocks.</summary>
-    void WriteEnd(ReadOnlySpan<byte> trailers);
+    public abstract void WriteEnd(ReadOnlySpan<byte> trailers);
 
     /// <summary>Reports to a client that its request was not processed. Returns false if the protocol cannot express that.</summary>
-    bool TryRefuse();
+    public abstract bool TryRefuse();
 
     /// <summary>True if a client would understand this status as the acceptance of its upgrade request.</summary>
-    bool IsUpgradeStatus(int status);
+    public abstract bool IsUpgradeStatus(int status);
 }
 
 /// <summary>Whether a received message has ended.</summary>
@@ -61,6 +62,6 @@ internal static class MessageProtocolExtensions
 {
     extension(Connection connection)
     {
-        public IMessageProtocol Protocol => (IMessageProtocol?)connection.Channel ?? Http1Protocol.Instance;
+        public MessageProtocol Protocol => (MessageProtocol?)connection.Channel ?? Http1Protocol.Instance;
     }
 }
