@@ -27,6 +27,7 @@ usage: ./ha COMMAND
   lab down                  removes every trace of a lab
   sim [--seed N] [--minutes M]
                             runs the nodes in virtual time under random faults; needs no root (docs/simulator.md)
+  sim rollouts [--seed N]   the same for config apply: forks, newcomers, full disks and wrong clocks
   bench NAME [OPTION...]    runs a benchmark; ./ha bench lists the names
   package [ARCHITECTURE]    builds a self-contained Debian package and tar.gz in artifacts/package; amd64 or arm64
   package image             builds a container image as an OCI archive, in artifacts/package

@@ -40,6 +40,9 @@ public sealed class AbsentNodeTests
         await WaitForNodeTableAsync(cluster, "h1 up, h3 down", "h1");
         cluster.Restart(crashed);
         await WaitForNodeTableAsync(cluster, "h1 up, h3 up", "h1", "h3");
+
+        Assert.True((await ForgetAsync(cluster["h1"], "h2")).Accepted);
+        Assert.False((await ForgetAsync(cluster["h1"], "h2")).Accepted);
     }
 
     private static Task<AdminMessages.ChangeResult> ForgetAsync(TestNode node, string lost) =>

@@ -79,11 +79,10 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         if (snapshot.View.Nodes.ContainsKey(node))
             return IntentCommand.Refused($"{node} is a member of the cluster: stop it first");
         // A node that was stopped cleanly is not listed as down, but counts toward the majority of config apply.
-        if (AbsentNodes.Find(settings, snapshot).Concat(snapshot.Absent.Entries.Values).FirstOrDefault(each => each.Node == node)
-            is not { } absence)
-        {
+        var former = AbsentNodes.Find(settings, snapshot)
+            .Concat(snapshot.Absent.With(snapshot.Intent.Forgotten).Entries.Values.Except(snapshot.Intent.Forgotten));
+        if (former.FirstOrDefault(each => each.Node == node) is not { } absence)
             return IntentCommand.Refused($"there is no node {node} that is down");
-        }
 
         return new IntentCommand(
             [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],

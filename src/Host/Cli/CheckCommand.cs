@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Nodes;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
@@ -27,7 +28,12 @@ internal static class CheckCommand
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
         if (Validate(result, errors) is not { } settings)
+        {
+            if (stateFolder is not null && result is { Overlay: null, Own.Root: var root } && ApplyReader.IsEnabledIn(root))
+                errors.WriteLine($"note: no revision was loaded from {stateFolder}; if the node uses another state folder, add --state");
             return ExitStatus.BadConfiguration;
+        }
+
         if (result.Overlay is not null)
         {
             var revision = loader.StoreOf(settings.Cluster.Name)!.History.Head.Number;
