@@ -12,6 +12,11 @@ public sealed class SeedTests
     public void Hundred_fixed_seeds_keep_every_invariant(int first) => Assert.All(
         Enumerable.Range(first, 100), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 
+    [Fact]
+    public void Stored_schedules_keep_every_invariant() => Assert.All(
+        Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Schedules")),
+        file => Assert.Null(ScheduleRun.Execute(ScheduleFile.Read(file)).Violation));
+
     /// <summary>String hashes, and with them the order of hash tables, differ between processes.</summary>
     [Fact]
     public void Seeds_repeat_exactly_in_another_process()
