@@ -19,7 +19,7 @@ internal sealed class RandomSchedule
         (_, node) => [new Kill(node)],
         (_, node) => [new Restart(node)],
         (_, node) => [new Freeze(node)],
-        (_, node) => [new Partition([node]), new Freeze(node)],
+        (_, node) => [new Pause(node)],
         (_, node) => [new Partition([node]), new Kill(node)],
         (_, node) => [new PulledCable(node)],
         (site, node) => [site._random.Next(1, 4) == 1 ? new PowerCut(site._nodes) : new Kill(node)],

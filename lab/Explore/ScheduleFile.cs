@@ -74,6 +74,7 @@ internal static partial class ScheduleFile
             ["kill", var node] => new Kill(One(node)),
             ["stop", var node] => new Restart(One(node)),
             ["freeze", var node] => new Freeze(One(node)),
+            ["pause", "the", "machine", "of", var node] => new Pause(One(node)),
             ["partition", var some, "off"] => new Partition(Many(some)),
             ["drop", "all", "frames", "to", var some] => new OneWayPartition(Many(some), Direction.Inbound),
             ["drop", "all", "frames", "from", var some] => new OneWayPartition(Many(some), Direction.Outbound),

@@ -20,7 +20,7 @@ internal sealed class FastFailover : Invariant
     private static TimeSpan MaxOutage(Fault fault) => TimeSpan.FromMilliseconds(fault switch
     {
         Restart => 0,
-        Kill or Partition or PulledCable or OneWayPartition { Dropped: Direction.Outbound } => 60,
+        Kill or Pause or Partition or PulledCable or OneWayPartition { Dropped: Direction.Outbound } => 60,
         _ => 500,
     });
 

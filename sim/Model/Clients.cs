@@ -1,8 +1,8 @@
 namespace HaActors.Sim.Model;
 
 /// <summary>
-/// The clients behind the gateway. They connect to every VIP twenty times a second. The gateway's ARP entries never expire, so a missing
-/// announcement always shows as an outage.
+/// The clients behind the gateway. Twenty times a second, they connect to every VIP and send on every open connection. The
+/// gateway's ARP entries never expire, so a missing announcement always shows as an outage.
 /// </summary>
 internal sealed class Clients(Site site)
 {
@@ -13,8 +13,14 @@ internal sealed class Clients(Site site)
     /// <summary>A new client has connected to a VIP. The text is null if it was served, and otherwise the reason for its failure.</summary>
     public event Action<SiteVip, string?>? Requested;
 
+    /// <summary>A machine has reset a connection.</summary>
+    public event Action<OpenConnection, Machine>? ConnectionReset;
+
+    public List<OpenConnection> Connections { get; } = [];
+
     public void Start() => site.Simulation.Every(Interval, () =>
     {
+        SendSegments();
         foreach (var vip in site.Vips)
         {
             var failure = Connect(vip);
@@ -30,6 +36,30 @@ internal sealed class Clients(Site site)
 
         _arp[vip.Index] = machine;
         site.Simulation.Record("gateway", $"sends {vip.Name} to {machine.Name}");
+        SendSegments();
+    }
+
+    /// <summary>Sends on every connection. Also called whenever a path changes, so that even a momentary gap is hit.</summary>
+    public void SendSegments()
+    {
+        for (var i = Connections.Count - 1; i >= 0; i--)
+        {
+            var connection = Connections[i];
+            var machine = _arp[connection.Vip.Index]!;
+            var kernel = site.Lan.IsOpen(null, machine) ? machine.Process?.Kernel : null;
+            connection.LastFate = kernel?.Receive(connection) ?? SegmentFate.Dropped;
+            if (connection.LastFate == SegmentFate.Reset && site.Lan.IsOpen(machine, null))
+                Reset(connection, machine);
+            else if (connection.LastFate == SegmentFate.Delivered && connection.Process.Machine.IsReachable)
+                connection.Process.DataPlane.BytesIn++;
+        }
+    }
+
+    public void Reset(OpenConnection connection, Machine by)
+    {
+        by.Record($"resets {connection}");
+        Connections.Remove(connection);
+        ConnectionReset?.Invoke(connection, by);
     }
 
     private string? Connect(SiteVip vip)
@@ -38,12 +68,15 @@ internal sealed class Clients(Site site)
             return "no node has announced the address";
         if (!machine.IsReachable || machine.Process is not { } process)
             return $"{machine.Name} does not respond";
-        if (!machine.Owns(vip))
+        if (!process.Kernel.Accepts(vip))
             return $"{machine.Name} does not have the address";
         if (process.FindRefusal() is { } refusal)
             return refusal;
 
-        process.DataPlane.BytesIn++;
+        var connection = Connections.Find(open => open.Vip == vip && open.Process == process);
+        if (connection is null)
+            Connections.Add(connection = new OpenConnection(vip, process));
+        connection.OpenedAt = site.Now;
         return null;
     }
 }

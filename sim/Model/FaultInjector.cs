@@ -64,6 +64,10 @@ internal sealed class FaultInjector(Site site)
             case Freeze freeze:
                 site[freeze.Node].Process!.Scope.Freeze();
                 break;
+            case Pause pause:
+                site[pause.Node].Process!.Scope.Freeze();
+                site.Lan.Apply(new Partition([pause.Node]), 1);
+                break;
             case Restart restart:
                 site[restart.Node].Process!.Stop();
                 break;
@@ -103,6 +107,10 @@ internal sealed class FaultInjector(Site site)
             case ClockStep step:
                 site[step.Node].ClockSkew = TimeSpan.Zero;
                 break;
+            case Pause pause:
+                site.Lan.Apply(new Partition([pause.Node]), -1);
+                site[pause.Node].Process!.Scope.Resume();
+                break;
             case ProcessFault:
                 StartAgain(fault, [.. fault.Disturbs.Select(node => site[node])]);
                 return;
@@ -131,6 +139,7 @@ internal sealed class FaultInjector(Site site)
     {
         site.Simulation.Record("END", fault.Description);
         Active.Remove(fault);
+        site.Clients.SendSegments();
         if (fault.Disturbs.Count > 0)
             _healedAt = site.Now;
     }

@@ -34,8 +34,9 @@ internal sealed class NodeProcess
         var wire = new SegmentMonitor(time);
         _backoff = new Backoff(time);
         Engine = new VirtualEngine(machine, Scope, time, wire);
+        Kernel = new RelayKernel(machine, Scope);
         Services = new NodeServices(
-            Engine, DataPlane, new NullHandoverNetwork(), new FakeProbes(), new VirtualChecks(machine, Scope), new FakeHostNames(), new(), time)
+            Engine, DataPlane, Kernel, new FakeProbes(), new VirtualChecks(machine, Scope), new FakeHostNames(), new(), time)
         {
             Wire = wire,
             Intent = new IntentHolder { Store = machine, Current = machine.StoredIntent },
@@ -52,6 +53,8 @@ internal sealed class NodeProcess
     public ActiveSettings Active { get; }
 
     public VirtualEngine Engine { get; }
+
+    public RelayKernel Kernel { get; }
 
     public FakeDataPlane DataPlane { get; } = new();
 

@@ -1,0 +1,47 @@
+using HaActors.Sim.Model;
+
+namespace HaActors.Sim.Invariants;
+
+/// <summary>
+/// A connection is reset only if its own node has ended, or was unreachable beyond the grace time. After the recovery, no connection hangs.
+/// </summary>
+internal sealed class ConnectionsSurvive : Invariant
+{
+    private readonly TimeSpan _silenceGrace;
+
+    // By machine: when it was last reachable, and when it had last been unreachable for longer than the grace time.
+    private readonly TimeSpan[] _reachableAt;
+    private readonly TimeSpan[] _overdueAt;
+
+    public ConnectionsSurvive(Site site)
+        : base("a connection is lost only with its node", site)
+    {
+        _silenceGrace = site.ReadConfiguration(site.Machines[0]).Services.Node.SilenceGrace;
+        _reachableAt = [.. site.Machines.Select(_ => site.Now)];
+        _overdueAt = new TimeSpan[site.Machines.Length];
+        site.Clients.ConnectionReset += OnReset;
+    }
+
+    public override void Observe()
+    {
+        foreach (var machine in Site.Machines)
+        {
+            if (machine.IsReachable)
+                _reachableAt[machine.Index] = Site.Now;
+            else if (Site.Now - _reachableAt[machine.Index] > _silenceGrace)
+                _overdueAt[machine.Index] = Site.Now;
+        }
+    }
+
+    public override string? FindUnsettled() =>
+        Site.Clients.Connections.Find(connection => connection.LastFate == SegmentFate.Dropped) is { } stuck ? $"{stuck} hangs" : null;
+
+    private void OnReset(OpenConnection connection, Machine by)
+    {
+        var node = connection.Process;
+        // A stopping node closes its remaining connections itself.
+        var hasEnded = node.Scope.HasEnded || (node.IsStopping && by == node.Machine);
+        if (!hasEnded && _overdueAt[node.Machine.Index] < connection.OpenedAt)
+            Fail($"{by.Name} has reset {connection}");
+    }
+}
