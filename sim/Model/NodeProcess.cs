@@ -95,7 +95,12 @@ internal sealed class NodeProcess
     public void Stop()
     {
         IsStopping = true;
-        Actors.Ask<object>(new GuardianMessages.StopGracefully(DrainLimit), _ => Actors.Member.Leave());
+        Actors.Ask<object>(new GuardianMessages.StopGracefully(DrainLimit), _ =>
+        {
+            // The drain has ended all sessions.
+            Machine.Site.Clients.Connections.RemoveAll(connection => connection.Process == this);
+            Actors.Member.Leave();
+        });
         Scope.After(Settings.ShutdownTimeout, StopEngine);
     }
 

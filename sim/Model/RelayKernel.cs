@@ -38,7 +38,7 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
                 continue;
 
             var peer = MachineOf(listed);
-            var kernel = Site.Lan.Delivers(machine, peer) ? peer.Process?.Kernel : null;
+            var kernel = peer is not null && Site.Lan.Delivers(machine, peer) ? peer.Process?.Kernel : null;
             if (kernel == connection.Process.Kernel)
                 return kernel.Accepts(connection.Vip) ? SegmentFate.Delivered : SegmentFate.Dropped;
             if (kernel?.ReturnsTo(machine) != true)
@@ -52,7 +52,7 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
     {
         var peers = plan.Links is [var link] ? link.Peers : [];
         if (!peers.SequenceEqual(_peers))
-            machine.Record($"relays to [{string.Join(", ", peers.Select(peer => $"{MachineOf(peer).Name} {peer.State}"))}]");
+            machine.Record($"relays to [{string.Join(", ", peers.Select(peer => $"{MachineOf(peer)?.Name} {peer.State}"))}]");
         _peers = peers;
         Array.Clear(_held);
         foreach (var vip in plan.Held)
@@ -83,7 +83,8 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
 
     private bool ReturnsTo(Machine sender) => _peers.Any(peer => peer.Mac == sender.Mac) && Site.Lan.Delivers(machine, sender);
 
-    private Machine MachineOf(RelayPeer peer) => Site.Machines[peer.Mac.Value - Site.Machines[0].Mac.Value];
+    private Machine? MachineOf(RelayPeer peer) =>
+        peer == RelayPeer.Unheard ? null : Site.Machines[peer.Mac.Value - Site.Machines[0].Mac.Value];
 
     private SiteVip VipOf(VipSettings vip) => Site.Vips.First(each => each.Name == vip.Name);
 

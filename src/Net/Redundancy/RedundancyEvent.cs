@@ -95,6 +95,9 @@ public enum RedundancyTimer
 
     /// <summary>Master only, while closing: release the address because no node took over.</summary>
     Handover,
+
+    /// <summary>Master only: send a round of gratuitous ARP that had to wait.</summary>
+    DelayedGarp,
 }
 
 /// <summary>An event for <see cref="RedundancyMachine.Step"/>. The kind determines which fields apply.</summary>

@@ -198,6 +198,8 @@ public static class RedundancyMachine
             (VipState.Backup, RedundancyTimer.PreemptDelay) => BackupState.OnPreemptDelayElapsed(p, s, ref effects),
             (VipState.Master, RedundancyTimer.Advert) => MasterState.SendNextAdvert(p, s with { Failures = 0 }, ref effects),
             (VipState.Master, RedundancyTimer.GarpRound) => MasterState.SendGarpRound(p, s, ref effects),
+            (VipState.Master, RedundancyTimer.DelayedGarp) =>
+                MasterState.SendGarpRound(p, s with { RoundsLeft = Math.Max(1, s.RoundsLeft) }, ref effects),
             (VipState.Master, RedundancyTimer.GarpBurst) => MasterState.StartSecondGarpBurst(p, s, ref effects),
             (VipState.Master, RedundancyTimer.GarpRefresh) => MasterState.RefreshGarp(p, s, ref effects),
             (VipState.Master, RedundancyTimer.Verify) => MasterState.VerifyNeighbours(s, ref effects),

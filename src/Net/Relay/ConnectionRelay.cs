@@ -34,6 +34,8 @@ public sealed partial class ConnectionRelay(
     private RelayCluster _cluster = RelayCluster.Empty;
     private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
     private TimeSpan _grace;
+    private int _expectedPeers;
+    private TimeSpan _unheardUntil;
     private TimeSpan _nextCount;
     private ITimer? _timer;
     private Progress _progress;
@@ -64,12 +66,14 @@ public sealed partial class ConnectionRelay(
 
     /// <summary>Applies a configuration. Called by one actor at a time.</summary>
     /// <param name="grace">How long a silent node stays in the list.</param>
-    public void Configure(ImmutableArray<VipSettings> vips, TimeSpan grace)
+    /// <param name="expectedPeers">The number of other nodes according to the configuration.</param>
+    public void Configure(ImmutableArray<VipSettings> vips, TimeSpan grace, int expectedPeers = 0)
     {
         Update(() =>
         {
             _grace = grace;
             var spread = _vips.Where(vip => vip.Spread != VipSpread.None).Select(vip => vip.Name).Except(_owned).ToHashSet();
+            _expectedPeers = expectedPeers;
             _vips = [.. vips.Where(vip => vip.IsRelayed)];
             foreach (var vip in _vips.Where(vip => spread.Contains(vip.Name) && NeedsHolding(vip)))
                 _drains.Begin(vip, Now);
@@ -143,6 +147,10 @@ public sealed partial class ConnectionRelay(
     {
         lock (_gate)
         {
+            // Heartbeats are received only while a VIP takes part in an election, so the grace time of an unheard node begins here.
+            if (step is { From: VipState.Initialize, To: not VipState.Initialize } && _expectedPeers > 0 && _grace > TimeSpan.Zero)
+                Update(() => _unheardUntil = Now + _grace + NodeList.Margin);
+
             var isOwner = step.To == VipState.Master;
             if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
                 return;
@@ -228,7 +236,8 @@ public sealed partial class ConnectionRelay(
             _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
         }
 
-        return new RelayLink(link.Interface, link.Vips, link.Nodes.Peers);
+        var awaitsUnheard = Now < _unheardUntil && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
+        return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? link.Nodes.Peers.Add(RelayPeer.Unheard) : link.Nodes.Peers);
     }
 
     private void OnApplied(RelayResult result, Action[] callbacks)
@@ -277,6 +286,8 @@ public sealed partial class ConnectionRelay(
         var now = Now;
         var interval = Draining.IsEmpty && _result.Error is null ? RefreshInterval : CountInterval;
         var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
+        if (now < _unheardUntil && _unheardUntil < due)
+            due = _unheardUntil;
         _timer ??= time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((due - now).TotalMilliseconds))), Timeout.InfiniteTimeSpan);
     }

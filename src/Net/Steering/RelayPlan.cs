@@ -24,6 +24,9 @@ public sealed record RelayLink(string Interface, ImmutableArray<VipSettings> Vip
 /// <summary>Another node on a <see cref="RelayLink"/>.</summary>
 public sealed record RelayPeer(MacAddress Mac, RelayPeerState State)
 {
+    /// <summary>Stands for the nodes that a new process has not heard yet. It gets no segments, so none is reset.</summary>
+    public static readonly RelayPeer Unheard = new(default, RelayPeerState.Silent);
+
     /// <summary>If set, the peer may be behind a router, and counts only if this address is on a local network.</summary>
     public IPAddress? UnverifiedAddress { get; init; }
 }

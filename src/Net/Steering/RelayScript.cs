@@ -219,7 +219,8 @@ internal sealed class RelayScript
             "goto deliver");
     }
 
-    private string Ask(RelayLink link, RelayPeer peer) => _exits.CopyTo(peer.Mac, link.Interface, IsV4, RelayTags.QueryTtl);
+    private string Ask(RelayLink link, RelayPeer peer) =>
+        peer == RelayPeer.Unheard ? "counter" : _exits.CopyTo(peer.Mac, link.Interface, IsV4, RelayTags.QueryTtl);
 
     private static string ReturnedBy(RelayPeer peer) => $"returned_{peer.Mac.Value:x12}";
 

@@ -60,7 +60,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         _upgrade = new RedirectProtocol(Context, Timers, _settings, _relay, _services.Moves.Redirects, _services.Time, _timings);
         _relay.Changed += _onRelayChanged;
-        _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace);
+        _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1);
     }
 
     protected override void PostStop() => _relay.Changed -= _onRelayChanged;

@@ -193,6 +193,18 @@ internal sealed class EngineLink
         return null;
     }
 
+    /// <summary>Whether the heartbeats from this address have arrived without a silence since the given time, in ticks.</summary>
+    public bool HasHeardPeerSince(WireAddress address, long since)
+    {
+        foreach (var peer in Peers)
+        {
+            if (peer.HasAddress(address) && peer.HeardSince <= since / Ticks.PerMicrosecond && !peer.IsSilent(Now / Ticks.PerMicrosecond))
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Whether the host with this address is alive but its process sends no heartbeats.</summary>
     public bool IsPeerStalled(WireAddress address)
     {

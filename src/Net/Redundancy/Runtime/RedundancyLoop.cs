@@ -128,6 +128,7 @@ internal sealed class RedundancyLoop
     public void ProcessPending(LinkWatcher? notices = null)
     {
         Stalls.BeginPass();
+        AnnouncementDelay.OnWakeUp(_vips, _vips.Now - _peers.Next);
         if (_renewal.Next != TimerTable.Never && !_renewal.IsWithinLifetime)
             _demotion.Demote(_vips.Now);
         while (_commands.TryDequeue(out var command))

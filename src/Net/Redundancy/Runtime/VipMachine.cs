@@ -200,6 +200,9 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time before which this node does not answer another host's claim to an address with a new announcement.</summary>
     public long QuietUntil { get; set; }
 
+    /// <summary>Stopwatch time before which announcements wait; see <see cref="AnnouncementDelay"/>.</summary>
+    public long AnnounceAfter { get; set; }
+
     /// <summary>A job for the notifier thread that looks up the neighbours to probe.</summary>
     public Action FindNeighbours { get; set; } = () => { };
 

@@ -12,6 +12,14 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
     /// <summary>One round of gratuitous ARP and unsolicited neighbour advertisements.</summary>
     public void Announce(VipMachine machine)
     {
+        if (AnnouncementDelay.AppliesTo(machine, vips.Now))
+        {
+            // The end of an isolation causes an announcement of its own.
+            if (vips.Now < machine.AnnounceAfter)
+                vips.Timers.Start(machine.Slot, RedundancyTimer.DelayedGarp, machine.AnnounceAfter);
+            return;
+        }
+
         var link = machine.Link;
         foreach (var address in machine.Addresses)
         {
@@ -109,6 +117,9 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
     /// </summary>
     private void SendProbes(VipMachine machine, bool isRetry)
     {
+        if (AnnouncementDelay.AppliesTo(machine, vips.Now))
+            return;
+
         var link = machine.Link;
         for (var left = machine.Unanswered; left != 0; left &= left - 1)
         {

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
@@ -149,6 +150,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
     {
         Volatile.Write(ref _received, _received + 1);
         var now = machine.Link.Now;
+        AnnouncementDelay.OnAdvert(machine, advert.Source, now);
         if (machine.LastAdvertAt < machine.Since || now - machine.LastAdvertAt > Ticks.PerSecond)
             machine.ContestedSince = now;
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);

@@ -33,6 +33,7 @@ internal sealed class Peer
         (Incarnation, Mac, AdvertRequestId, State) =
             (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.InitialState(at, heartbeat.Sequence));
         UpdateAddresses(heartbeat);
+        HeardSince = at;
 
         // A first heartbeat may end an outage too: this node may have announced its addresses while its switch port was closed.
         _settledAt = at + SettleTime;
@@ -53,6 +54,9 @@ internal sealed class Peer
 
     public PeerState State { get; set; }
 
+    /// <summary>The time of the first heartbeat after the last silence, in microseconds.</summary>
+    public long HeardSince { get; private set; }
+
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
@@ -68,6 +72,8 @@ internal sealed class Peer
     /// <param name="at">Microseconds.</param>
     public void CountGap(uint sequence, long at)
     {
+        if (IsSilent(at))
+            HeardSince = at;
         var missing = unchecked((int)(sequence - State.Sequence)) - 1;
         if (missing > 0)
             (_gaps, _lastGapAt) = (at - _lastGapAt < GapTimeout ? Math.Min(_gaps + 1, MinGaps) : 1, at);

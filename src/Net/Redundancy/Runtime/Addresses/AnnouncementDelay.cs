@@ -1,0 +1,46 @@
+using HaActors.Net.Redundancy.Runtime.Timing;
+using HaActors.Net.Wire;
+
+namespace HaActors.Net.Redundancy.Runtime.Addresses;
+
+/// <summary>
+/// Decides when a Master must not attract clients yet. A node that was away may have accepted connections, and this node would reset them
+/// until it has read that node's heartbeats and updated its relay rules. Redundancy thread only.
+/// </summary>
+internal static class AnnouncementDelay
+{
+    /// <summary>Covers one heartbeat interval, the delay until heartbeats are read, and an update of nftables.</summary>
+    private static readonly long Delay = Ticks.PerSecond / 10;
+
+    /// <summary>After a shorter stall or silence, this node's knowledge of its peers is still current.</summary>
+    private static readonly long MinAbsence = Ticks.PerSecond / 5;
+
+    /// <summary>Longer than the first burst of announcements.</summary>
+    private static readonly long TakeoverTime = Ticks.PerSecond;
+
+    public static bool AppliesTo(VipMachine machine, long now) =>
+        now < machine.AnnounceAfter
+        // The frames of an isolated node may still arrive, and would draw the clients away from its successor.
+        || (machine.Link.Isolation.IsIsolated && machine.State.State == VipState.Master && now - machine.Since > TakeoverTime);
+
+    /// <param name="late">How late the thread woke, in ticks.</param>
+    public static void OnWakeUp(VipTable vips, long late)
+    {
+        for (var slot = 0; late > MinAbsence && slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is { Link.Peers.Count: > 0 } machine)
+                machine.AnnounceAfter = vips.Now + Delay;
+        }
+    }
+
+    /// <summary>Call before <see cref="VipMachine.LastAdvertAt"/> is updated. Only the first advert of a series has an effect.</summary>
+    public static void OnAdvert(VipMachine machine, WireAddress source, long now)
+    {
+        if (machine.State.State == VipState.Master
+            && now - machine.LastAdvertAt > MinAbsence
+            && !machine.Link.HasHeardPeerSince(source, now - Delay))
+        {
+            machine.AnnounceAfter = now + Delay;
+        }
+    }
+}
