@@ -194,6 +194,7 @@ lab)
     [ "${1:-}" != migration ] || need_debian "migration" keepalived=keepalived ucarp=ucarp || true
     [ "${1:-}" != bgp ] || need_debian "bgp" bird=bird2 || exit 1
     [ "${1:-}" != https ] || need_debian "https" pebble=pebble || true
+    [ "${1:-}" != explore ] || need_debian "explore" '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
     [ "${1:-}" != chaos ] || need_debian "chaos" keepalived=keepalived '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
     if [ "${1:-}" = upgrade ]; then
         with_earlier "$@"

@@ -47,6 +47,9 @@ internal sealed class ScheduleGenerator
         var generator = new ScheduleGenerator(seed);
         var name = rounds == DefaultRounds ? $"--seed {seed}" : $"--seed {seed} --rounds {rounds}";
         var schedule = new Schedule(name, generator._nodes.Count, [.. Enumerable.Range(0, rounds).Select(_ => generator.NextRound())]);
+        if (seed % 8 == 6)
+            return generator.WithClockSteps(schedule, new SeededRandom(~seed));
+
         return seed % 4 == 1 ? generator.WithConfigApplies(schedule, new SeededRandom(~seed)) : schedule;
     }
 
@@ -67,6 +70,14 @@ internal sealed class ScheduleGenerator
             var start = random.Pick([0, random.NextSeconds(0, end), end + random.NextSeconds(3, 10)]);
             return new Round([.. round.Steps.Append(new Step(apply, start)).OrderBy(step => step.Start)]);
         }
+    }
+
+    /// <summary>Sets one node's wall clock a few seconds wrong in each round, without changing the other steps.</summary>
+    private Schedule WithClockSteps(Schedule schedule, SeededRandom random)
+    {
+        return schedule with { Rounds = [.. schedule.Rounds.Select(round => new Round([NextStep(), .. round.Steps]))] };
+
+        Step NextStep() => new(new ClockStep(random.Pick(_nodes), random.Pick([-5, 5])), 0, random.NextSeconds(2, 8));
     }
 
     private Round NextRound()

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using HaActors.Lab.Explore;
 using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Tests;

@@ -21,7 +21,7 @@ internal enum Connectivity
     /// <summary>The node has lost its majority, all heartbeats and its clients.</summary>
     Deserted,
 
-    /// <summary>No peer, gateway or other host replies to the node. Its own frames may still arrive.</summary>
+    /// <summary>Neither the majority nor a gateway or other host replies to the node. Its own frames may still arrive.</summary>
     Isolated,
 }
 

@@ -35,7 +35,8 @@ public sealed partial class ConnectionRelay(
     private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
     private TimeSpan _grace;
     private int _expectedPeers;
-    private TimeSpan _unheardUntil;
+    private TimeSpan? _listeningSince;
+    private bool _hasHadClients;
     private TimeSpan _nextCount;
     private ITimer? _timer;
     private Progress _progress;
@@ -64,6 +65,9 @@ public sealed partial class ConnectionRelay(
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
+    /// <summary>When the unheard nodes leave the list. A process that neither a peer nor a client has reached may be cut off.</summary>
+    private TimeSpan? UnheardUntil => _listeningSince + (_grace * (_peers.IsEmpty && !_hasHadClients ? NodeList.MinorityFactor : 1));
+
     /// <summary>Applies a configuration. Called by one actor at a time.</summary>
     /// <param name="grace">How long a silent node stays in the list.</param>
     /// <param name="expectedPeers">The number of other nodes according to the configuration.</param>
@@ -86,8 +90,15 @@ public sealed partial class ConnectionRelay(
         });
         if (_subscriptions.Count > 0)
             return;
-        _subscriptions.Add(engine.WatchNodes(node => Update(() => _peers.Update(node, Now))));
+        _subscriptions.Add(engine.WatchNodes(OnPeerChanged));
         _subscriptions.Add(engine.Subscribe(OnTransition));
+    }
+
+    /// <summary>Reports that clients have reached this process. Called by one actor at a time.</summary>
+    public void OnClientsSeen()
+    {
+        if (!_hasHadClients)
+            Update(() => _hasHadClients = true);
     }
 
     public void SetCluster(RelayCluster cluster)
@@ -143,27 +154,48 @@ public sealed partial class ConnectionRelay(
     private Link CreateLink(ImmutableArray<VipSettings> vips) =>
         new(vips, _links.FirstOrDefault(link => Link.KeyOf(link.Vips[0]) == Link.KeyOf(vips[0]))?.Nodes ?? new NodeList());
 
+    private void OnListening()
+    {
+        _listeningSince = Now;
+        RestartGrace();
+    }
+
+    private void OnPeerChanged(NodeLiveness node) => Update(() =>
+    {
+        _peers.Update(node, Now);
+        if (node.Phase == PeerPhase.Unproven)
+            RestartGrace();
+    });
+
+    private void RestartGrace()
+    {
+        foreach (var link in _links)
+            link.Nodes.RestartGrace();
+    }
+
     private void OnTransition(VipTransition step)
     {
         lock (_gate)
         {
-            // Heartbeats are received only while a VIP takes part in an election, so the grace time of an unheard node begins here.
-            if (step is { From: VipState.Initialize, To: not VipState.Initialize } && _expectedPeers > 0 && _grace > TimeSpan.Zero)
-                Update(() => _unheardUntil = Now + _grace + NodeList.Margin);
+            // Heartbeats are received only while the link is up and a VIP takes part in an election.
+            if (step is { From: VipState.Initialize, To: not VipState.Initialize } && _expectedPeers > 0)
+                Update(OnListening);
 
             var isOwner = step.To == VipState.Master;
             if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
                 return;
             if (isOwner)
                 _drains.Cancel(step.Vip);
-            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip && NeedsHolding(vip))
+            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip && NeedsHolding(vip, step.To == VipState.Backup))
                 _drains.Begin(vip, Now);
             Apply();
         }
     }
 
     // Every node accepts a spread VIP anyway.
-    private bool NeedsHolding(VipSettings vip) => vip.MovesConnections && !_peers.IsEmpty && _result.IsSupported;
+    // The advert of a new peer can arrive before its first heartbeat.
+    private bool NeedsHolding(VipSettings vip, bool hasYielded = false) =>
+        vip.MovesConnections && (!_peers.IsEmpty || (hasYielded && _expectedPeers > 0)) && _result.IsSupported;
 
     private void OnTimer() => Update(() =>
     {
@@ -236,7 +268,7 @@ public sealed partial class ConnectionRelay(
             _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
         }
 
-        var awaitsUnheard = Now < _unheardUntil && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
+        var awaitsUnheard = Now < UnheardUntil && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
         return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? link.Nodes.Peers.Add(RelayPeer.Unheard) : link.Nodes.Peers);
     }
 
@@ -286,8 +318,8 @@ public sealed partial class ConnectionRelay(
         var now = Now;
         var interval = Draining.IsEmpty && _result.Error is null ? RefreshInterval : CountInterval;
         var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
-        if (now < _unheardUntil && _unheardUntil < due)
-            due = _unheardUntil;
+        if (now < UnheardUntil && UnheardUntil < due)
+            due = UnheardUntil.Value;
         _timer ??= time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((due - now).TotalMilliseconds))), Timeout.InfiniteTimeSpan);
     }

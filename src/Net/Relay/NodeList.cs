@@ -20,11 +20,12 @@ public sealed class NodeList
     private const double HalfFactor = 1.5;
 
     // A node that hears fewer is probably cut off itself. When it returns, clients may reach it before its peers' heartbeats do.
-    private const double MinorityFactor = 10;
+    internal const double MinorityFactor = 10;
 
     private Dictionary<MacAddress, TimeSpan> _silentSince = [];
     private Dictionary<MacAddress, TimeSpan> _endedAt = [];
     private double _factor = 1;
+    private bool _isRestarted;
 
     public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
 
@@ -38,7 +39,8 @@ public sealed class NodeList
     public ImmutableArray<MacAddress> Update(IEnumerable<RelayPeer> observed, bool isIsolated, TimeSpan now, TimeSpan grace)
     {
         var left = Peers.Where(HasLeft).Select(peer => peer.Mac).ToHashSet();
-        var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) ? Leave(peer) : peer).ToArray();
+        var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) && !_isRestarted ? Leave(peer) : peer).ToArray();
+        _isRestarted = false;
 
         // After a partition the peers return one by one, and the first must not shorten the wait for the others.
         var factor = FactorFor(peers, isIsolated);
@@ -57,6 +59,13 @@ public sealed class NodeList
 
         TimeSpan DeadlineOf(RelayPeer peer) =>
             Margin + (_endedAt.TryGetValue(peer.Mac, out var endedAt) ? endedAt : _silentSince[peer.Mac] + (grace * factor));
+    }
+
+    /// <summary>Starts the grace time of every silent node again, even of one that has left, which may have returned unheard.</summary>
+    public void RestartGrace()
+    {
+        _silentSince.Clear();
+        _isRestarted = true;
     }
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)

@@ -67,6 +67,7 @@ public sealed class MachineTableTests
         (Initialize, "TimerFired:Retry", Backup, "stop remove MasterDown={down}"),
         (Initialize, "TimerFired:Verify", Initialize, "-"),
         (Initialize, "TimerFired:Claim", Initialize, "-"),
+        (Initialize, "TimerFired:DelayedGarp", Initialize, "-"),
         (Initialize, "TimerFired:Handover", Initialize, "-"),
 
         // Section 6.4.2; BACKUP. Preemption and takeover after a release both wait for the skew time, so that the best of several Backups
@@ -104,6 +105,7 @@ public sealed class MachineTableTests
         (Backup, "TimerFired:Retry", Backup, "-"),
         (Backup, "TimerFired:Verify", Backup, "-"),
         (Backup, "TimerFired:Claim", Backup, "-"),
+        (Backup, "TimerFired:DelayedGarp", Backup, "-"),
         (Backup, "TimerFired:Handover", Backup, "-"),
 
         // Section 6.4.3; MASTER.
@@ -138,6 +140,7 @@ public sealed class MachineTableTests
         (Master, "TimerFired:Retry", Master, "-"),
         (Master, "TimerFired:Verify", Master, "judge"),
         (Master, "TimerFired:Claim", Master, "advert:100 Advert={every} garp"),
+        (Master, "TimerFired:DelayedGarp", Master, "garp"),
         (Master, "TimerFired:Handover", Initialize, "advert:0 remove stop"),
     ];
 

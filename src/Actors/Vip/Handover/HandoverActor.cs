@@ -67,6 +67,9 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
+        if (snapshot.Reports.GetValueOrDefault(NodeName)?.Load?.BytesIn > 0)
+            _relay.OnClientsSeen();
+
         // The first snapshots after a reload are empty, which does not mean that nodes were lost.
         if (!snapshot.View.Nodes.ContainsKey(NodeName))
             return;

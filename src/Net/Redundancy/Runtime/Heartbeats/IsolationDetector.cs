@@ -4,8 +4,8 @@ using HaActors.Net.Wire;
 namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 
 /// <summary>
-/// Probes the other hosts on an interface while no peer's heartbeats arrive. If none of them replies either, the fault is this node's own,
-/// which the heartbeats of a pair cannot show. Redundancy thread only.
+/// Probes the other hosts on an interface while at least half of the nodes are silent. If none of them replies either, the fault is this
+/// node's own, which heartbeats alone cannot show. Redundancy thread only.
 /// </summary>
 internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEvents events, IBackgroundWork background)
 {
@@ -19,7 +19,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         foreach (var link in vips.Links)
         {
             var isolation = link.Isolation;
-            var isSilent = AreAllPeersSilent(link, now);
+            var silent = CountSilentPeers(link, now);
+            var isSilent = silent * 2 > link.Peers.Count;
             if (isSilent && !isolation.IsProbing)
             {
                 background.FindProbeTargets(link);
@@ -33,22 +34,23 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             if (!isSilent)
                 isolation.OnReply(now);
             else if (isolation.IsProbeDue(now))
-                SendRound(link, now);
+                SendRound(link, now, hearsPeer: silent < link.Peers.Count);
 
             foreach (var peer in link.Peers)
                 events.SetLinkIsolated(peer, isolation.IsIsolated);
         }
     }
 
-    private static bool AreAllPeersSilent(EngineLink link, long now)
+    private static int CountSilentPeers(EngineLink link, long now)
     {
+        var silent = 0;
         foreach (var peer in link.Peers)
         {
-            if ((now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt < MinSilence)
-                return false;
+            if ((now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence)
+                silent++;
         }
 
-        return link.Peers.Count > 0;
+        return silent;
     }
 
     private static bool IsPeer(EngineLink link, MacAddress mac)
@@ -63,8 +65,15 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
     }
 
     /// <summary>Without a host to probe there is no evidence, so no round is counted.</summary>
-    private void SendRound(EngineLink link, long now)
+    private void SendRound(EngineLink link, long now, bool hearsPeer)
     {
+        // Only a silent gateway outweighs the heartbeats of a peer. Other hosts may simply have left.
+        if (hearsPeer && link.Isolation.Neighbours is not [{ IsGateway: true }, ..])
+        {
+            link.Isolation.OnReply(now);
+            return;
+        }
+
         var (isolation, sent) = (link.Isolation, 0);
         foreach (var neighbour in isolation.Neighbours)
         {

@@ -25,7 +25,7 @@ internal sealed class LinkIsolation
     /// <summary>The hosts that this node recently communicated with, gateways first.</summary>
     public NeighbourEntry[] Neighbours { get; set; } = [];
 
-    /// <summary>True while no peer's heartbeats arrive.</summary>
+    /// <summary>True while at least half of the nodes are silent.</summary>
     public bool IsProbing { get; set; }
 
     /// <summary>The rounds of probes since the last reply, including the one that is still awaiting replies.</summary>
