@@ -58,6 +58,10 @@ internal static class VirtualActorSystem
             if (!_mailboxes.TryGetValue(run, out var known))
             {
                 var path = run is Mailbox mailbox ? ActorOf(mailbox).Self.Path.ToStringWithoutAddress() : "";
+
+                // Akka numbers some of its own actors with a static counter, which depends on the earlier runs in this process.
+                if (path.StartsWith("/system/", StringComparison.Ordinal))
+                    path = "/system";
                 known = _mailboxes[run] = (Simulation.HashOf(path), run.Run);
             }
 
