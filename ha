@@ -208,7 +208,7 @@ sim)
     shift
     need_sdk
     choose_packages
-    exec dotnet run -c Release --project sim/HaActors.Sim.csproj -- "$@"
+    exec dotnet run "${build_options[@]}" --project sim/HaActors.Sim.csproj -- "$@"
     ;;
 bench)
     shift

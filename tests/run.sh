@@ -99,9 +99,9 @@ run() {
 run Net
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
 run Actors Architecture Config Import >"$tests_log/Actors.log" | run Host
-run Cluster >"$tests_log/Cluster.log" | run Embedded Engine Sim
+run Cluster >"$tests_log/Cluster.log" | run Embedded Engine
 cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
-run Lab
+run Sim Lab
 
 if [ "$mode" = coverage ]; then
     dotnet tool restore >/dev/null
