@@ -3,6 +3,7 @@ using System.Net;
 using HaActors.Config.Checks;
 using HaActors.Config.Nodes;
 using HaActors.Config.Routing;
+using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Config.Traffic;
 using HaActors.Config.Validation;
@@ -21,6 +22,9 @@ public sealed record ConfigResult(
 {
     /// <summary>The node's own file. Null after a syntax error.</summary>
     internal ConfigDocument? Own { get; init; }
+
+    /// <summary>The configuration with frontends and backends in place of its sites. Null after a syntax error.</summary>
+    internal ConfigObject? Expanded { get; init; }
 
     /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
     internal ConfigOverlay? Overlay { get; init; }
@@ -115,6 +119,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
+        root = SiteExpansion.Expand(root, reading);
         var top = new Section(reading, root, ReferenceConf.Tree);
         var ha = top.GetSection("ha");
         var akka = top.GetBlock("akka");
@@ -138,6 +143,14 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         services = IdentityHeaders.CopyToBackends(services);
         var log = LogReader.Read(ha.GetSection("log"));
+        // Both logs share stdout, and a reader of JSON lines cannot parse text between them.
+        if (log.Format == ProcessLogFormat.Json && root.Find(["ha", "log", "sessions", "to"]) is ConfigScalar { Text: "stdout" })
+        {
+            var frontends = services.Frontends
+                .Select(each => each is { LogFormat: "", Kernel: null } ? each with { LogFormat = "json" } : each);
+            services = services with { Frontends = [.. frontends] };
+        }
+
         var settings = new HostSettings(
             services,
             ClusterReader.Read(ha.GetSection("cluster")),
@@ -149,6 +162,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             LogFormat = log.Format,
             SessionLog = log.Sessions,
         };
+        // Already expanded. Reading the keys makes them suggestions for a misspelled one.
+        ha.Find("sites");
+        ha.Find("site-defaults");
         ha.RejectUnknownKeys();
 
         ApplyReader.Validate(settings, reading);
@@ -168,6 +184,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
         {
             Own = own,
+            Expanded = root,
             Overlay = overlay,
             Files = [.. reading.Files],
             SkippedFiles = [.. reading.SkippedFiles],

@@ -192,6 +192,8 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
 
     private string UnknownKeyMessage(string key)
     {
+        if (ForeignKeys.FindExample(key, _read) is { } example)
+            return $"unknown key; write {example}";
         var known = _read.Order(StringComparer.Ordinal);
         return Names.FindMostSimilar(key, known) is not { } nearest
             ? $"unknown key; valid keys: {string.Join(", ", known)}"

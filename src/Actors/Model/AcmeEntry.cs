@@ -61,6 +61,10 @@ public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challe
 
     public string? Error { get; init; }
 
+    /// <summary>The names that the CA could not validate in its latest failed validation, or null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? FailedNames { get; init; }
+
     /// <summary>The end of the backoff after a failure, or of the CA's Retry-After if that is later.</summary>
     public DateTimeOffset RetryAt { get; init; }
 

@@ -15,8 +15,25 @@ internal static partial class AcmeReader
 
     private static readonly Dictionary<string, bool> IsRsa = new() { ["ecdsa"] = false, ["rsa"] = true };
 
+    /// <summary>Reads <c>acme</c> and the entries of <c>acme-certificates</c>, which take missing keys from it.</summary>
+    public static List<AcmeSettings> ReadAll(Section tls)
+    {
+        var shared = tls.GetSection("acme");
+        List<AcmeSettings> all = Read(shared) is { } first ? [first] : [];
+        foreach (var (name, block) in tls.GetEntries("acme-certificates"))
+        {
+            var entry = shared.DefaultsFor(block);
+            if (entry.FindOwn("names") is null || entry.GetList("names").IsEmpty)
+                tls.Reading.Fail(block, "needs names: the DNS names of the certificate");
+            else if (Read(entry) is { } settings)
+                all.Add(settings with { ConfigKey = $"acme-certificates.{name}" });
+        }
+
+        return all;
+    }
+
     /// <summary>Returns null if the block has no valid names.</summary>
-    public static AcmeSettings? Read(Section section)
+    private static AcmeSettings? Read(Section section)
     {
         var challenge = section.GetMatchingText("challenge", ChallengeTypePattern(), "must be one of: auto, http-01, tls-alpn-01, dns-01");
         ImmutableArray<string> dnsProgram = [.. NotifyReader.ReadProgram(section, "dns-program")];

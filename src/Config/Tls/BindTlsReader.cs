@@ -19,7 +19,7 @@ internal static class BindTlsReader
     {
         var files = section.GetList("certificates").SelectMany(file => CertificateFiles.Expand(section.Reading, file)).ToArray();
         var key = CertificateFiles.ReadKey(section, files.Length);
-        var acme = AcmeReader.Read(section.GetSection("acme"));
+        var acme = AcmeReader.ReadAll(section);
         // The default ALPN list applies only in mode http. In mode tcp, the operator must list the protocols that the servers support.
         var protocols = ReadAlpnProtocols(section, usesBuiltInDefaults: http);
         var minimum = section.GetChoice("min-version", Versions);
@@ -34,7 +34,7 @@ internal static class BindTlsReader
             UsesTickets = section.GetBool("tickets"),
         };
         section.RejectUnknownKeys();
-        if (files.Length == 0 && acme is null)
+        if (files.Length == 0 && acme.Count == 0)
         {
             const string rule = "needs certificates: without them the frontend does not use TLS";
             if (section.GetScalar("client-ca") is { Text.Length: > 0 } ca)
@@ -48,7 +48,7 @@ internal static class BindTlsReader
             .OfType<TlsCertificate>().ToImmutableArray();
         if (certificates.Length < files.Length && !section.Reading.IsOffline)
             return null;
-        return settings with { Certificates = acme is null ? certificates : certificates.Add(CertificateFactory.CreatePlaceholder(acme)) };
+        return settings with { Certificates = [.. certificates, .. acme.Select(CertificateFactory.CreatePlaceholder)] };
     }
 
     /// <summary>Reads <c>alpn</c>, in order of preference.</summary>

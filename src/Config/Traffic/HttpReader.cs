@@ -93,6 +93,7 @@ internal static class HttpReader
     public static HttpPoolSettings ReadBackend(Section section) => ReadCommon(section, new AclReader(section), new HttpPoolSettings
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
+        Folder = StaticFolderReader.Read(section),
         Reuse = section.GetChoice("http-reuse", Reuses),
         UsesHttp2 = section.GetChoice("proto", Protocols),
         ServerClose = section.GetBool("http-server-close"),

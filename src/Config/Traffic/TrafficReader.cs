@@ -201,10 +201,10 @@ internal static class TrafficReader
         var tls = ServerTlsReader.Read(trust);
         // Health checks inherit the backend's TLS settings, because a server presents the same certificate to checks as to regular traffic.
         var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
-        var servers = section.GetEntries("servers")
+        var servers = ServerList.Read(section)
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
         var http = HttpReader.ReadBackend(section);
-        if (servers.IsEmpty && discovery is null && http.Rules.IsEmpty && http.ErrorFiles.IsEmpty)
+        if (servers.IsEmpty && discovery is null && http.Folder is null && http.Rules.IsEmpty && http.ErrorFiles.IsEmpty)
         {
             section.Reading.Fail($"{section.Path}.servers", null,
                 "must have at least one server, unless rules or error-files provide the responses", section.Source);

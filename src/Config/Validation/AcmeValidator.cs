@@ -7,21 +7,21 @@ internal sealed class AcmeValidator(ConfigValidationContext context)
 {
     public void Validate()
     {
-        var earlier = new List<(string Path, AcmeSettings Acme)>();
+        var earlier = new List<(string Path, string Id, AcmeSettings Acme)>();
         foreach (var frontend in context.Services.Frontends.Where(frontend => !frontend.Disabled))
         {
-            var path = $"ha.frontends.{frontend.Name}.tls.acme";
-            if (frontend.Tls?.Acme is not { } acme)
+            var tls = $"ha.frontends.{frontend.Name}.tls";
+            if (frontend.Tls?.Acme.Any() != true && !context.IsSetExplicitly($"{tls}.acme.names"))
+                context.RejectIfSet($"{tls}.acme", "needs names: the DNS names of the certificate");
+            foreach (var acme in frontend.Tls?.Acme ?? [])
             {
-                if (!context.IsSetExplicitly($"{path}.names"))
-                    context.RejectIfSet(path, "needs names: the DNS names of the certificate");
-                continue;
+                var path = $"{tls}.{acme.ConfigKey}";
+                var id = acme.Id;
+                ValidateEntry(path, acme);
+                foreach (var other in earlier.Where(other => other.Id == id || acme.ExportFolder.Length > 0))
+                    ValidateNoConflict(path, acme, other.Path, other.Acme);
+                earlier.Add((path, id, acme));
             }
-
-            ValidateEntry(path, acme);
-            foreach (var other in earlier)
-                ValidateNoConflict(path, acme, other.Path, other.Acme);
-            earlier.Add((path, acme));
         }
     }
 

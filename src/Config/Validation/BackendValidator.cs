@@ -167,6 +167,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                     $"needs mode = http; frontend {frontend.Name} has mode tcp");
             }
 
+            if (backend.Http.Folder is { } folder)
+                context.Fail(PathOf(backend, "root"), folder.Root, $"needs mode = http; frontend {frontend.Name} has mode tcp");
             string[] httpKeys = ["rules", "response-rules", "error-files", "compression", "retry-on"];
             foreach (var key in httpKeys.Where(key => context.IsSetExplicitly(PathOf(backend, key)) && !HttpFrontendsOf(backend).Any()))
                 context.Fail(PathOf(backend, key), "…", $"needs mode = http; frontend {frontend.Name} has mode tcp");

@@ -64,6 +64,8 @@ internal static class Endpoints
     public static ImmutableArray<IPEndPoint> ParseBinds(string text)
     {
         const int maxPorts = 1000;
+        if (text.StartsWith(':'))
+            text = $"*{text}";
         var dash = text.LastIndexOf('-');
         if (!TryParseBind(dash < 0 ? text : text[..dash], out var first)
             && !TryParseIPv6Endpoint(dash < 0 ? text : text[..dash], out first))

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace HaActors.Config.Values;
@@ -22,6 +24,16 @@ internal static partial class Names
     private const int MaxHostNameLength = 253;
 
     public static bool IsEntryName(string name) => EntryNamePattern().IsMatch(name);
+
+    /// <summary>Derives an entry name from a host name, address or path.</summary>
+    public static string ToEntryName(string text)
+    {
+        var name = string.Concat(text.Select(c => char.IsAsciiLetterOrDigit(c) || c == '-' ? c : '_')).TrimStart('_', '-');
+        return name.Length <= 63 ? name : $"{name[..54]}-{ShortHash(text)}";
+    }
+
+    /// <summary>Eight hexadecimal digits that are the same on every node.</summary>
+    public static string ShortHash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 4);
 
     public static bool IsNodeName(string name) => NodeNamePattern().IsMatch(name);
 

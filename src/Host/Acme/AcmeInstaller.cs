@@ -20,6 +20,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     private readonly Lock _challengeLock = new();
     private List<Challenge> _challenges = [];
     private ImmutableDictionary<string, TlsCertificate> _installed = [];
+    private int _endingCount;
     private volatile IReadOnlyList<Challenge> _standing = [];
 
     /// <summary>Called by one thread at a time.</summary>
@@ -69,8 +70,10 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         var entries = context.Table.Entries.OfType<AcmeCertificate>().ToList();
         var added = entries.Where(entry => entry.Pem != _installed.GetValueOrDefault(entry.Id)?.Pem)
             .ToDictionary(entry => entry.Id, entry => CertificateFactory.Parse(entry.Pem));
-        if (added.Count == 0)
+        var ending = entries.Count(entry => LiveCertificates.IsEnding(entry.NotBefore, entry.NotAfter, context.Time.GetUtcNow()));
+        if (added.Count == 0 && ending == _endingCount)
             return;
+        _endingCount = ending;
         var all = entries.ToImmutableDictionary(entry => entry.Id, entry => added.GetValueOrDefault(entry.Id) ?? _installed[entry.Id]);
         live.SetIssued(all);
         _installed = all;
@@ -84,7 +87,14 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         var (renewal, current) = (context.Table.RenewalOf(id), context.Table.Find<AcmeCertificate>(id));
         var due = RenewalPolicy.GetDueTime(current, renewal, context.Time.GetUtcNow());
         var error = (due <= context.Time.GetUtcNow() ? context.Table.Peers.ReasonNotToOrder(context.Time) : null) ?? renewal.Error;
-        if (current is null)
+        var covered = live.ListCoveredNames(settings).ToList();
+        if (covered.Count > 0 && covered.Count < settings.Names.Length)
+        {
+            // Only a warning, because the frontend serves the other names.
+            context.Problems.Raise(ProblemKind, id, $"No certificate for {string.Join(", ", settings.Names.Except(covered))}: "
+                + $"{error ?? "it is being ordered"}. A valid certificate still serves {string.Join(", ", covered)}.");
+        }
+        else if (current is null)
         {
             var severity = renewal.Failures > 0 ? ProblemSeverity.Bad : ProblemSeverity.Warning;
             context.Problems.Raise(ProblemKind, id, $"No certificate for {name} yet: {error ?? "it is being ordered"}.", severity);

@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Actors.Model;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
@@ -29,7 +30,7 @@ internal sealed class CertificateExporter(AcmeContext context)
         foreach (var settings in AcmeSettings.ListAll(services).DistinctBy(each => each.ExportFolder))
         {
             var folder = settings.ExportFolder;
-            if (folder.Length == 0 || context.Table.Find<AcmeCertificate>(settings.Id) is not { } certificate)
+            if (folder.Length == 0 || SelectCertificate(settings) is not { } certificate)
                 continue;
             var last = _checked[folder] = previous.GetValueOrDefault(folder);
             if ((last.Settings, last.Certificate) == (settings, certificate) && context.Time.GetElapsedTime(last.At) < RecheckInterval)
@@ -44,6 +45,10 @@ internal sealed class CertificateExporter(AcmeContext context)
 
         context.Problems.Clear(ProblemKind, folder => !_checked.ContainsKey(folder));
     }
+
+    private AcmeCertificate? SelectCertificate(AcmeSettings settings) => context.WithReductions(settings)
+        .Select(each => context.Table.Find<AcmeCertificate>(each.Id)).OfType<AcmeCertificate>()
+        .MinBy(each => LiveCertificates.IsEnding(each.NotBefore, each.NotAfter, context.Time.GetUtcNow()));
 
     private async Task<string?> ExportAsync(AcmeSettings settings, PemPair pem, CancellationToken cancel)
     {

@@ -218,15 +218,21 @@ internal sealed partial class OrderAttempt(
 
     private async Task<string?> FindValidationErrorAsync(AcmeResources.Order order, Func<AcmeResources.OfferedChallenge, bool> isFinal)
     {
+        var errors = new OrderedDictionary<string, string>();
         foreach (var url in order.Authorizations.Take(settings.Names.Length))
         {
             var authorization = await ReadAsync<AcmeResources.Authorization>(url);
             var failed = authorization.Challenges?.FirstOrDefault(offer => offer.Error is not null && isFinal(offer));
+            var name = authorization.Identifier.Value;
             if (failed is not null && authorization.Status != "valid")
-                return $"{failed.Type} validation of {authorization.Identifier.Value} failed: {failed.Error!.Describe()}";
+                errors[name] = $"{failed.Type} validation of {name} failed: {failed.Error!.Describe()}";
         }
 
-        return null;
+        if (errors.Count == 0)
+            return null;
+        // The authorization of a wildcard names its domain.
+        _renewal = _renewal with { FailedNames = [.. settings.Names.Where(name => errors.ContainsKey(name.TrimStart('*', '.')))] };
+        return string.Join("; ", errors.Values);
     }
 
     private AcmeCertificate Validate(PemPair pem)

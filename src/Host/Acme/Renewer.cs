@@ -16,7 +16,8 @@ internal sealed partial class Renewer(AcmeContext context)
     /// <summary>Makes one pass over the certificates.</summary>
     public async Task RunAsync(ServiceSettings services, CancellationToken cancel)
     {
-        foreach (var settings in AcmeSettings.ListAll(services).DistinctBy(each => each.Id))
+        // Failing certificates come last, because their validation may take minutes.
+        foreach (var settings in context.ListWanted(services).OrderBy(each => context.Table.RenewalOf(each.Id).Failures))
         {
             if (FindWork(settings.Id) is null)
                 continue;

@@ -73,7 +73,7 @@ internal sealed class CertificateService : IDisposable
             if (_usesAcme)
             {
                 _acme.File.Load(_acme.Table);
-                _acme.Table.SetWantedCertificates([.. AcmeSettings.ListAll(settings).Select(each => each.Id).Distinct()]);
+                _acme.Table.SetWantedCertificates([.. _acme.ListWanted(settings).Select(each => each.Id)]);
                 _acme.File.Save(_acme.Table);
                 _installer.Update(settings);
             }

@@ -59,6 +59,10 @@ internal static class HostCommands
             + "gracefully; a second signal stops it immediately.",
             file => NodeCommand.Run(ConfigSource.FromFile(file), errors)));
         root.Add(CreateCheckCommand(output, errors));
+        root.Add(CreateCommand("expand", "Prints the frontends and backends of a file, including those that its sites generate.",
+            file => ExpandCommand.Run(file, output, errors)));
+        root.Add(PbmShortcut.Create("status", "Lists the problems of the running cluster.", ["status"], errors));
+        root.Add(PbmShortcut.Create("reload", "Makes the running node read its configuration again.", ["config", "reload"], errors));
         root.Add(ExplainCommand.Create(output, errors));
         root.Add(CreateClusterKeyCommand(output, errors));
         var stop = new Argument<string[]>("COMMAND")

@@ -18,11 +18,15 @@ internal static partial class KeyReference
     public static IReadOnlyList<KeyEntry> Find(string key)
     {
         var generic = NamedEntryPattern().Replace(key, "$1.NAME");
+        if (key.Split('.') is ["sites", _, ..] or ["ha", "sites", _, ..])
+            return [.. All.Where(entry => entry.Path.StartsWith("ha.site", StringComparison.Ordinal) && HasSameName(entry))];
         string[] spellings =
             [key, generic, InheritingBlockPattern().Replace(generic, "$1-defaults."), ProviderKeyPattern().Replace(generic, "")];
         return spellings
             .Select(path => All.Where(entry => $".{entry.Path}".EndsWith($".{path}", StringComparison.Ordinal)).ToList())
             .FirstOrDefault(found => found.Count > 0, []);
+
+        bool HasSameName(KeyEntry entry) => entry.Path.Split('.')[^1] == key.Split('.')[^1];
     }
 
     private static IEnumerable<KeyEntry> Parse(string text)

@@ -54,10 +54,10 @@ internal static class ConfigWarnings
 
     private static IEnumerable<string> FindCoveredNames(ServiceSettings settings) =>
         from frontend in settings.Frontends
-        let acme = frontend.Tls?.Acme
-        where acme is not null
+        from acme in frontend.Tls?.Acme ?? []
         from name in acme.Names.Except(acme.GetNamesToOrder())
-        select $"ha.frontends.{frontend.Name}.tls.acme.names: {name} is left out of the order, because a wildcard in the list covers it.";
+        select $"ha.frontends.{frontend.Name}.tls.{acme.ConfigKey}.names: {name} is left out of the order, "
+            + "because a wildcard in the list covers it.";
 
     private static IEnumerable<string> FindBlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
         from cause in ForwardingInspection.Run(

@@ -26,11 +26,13 @@ internal sealed record ConfiguredProgram(string Key, string Program, string User
 
     private static IEnumerable<ConfiguredProgram> FindAll(FrontendSettings frontend)
     {
-        var acme = frontend.Tls?.Acme;
-        if (acme is { DnsProgram: [var dns, ..] })
-            yield return new ConfiguredProgram($"ha.frontends.{frontend.Name}.tls.acme.dns-program", dns, acme.User);
-        if (acme is { Notify: [var notify, ..] })
-            yield return new ConfiguredProgram($"ha.frontends.{frontend.Name}.tls.acme.notify", notify, acme.User);
+        foreach (var acme in frontend.Tls?.Acme ?? [])
+        {
+            if (acme is { DnsProgram: [var dns, ..] })
+                yield return new ConfiguredProgram($"ha.frontends.{frontend.Name}.tls.{acme.ConfigKey}.dns-program", dns, acme.User);
+            if (acme is { Notify: [var notify, ..] })
+                yield return new ConfiguredProgram($"ha.frontends.{frontend.Name}.tls.{acme.ConfigKey}.notify", notify, acme.User);
+        }
     }
 
     private static IEnumerable<ConfiguredProgram> FindAll(VipSettings vip)

@@ -55,12 +55,29 @@ public sealed class LiveCertificates
         if (configured.Acme is not { } acme)
             return _renewedFiles.GetValueOrDefault((configured.ChainFile, configured.Fingerprint), configured);
 
-        // After a change of the names or the CA, the previous certificate serves until the new one is issued.
-        var all = _issued;
-        var issued = all.GetValueOrDefault(acme.Id) is { } own && own.NotAfter > DateTime.UtcNow
-            ? own
-            : all.Values.Where(each => Overlap(each) > 0).MaxBy(each => (each.NotAfter > DateTime.UtcNow, Overlap(each), each.NotBefore));
+        var issued = FindIssued(acme);
         return issued is null ? configured : issued with { ChainFile = configured.ChainFile, Names = configured.Names, Acme = acme };
+    }
+
+    /// <summary>True from shortly before a certificate expires. One with fewer names is then better.</summary>
+    public static bool IsEnding(DateTimeOffset notBefore, DateTimeOffset notAfter, DateTimeOffset now) =>
+        (notAfter - now).TotalMinutes < Math.Min((notAfter - notBefore).TotalMinutes / 10, 10);
+
+    /// <summary>Returns the configured names for which clients get a certificate that has not expired.</summary>
+    public IEnumerable<string> ListCoveredNames(AcmeSettings acme) => FindIssued(acme) is { } issued && issued.NotAfter > DateTime.UtcNow
+        ? acme.Names.Where(wanted => issued.Names.Any(name => Covers(name, wanted)))
+        : [];
+
+    // After a change of the names or the CA, or while a name fails, another certificate serves until the configured one is issued.
+    private TlsCertificate? FindIssued(AcmeSettings acme)
+    {
+        var all = _issued;
+        var now = DateTime.UtcNow;
+        return all.GetValueOrDefault(acme.Id) is { } own && Lasts(own)
+            ? own
+            : all.Values.Where(each => Overlap(each) > 0).MaxBy(each => (Lasts(each), each.NotAfter > now, Overlap(each), each.NotBefore));
+
+        bool Lasts(TlsCertificate certificate) => !IsEnding(certificate.NotBefore, certificate.NotAfter, now);
 
         int Overlap(TlsCertificate certificate) =>
             certificate.Names.Count(name => acme.Names.Any(wanted => Covers(name, wanted) || Covers(wanted, name)));

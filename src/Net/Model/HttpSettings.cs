@@ -85,6 +85,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 {
     public HttpReuse Reuse { get; init; }
 
+    /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
+    public StaticFolder? Folder { get; init; }
+
     /// <summary>Name of the header for <see cref="BalanceAlgorithm.Header"/>; else empty.</summary>
     public string HashHeader { get; init; } = "";
 
@@ -128,3 +131,9 @@ public enum HttpReuse
     /// <summary>All requests.</summary>
     Always,
 }
+
+/// <summary>A folder of static files.</summary>
+/// <param name="Root">An absolute path. It may be a symbolic link, which each request follows anew.</param>
+/// <param name="Index">The file that stands for its folder; empty for none.</param>
+/// <param name="Fallback">The file, relative to the root, that is served in place of a missing one; empty for none.</param>
+public sealed record StaticFolder(string Root, string Index, string Fallback);

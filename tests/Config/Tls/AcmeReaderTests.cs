@@ -50,7 +50,7 @@ public sealed class AcmeReaderTests
         Assert.Equal(IdOf("names = [a.test, b.test]"), IdOf("names = [B.test, a.test]"));
         Assert.NotEqual(IdOf("names = a.test"), IdOf("names = a.test, key-type = rsa"));
 
-        static string IdOf(string keys) => TestConfig.ReadValid(Text(keys)).Services.Frontends[0].Tls!.Acme!.Id;
+        static string IdOf(string keys) => TestConfig.ReadValid(Text(keys)).Services.Frontends[0].Tls!.Acme.Single().Id;
     }
 
     private static string Text(string keys, int port = 443) =>

@@ -70,7 +70,7 @@ public sealed class ReleasedStateTests : IDisposable
             {{TestConfig.Node}}{{TestConfig.App}}
             ha.frontends.secure { bind = "*:443", backend = app }
             ha.frontends.secure.tls.acme { names = [shop.example], directory = "https://10.93.0.50:14000/dir" }
-            """).Settings!.Services.Frontends[0].Tls!.Acme!;
+            """).Settings!.Services.Frontends[0].Tls!.Acme.Single();
         var table = new AcmeTable(TimeProvider.System);
 
         new AcmeStore($"{_files.Folder}/{AcmeStore.Name}", _problems, NullLogger.Instance).Load(table);

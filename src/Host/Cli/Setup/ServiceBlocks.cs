@@ -44,6 +44,12 @@ internal static class ServiceBlocks
             text.AddLine("      # A connection is closed after this time without data. Database and SSH sessions can be silent for hours.")
                 .AddLine("      timeout-tunnel = 8h");
         }
+        else if (switches.Mode == "http")
+        {
+            text.AddLine("      # Sends the client's address in X-Forwarded-For. Behind another proxy, remove the rule to keep its values.")
+                .AddLine("      forwarded-for = on")
+                .AddLine("      rules = [\"del-header X-Forwarded-For\"]");
+        }
 
         switches.Domain?.AddAcme(text);
         text.AddLine("    }");

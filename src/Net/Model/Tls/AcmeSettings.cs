@@ -11,6 +11,9 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
 {
     public const string Http01 = "http-01", TlsAlpn01 = "tls-alpn-01", Dns01 = "dns-01";
 
+    /// <summary>The path of the block below <c>tls</c>, for messages.</summary>
+    public string ConfigKey { get; init; } = "acme";
+
     /// <summary>The account's contact; empty for none.</summary>
     public string Email { get; init; } = "";
 
@@ -57,7 +60,7 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
 
     /// <summary>The ACME settings of all frontends.</summary>
     public static IEnumerable<AcmeSettings> ListAll(ServiceSettings settings) =>
-        settings.Frontends.Select(frontend => frontend.Tls?.Acme).OfType<AcmeSettings>();
+        settings.Frontends.SelectMany(frontend => frontend.Tls?.Acme ?? []);
 
     /// <summary>The challenge types to try, in order. Empty if no frontend listens on a port that CAs use for validation.</summary>
     public ImmutableArray<string> ChallengeTypes(IEnumerable<FrontendSettings> frontends)

@@ -40,7 +40,7 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
         {
             var block = $"ha.frontends.{frontend.Name}.tls";
             foreach (var each in frontend.Tls?.Certificates ?? [])
-                yield return Describe($"{block}.{(each.Acme is null ? "certificates" : "acme")}", frontend.Name, each);
+                yield return Describe($"{block}.{each.Acme?.ConfigKey ?? "certificates"}", frontend.Name, each);
         }
 
         foreach (var backend in settings.Backends.Where(backend => backend.Tls?.Certificate is not null))

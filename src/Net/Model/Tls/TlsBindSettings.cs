@@ -38,8 +38,8 @@ public sealed record TlsBindSettings(
     /// </summary>
     public ImmutableArray<NamedClientAuth> ClientAuthByName { get; init; } = [];
 
-    /// <summary>The ACME settings; null if all certificates come from files.</summary>
-    public AcmeSettings? Acme => Certificates.LastOrDefault()?.Acme;
+    /// <summary>The ACME settings; empty if all certificates come from files.</summary>
+    public IEnumerable<AcmeSettings> Acme => Certificates.Select(certificate => certificate.Acme).OfType<AcmeSettings>();
 
     /// <summary>The client authentication for server names that have no settings of their own.</summary>
     public ClientAuthSettings DefaultClientAuth => new(ClientCaFile, RequiresClientCertificate, ClientCrlFile);

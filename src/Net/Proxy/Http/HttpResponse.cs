@@ -186,7 +186,10 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
         if (RewriteFinalHead(null, ref response) is not { } framing)
             return false;
-        Body.BeginContent(head.Body == BodyKind.None ? default : Context.Response.Content, session.Client);
+        if (head.Body == BodyKind.None)
+            Body.BeginContent(default, session.Client);
+        else
+            Body.BeginContent(Context.Response.Content, session.Client, Context.ContentSource);
         Body.SetOutput(framing, Context.ResponseFilters);
         Body.Deliver(default, response.Writer.Written);
         exchange.CountBytes(0, head.Length);

@@ -105,7 +105,9 @@ internal sealed class HttpTransaction : IExchangeOwner
     // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the proxy is
     // not waiting for the server to accept earlier data. The server's timeout works the same way.
     private long ClientDeadline =>
-        Response.Body.IsBlocked || AwaitsUpload ? Client.LastActive + _session.Frontend.ClientTimeout : long.MaxValue;
+        Response.Body.IsBlocked || Response.Body.AwaitsContent || AwaitsUpload
+            ? Client.LastActive + _session.Frontend.ClientTimeout
+            : long.MaxValue;
 
     private long ServerDeadline =>
         Server is not null && (Request.Upstream.IsBlocked || AwaitsServerData)
@@ -139,12 +141,13 @@ internal sealed class HttpTransaction : IExchangeOwner
         Request.BeginBody(available);
     }
 
-    /// <summary>Continues a suspended request, unless it has timed out.</summary>
+    /// <summary>Continues a suspended request, unless it has timed out, or a response that waits for content.</summary>
     public void Resume()
     {
-        if (_phase != TransactionPhase.Suspended)
+        if (_phase == TransactionPhase.Suspended)
+            _phase = TransactionPhase.Routing;
+        else if (!Response.Body.AwaitsContent)
             return;
-        _phase = TransactionPhase.Routing;
         _session.ScheduleResume();
     }
 
@@ -393,7 +396,7 @@ internal sealed class HttpTransaction : IExchangeOwner
                 Abort(SessionOutcome.ClientReset);
                 break;
             case PumpState.SourceBroken:
-                Server!.Server.RecordBadResponse();
+                Server?.Server.RecordBadResponse();
                 Abort(SessionOutcome.ServerReset);
                 break;
             case PumpState.Malformed:

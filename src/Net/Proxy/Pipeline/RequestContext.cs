@@ -76,6 +76,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The filters for the response body. Add one in <see cref="RequestStage.OnResponse"/>, if the response has a body.</summary>
     public BodyFilterChain ResponseFilters { get; } = new();
 
+    /// <summary>Supplies the body of an <see cref="LocalResponseKind.AsServer"/> response that is not in memory.</summary>
+    public IContentSource? ContentSource { get; set; }
+
     /// <summary>Valid after <see cref="StageResult.Respond"/>.</summary>
     public LocalResponse Response { get; private set; }
 
@@ -194,6 +197,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ResponseFilters.Release();
         _awaited?.Cancel(this);
         _awaited = null;
+        ContentSource?.Release();
+        ContentSource = null;
         _id = default;
         _draw = null;
         Client = null!;

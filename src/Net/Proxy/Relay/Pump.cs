@@ -50,6 +50,7 @@ internal sealed class Pump
     private long _remaining;            // the rest of a known length, or of the limit for an unknown one
     private BodyFilterChain? _filters;
     private ReadOnlyMemory<byte> _content;
+    private IContentSource? _moreContent;
     private ChunkedBody? _chunked;      // created for the first chunked body
     private PooledBuffer _buffer;              // rented while it holds bytes, which lie between _start and _end
     private int _start, _end;
@@ -78,6 +79,9 @@ internal sealed class Pump
 
     /// <summary>True if all data has been forwarded, and the sink waits for the source's trailers or end.</summary>
     public bool AwaitsTrailers => _allRead && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
+
+    /// <summary>True if the pump needs the next part from its <see cref="IContentSource"/>.</summary>
+    public bool AwaitsContent => _moreContent is { IsComplete: false } && _content.IsEmpty;
 
     /// <summary>Returns the number of bytes read since the last call.</summary>
     public int TakeByteCount()
@@ -121,12 +125,14 @@ internal sealed class Pump
     }
 
     /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
-    public void BeginContent(ReadOnlyMemory<byte> content, Connection sink)
+    /// <param name="more">Supplies the rest of the body.</param>
+    public void BeginContent(ReadOnlyMemory<byte> content, Connection sink, IContentSource? more = null)
     {
         Begin(BodyKind.None, 0, sink, sink);
         _input = Input.Content;
         _content = content;
-        _allRead = content.IsEmpty;
+        _moreContent = more;
+        _allRead = IsContentComplete;
     }
 
     /// <summary>Passes the body through filters, or changes its framing. Call it before any input is consumed.</summary>
@@ -284,6 +290,8 @@ internal sealed class Pump
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
+            if (AwaitsContent && !TryTakeContent())
+                break;
             var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && IsVerbatim;
             if (_input == Input.Content)
                 DeliverContent();
@@ -306,10 +314,13 @@ internal sealed class Pump
         ReleaseBuffer();
         _filters = null;
         _content = default;
+        _moreContent = null;
         ReleasePipe();
     }
 
     private LoopMemory Memory => _source.Loop.Memory;
+
+    private bool IsContentComplete => _content.IsEmpty && _moreContent is not { IsComplete: false };
 
     private bool ForwardsChunks => _input == Input.Chunks && !_chunked!.Filter.Decodes;
 
@@ -345,11 +356,20 @@ internal sealed class Pump
         return PumpState.Finished;
     }
 
+    private bool TryTakeContent()
+    {
+        _content = _moreContent!.TakeNext();
+        State = _moreContent.HasFailed ? PumpState.SourceBroken : PumpState.Waiting;
+        if (!_content.IsEmpty)
+            _sink!.LastActive = _source.Loop.Now;
+        return !_content.IsEmpty;
+    }
+
     private void DeliverContent()
     {
         var data = _content.Span[..Math.Min(_content.Length, Memory.BufferSize)];
         _content = _content[data.Length..];
-        _allRead = _content.IsEmpty;
+        _allRead = IsContentComplete;
         _moved += data.Length;
         Deliver(data);
     }

@@ -18,6 +18,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     public ReservedHeaders? Reserved { get; protected init; } =
         ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders()));
 
+    /// <summary>The folder that a backend serves, or null.</summary>
+    public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
+
     public ErrorResponses Errors { get; } = new(settings.ErrorFiles);
 
     /// <summary>Null if responses are not compressed.</summary>
@@ -28,6 +31,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// </summary>
     public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
+        && settings.Folder is null
             ? null
             : new HttpRules(settings, environment, seesChanges: true);
 }

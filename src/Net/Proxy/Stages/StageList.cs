@@ -24,6 +24,7 @@ internal static class StageList
             new BackendSelectionStage(),
             new BodySizeStage(),
             new RuleStage(RuleOwner.Backend, passwords),
+            new StaticFolderStage(loop),
         ];
     }
 }

@@ -1,0 +1,59 @@
+namespace HaActors.Config.Syntax;
+
+/// <summary>Shows the equivalent of a word from nginx, Caddy or HAProxy.</summary>
+internal static class ForeignKeys
+{
+    // The first entry whose key is valid in the block applies.
+    private static readonly (string Words, string Key, string Example)[] Entries =
+    [
+        ("proxy-pass reverse-proxy proxy upstream upstreams server servers backends target", "to", "to = [\"10.0.0.21:8080\"]"),
+        ("proxy-pass reverse-proxy default-backend upstream to servers", "bind",
+            "backend = app, with ha.backends.app.servers = [\"10.0.0.21:8080\"]"),
+        ("upstream upstreams to targets", "servers", "servers = [\"10.0.0.21:8080\"]"),
+        ("server-name server-alias domain domains names host hosts", "paths", "aliases = [\"www.example.com\"]"),
+        ("location locations handle handle-path route routes", "paths", "paths { \"/api\" { to = \"10.0.0.31:8080\" } }"),
+        ("listen bind port", "paths", "ha.frontends.sites-https.bind = \":8443\", outside the site"),
+        ("listen port", "accept-proxy", "bind = [\":80\"]"),
+        ("tls ssl cert crt key ssl-certificate ssl-certificate-key", "https",
+            "certificate = \"/etc/ssl/site.pem\" (with the key in it, or in site.pem.key), or https = off; the default is ACME"),
+        ("ssl cert crt certificate ssl-certificate ssl-certificate-key", "accept-proxy", "tls.certificates = [\"/etc/ssl/site.pem\"]"),
+        ("email", "acme", "acme.email = \"ops@example.com\""),
+        ("email acme", "frontends", "site-defaults.acme.email = \"ops@example.com\""),
+        ("server http hosts vhosts", "frontends", "sites { \"www.example.com\" { to = \"10.0.0.21:8080\" } }"),
+        ("upstream upstreams", "frontends", "backends.app.servers = [\"10.0.0.21:8080\"]"),
+        ("sites frontends backends", "ha", "this block inside ha { ... }"),
+        ("file-server document-root static", "root", "root = \"/srv/www\""),
+        ("try-files spa", "fallback", "fallback = index.html"),
+        ("auth auth-basic auth-basic-user-file basic-auth basicauth users", "password-file", "password-file = \"/etc/haactors/htpasswd\""),
+        ("auth auth-basic auth-basic-user-file basic-auth basicauth", "rules", "rules = [\"basic-auth /etc/haactors/htpasswd\"]"),
+        ("limit-req limits", "rate-limit", "rate-limit = \"100/10s\""),
+        ("limit-req rate-limit", "limits", "limits.requests { over = \"src http-req-rate 100/10s\", then = \"deny 429\" }"),
+        ("add-header header header-down hsts", "sticky", "headers { Strict-Transport-Security = \"max-age=31536000\" }"),
+        ("add-header header headers header-down http-response", "response-rules", "response-rules = [\"set-header X-Frame-Options DENY\"]"),
+        ("proxy-set-header header-up request-headers http-request", "rules", "rules = [\"set-header X-Tenant shop\"]"),
+        ("check health-check healthcheck health-uri httpchk", "health", "health = \"/health\""),
+        ("health health-check healthcheck health-uri httpchk", "check", "check { type = http, uri = \"/health\" }"),
+        ("ip-hash cookie", "sticky", "sticky = on"),
+        ("sticky", "stick", "cookie.name = SERVER"),
+        ("balance lb-policy least-conn", "sticky", "backend.balance = leastconn"),
+        ("lb-policy least-conn ip-hash algorithm", "balance", "balance = leastconn, or balance = source"),
+        ("gzip encode compress compression", "sticky", "backend.compression.algo = [gzip]"),
+        ("gzip encode", "compression", "compression.algo = [gzip]"),
+        ("client-max-body-size max-body-size request-body", "sticky", "backend.max-body-size = 100MiB"),
+        ("client-max-body-size request-body", "max-body-size", "max-body-size = 100MiB"),
+        ("proxy-read-timeout timeout timeout-server", "sticky", "backend.timeout-server = 5m"),
+        ("proxy-read-timeout", "timeout-server", "timeout-server = 5m"),
+        ("forwardfor", "forwarded-for", "forwarded-for = on"),
+        ("redir", "redirect", "redirect = \"https://www.example.com\""),
+        ("redir redirect", "rules", "rules = [\"redirect prefix https://www.example.com code 308\"]"),
+        ("return respond", "rules", "rules = [\"return 200 text/plain ok if { path /ping }\"]"),
+        ("rewrite", "rules", "rules = [\"set-path /v2%[path]\"]"),
+        ("allow deny", "rules", "rules = [\"deny unless { src 10.0.0.0/8 }\"]"),
+        ("location server-name use-backend", "accept-proxy", "rules = [\"use-backend api if { host example.com } { path-beg /api/ }\"]"),
+        ("access-log", "rules", "ha.log.sessions.to = \"/var/log/haactors/access.log\", outside this block"),
+    ];
+
+    /// <summary>Returns null if the word has no equivalent in a block with these keys.</summary>
+    public static string? FindExample(string word, ICollection<string> validKeys) => Entries
+        .FirstOrDefault(entry => validKeys.Contains(entry.Key) && entry.Words.Split(' ').Contains(word.Replace('_', '-'))).Example;
+}

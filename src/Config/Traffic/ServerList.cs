@@ -1,0 +1,34 @@
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>Reads a backend's <c>servers</c>: a block of named servers, or a list of addresses.</summary>
+internal static class ServerList
+{
+    public static IEnumerable<KeyValuePair<string, ConfigObject>> Read(Section backend)
+    {
+        if (backend.Find("servers") is null or ConfigObject)
+            return backend.GetEntries("servers");
+
+        // Names come from addresses, not positions, so that a drained server keeps its state when the list changes.
+        var servers = new OrderedDictionary<string, ConfigObject>();
+        foreach (var item in backend.GetList("servers"))
+        {
+            var address = item with { Text = WithoutScheme(item.Text) };
+            // The default cookie is the name, which would show the address to clients.
+            var server = new BlockBuilder(item).Set("address", address).Set("cookie", Names.ShortHash(address.Text));
+            if (address.Text.StartsWith("https://", StringComparison.Ordinal))
+                backend.Reading.Fail(item, "must be \"HOST:PORT\"; for HTTPS, set tls.enabled = on (in a site: backend.tls.enabled = on)");
+            else if (!servers.TryAdd(Names.ToEntryName(address.Text), server.Build()))
+                backend.Reading.Fail(item, "has the same name as an earlier server; list each address once");
+        }
+
+        return servers;
+    }
+
+    private static string WithoutScheme(string address) =>
+        Uri.TryCreate(address, UriKind.Absolute, out var url) && url is { Scheme: "http", PathAndQuery: "/", UserInfo: "", Fragment: "" }
+            ? $"{url.Host}:{url.Port}"
+            : address;
+}
