@@ -85,10 +85,12 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                 ForFrontends(Fault(FaultKind.Listener, $"cannot accept clients of frontend {subject}"), each => each.Name == subject),
             ServiceProblems.Certificate => ForFrontends(
                 Fault(FaultKind.Certificate, "has an expired certificate"),
-                each => subject.StartsWith($"ha.frontends.{each.Name}.tls.", StringComparison.Ordinal)),
+                each => subject.StartsWith($"ha.frontends.{each.Name}.tls.", StringComparison.Ordinal)
+                    && !(subject.Contains(".tls.acme-certificates.", StringComparison.Ordinal) && HasUsableCertificate(node, each))),
             ServiceProblems.Acme when problem.IsBad => ForFrontends(
                 Fault(FaultKind.Certificate, "has no certificate yet"),
-                each => each.Tls?.Certificates.Any(certificate => certificate.Acme?.Id == subject) == true),
+                each => each.Tls?.Acme.FirstOrDefault(acme => acme.Id == subject) is { } missing
+                    && (missing.ConfigKey == "acme" || !HasUsableCertificate(node, each))),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the site's revision", [.. settings.Vips.Select(vip => vip.Name)]),
             ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>
@@ -99,6 +101,16 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
         };
 
         ServiceFault Fault(FaultKind kind, string text) => new(kind, node, text, []);
+    }
+
+    // One dead domain among several sites does not make their address unserved.
+    private bool HasUsableCertificate(string node, FrontendSettings frontend)
+    {
+        var unusable = (snapshot.Reports[node].Problems ?? [])
+            .Where(problem => problem is { Kind: ServiceProblems.Certificate } or { Kind: ServiceProblems.Acme, IsBad: true }).ToList();
+        return (frontend.Tls?.Certificates ?? []).Any(certificate => certificate.Acme is not { } acme || !unusable.Exists(
+            problem => problem.Subject == acme.Id
+                || problem.Subject.Split(' ')[0] == $"ha.frontends.{frontend.Name}.tls.{acme.ConfigKey}"));
     }
 
     private ServiceFault ForBackend(ServiceFault fault, string backend) =>

@@ -74,6 +74,8 @@ internal static class NodeReader
             .FirstOrDefault(a => !vipAddresses.Contains(a));
         if (own is not null)
             return own;
+        if (interfaceName.Text == "lo" && !interfaces.Has("lo"))
+            return IPAddress.Loopback;
         if (interfaces.Has(interfaceName.Text))
         {
             section.Reading.Fail(

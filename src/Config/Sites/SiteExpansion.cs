@@ -50,7 +50,7 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
         var own = ha.Find(["node", "interface"]) ?? ha.Find(["node", "address"]);
         if ((own ?? ha.Find(["cluster", "seeds"]) ?? ha.Find("vips")) is not null)
             return ha;
-        var node = new BlockBuilder(ha with { Path = "ha.node" }).Set("interface", "lo").Set("address", "127.0.0.1");
+        var node = new BlockBuilder(ha with { Path = "ha.node" }).Set("interface", "lo");
         return From(ha).Set("node", Merge(node.Build(), ha.Find("node"))).Build();
     }
 

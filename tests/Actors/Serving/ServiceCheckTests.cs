@@ -7,6 +7,7 @@ using HaActors.Actors.Placement;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Serving;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Providers;
 using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
@@ -61,6 +62,20 @@ public sealed class ServiceCheckTests
         Assert.Equal([FaultKind.Servers], Unserved(snapshot));
         Assert.Empty(Unserved(snapshot with { Intent = OperatorIntent.Empty.With(IntentKey.FrontendState, "www", "drain") }));
         Assert.Empty(new ServiceCheck(elsewhere, snapshot).FindUnserved());
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 0)]
+    public void Site_without_a_certificate_counts_only_if_no_other_site_has_one(int sites, int faults)
+    {
+        var certificates = from i in Enumerable.Range(0, sites)
+                           let acme = new AcmeSettings([$"s{i}.test"], "") { ConfigKey = $"acme-certificates.s{i}" }
+                           select new TlsCertificate("", "", acme.Names, "") { Acme = acme };
+        var tls = new TlsBindSettings([.. certificates], [], TlsVersion.Tls12, null, false);
+        var settings = Settings with { Frontends = [Samples.Frontend with { Tls = tls }] };
+
+        Assert.Equal(faults, new ServiceCheck(settings, WithProblem(Healthy, "h1", "acme", tls.Acme.First().Id)).FindUnserved().Count());
     }
 
     [Fact]

@@ -58,7 +58,7 @@ public sealed class SiteTests
     [InlineData("fallback = index.html", "needs the key \"root\"")]
     [InlineData("strip-prefix = on", "only to an entry of paths")]
     [InlineData("https = off, acme.key-type = rsa", "needs https = on")]
-    [InlineData("acme.emial = a", "did you mean email")]
+    [InlineData("acme.mail = a", "did you mean email")]
     [InlineData("aliases = SHOP.test", "is already served")]
     [InlineData("aliases = \"http://a.test\"", "https = off")]
     [InlineData("to = []", "must not be empty")]
