@@ -3,36 +3,35 @@ using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Proxy.Http;
-using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Proxy.Pipeline;
 
 public sealed class StaticFolderTests : IDisposable
 {
-    private readonly TempFiles _files = new();
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
     private readonly HttpProxyFixture _proxy;
 
     public StaticFolderTests()
     {
         foreach (var name in new[] { "www/index.html", "www/sub/index.html", "www/a b.css", "www/.env", "www/.well-known/a", "www2/a" })
         {
-            Directory.CreateDirectory(Path.GetDirectoryName($"{_files.Folder}/{name}")!);
-            _files.Write(name, name);
+            Directory.CreateDirectory(Path.GetDirectoryName($"{_folder}/{name}")!);
+            File.WriteAllText($"{_folder}/{name}", name);
         }
 
-        File.CreateSymbolicLink($"{_files.Folder}/current", "www");
+        File.CreateSymbolicLink($"{_folder}/current", "www");
         File.CreateSymbolicLink($"{Root}/outside", "../www2");
         File.CreateSymbolicLink($"{Root}/hidden", ".env");
         File.CreateSymbolicLink($"{Root}/inside", "a b.css");
         _proxy = new HttpProxyFixture(pool: new() { Folder = new StaticFolder(Root, "index.html", "") });
     }
 
-    private string Root => $"{_files.Folder}/current";
+    private string Root => $"{_folder}/current";
 
     public void Dispose()
     {
         _proxy.Dispose();
-        _files.Dispose();
+        Directory.Delete(_folder, recursive: true);
     }
 
     [Theory]
@@ -87,7 +86,7 @@ public sealed class StaticFolderTests : IDisposable
     public void File_of_many_buffers_arrives_intact()
     {
         var text = string.Join(' ', Enumerable.Range(0, 100_000));
-        _files.Write("www/large", text);
+        File.WriteAllText($"{Root}/large", text);
         Assert.EndsWith($"\r\n\r\n{text}", Send("GET /large").ReceiveToEnd(), StringComparison.Ordinal);
     }
 
