@@ -8,7 +8,13 @@ namespace HaActors.Actors.Health;
 /// <summary>A server that may be the primary of its backend.</summary>
 /// <param name="Result">Null before its first check.</param>
 /// <param name="IsExcluded">True if an operator or its agent has taken it out of service.</param>
-internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.ServerChecked? Result, bool IsExcluded);
+internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.ServerChecked? Result, bool IsExcluded)
+{
+    public bool IsReplica => Result?.Last.Code == ProbeCode.L7ROLE;
+
+    /// <summary>True if the server is usable and its last probe found a primary.</summary>
+    public bool IsPrimary => Result is { Last: { Ok: true, Primary: not null } } && Result.State.IsUsable();
+}
 
 /// <summary>
 /// Chooses one of the servers that report being a backend's primary. A former primary that returns does so until it is demoted, and then
@@ -31,35 +37,43 @@ internal sealed record PrimaryChoice
 
     private ImmutableDictionary<string, PrimaryClaim> Claims { get; init; } = [];
 
+    // The replicas, and the servers that this node saw turn from a replica into a primary without choosing them.
+    private ImmutableHashSet<string> Promotable { get; init; } = [];
+
     private bool AwaitsFirstChecks { get; init; }
 
     public PrimaryChoice Next(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
     {
         var claims = servers.Where(each => ClaimOf(each) is not null)
             .ToImmutableDictionary(each => each.Server.Name, each => ClaimOf(each)!);
+        var promotable = servers.Where(each => each.IsReplica || (IsPromoted(each) && each.Server.Name != Server));
+        var next = new PrimaryChoice
+        {
+            PeerVotes = PeerVotes,
+            Own = Own,
+            Claims = claims,
+            Promotable = [.. promotable.Select(each => each.Server.Name)],
+        };
         if (claims.IsEmpty)
-            return new PrimaryChoice { PeerVotes = PeerVotes, Own = Own };
+            return next;
 
-        var eligible = servers.Where(each => !each.IsExcluded && each.Result?.Last.Code != ProbeCode.L7ROLE).ToList();
+        var eligible = servers.Where(each => !each.IsExcluded && !each.IsReplica).ToList();
+        // After a promotion, one failure ends the old primary's turn. It could otherwise restart before it counts as down, and stay.
+        if (eligible.Exists(IsPromoted))
+            eligible.RemoveAll(each => each.Server.Name == Server && !each.IsPrimary && !PeerVotes.Any(vote => vote.Server == Server));
         var claimants = eligible.Select(each => each.Server).Where(server => claims.ContainsKey(server.Name)).ToList();
         var current = Own is not null && Own.Server == Server && claims.ContainsKey(Own.Server) ? Own : null;
         var votes = current is null ? PeerVotes : PeerVotes.Add(current);
         var elected = PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Server.Name == vote.Server)));
         if (elected is null && eligible.Exists(each => each.Result is null or { Last.Code: ProbeCode.Unknown }))
-            return new PrimaryChoice { PeerVotes = PeerVotes, Own = Own, Claims = claims, AwaitsFirstChecks = true };
+            return next with { AwaitsFirstChecks = true };
 
         var chosen = elected ?? claimants.MinBy(each => (-claims[each.Name].Seniority, each.Backup, claims[each.Name].StartedAt))?.Name;
         var own = Own;
         if (chosen is not null && chosen != current?.Server && claims.ContainsKey(chosen))
             own = new PrimaryVote(chosen, now.ToUnixTimeMilliseconds(), IsSuccessor: elected is null && (Own?.Server ?? chosen) != chosen);
-        return new PrimaryChoice
-        {
-            PeerVotes = PeerVotes,
-            Server = chosen,
-            Rivals = [.. claimants.Select(server => server.Name).Where(name => name != chosen)],
-            Own = own,
-            Claims = claims,
-        };
+        var rivals = eligible.Where(each => each.IsPrimary).Select(each => each.Server.Name).Where(name => name != chosen);
+        return next with { Server = chosen, Rivals = [.. rivals], Own = own };
     }
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>
@@ -74,7 +88,8 @@ internal sealed record PrimaryChoice
             return result with { State = AwaitsFirstChecks ? HealthState.Starting : result.State, Last = last };
         if (result.Server != Server)
         {
-            last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
+            if (last.Ok)
+                last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
             return result with { State = HealthState.Standby, Last = last };
         }
 
@@ -82,6 +97,8 @@ internal sealed record PrimaryChoice
             last = last with { Detail = last.Detail + PrimaryVote.SuccessorSuffix };
         return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
     }
+
+    private bool IsPromoted(PrimaryCandidate candidate) => candidate.IsPrimary && Promotable.Contains(candidate.Server.Name);
 
     // A failed probe says nothing about the role, so the last claim stands until the server is down.
     private PrimaryClaim? ClaimOf(PrimaryCandidate candidate)

@@ -17,6 +17,8 @@ public sealed class PrimaryChoiceTests
     [InlineData("a", "down primary", "primary primary", "primary down", "primary primary")]
     [InlineData("a", "down primary", "primary replica")]
     [InlineData("a", "down primary", "primary maint", "primary primary")]
+    [InlineData("a", "primary replica", "primary senior", "primary senior")]
+    [InlineData("b", "primary replica", "primary primary", "failing primary", "primary primary")]
     [InlineData("", "unchecked primary")]
     [InlineData("a", "unchecked primary", "primary primary")]
     [InlineData("b", "primary senior")]
