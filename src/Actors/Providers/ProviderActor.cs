@@ -22,7 +22,7 @@ internal sealed class ProviderActor : ReceiveActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IActorRef _self = Context.Self;
     private readonly Dictionary<string, string> _peerStates = [];       // by VIP
-    private readonly Dictionary<string, long> _claimantReports = [];    // by VIP: the version of the other owner's last report
+    private readonly RivalOwners _rivals = new();
     private readonly ServiceSettings _settings;
     private readonly ProviderRoutes _routes;
     private ImmutableArray<RouteStatus> _logged;
@@ -63,33 +63,18 @@ internal sealed class ProviderActor : ReceiveActor
             _peerStates[vip] = state;
             if (isContested)
             {
-                YieldToClaimant(snapshot, vip);
+                if (_rivals.ShouldYield(snapshot, _settings.Node.Name, vip))
+                    _routes.Yield(vip, YieldTime);
                 if (hasChanged)
                     _routes.OnContested(vip);
             }
-            else if (_claimantReports.Remove(vip) || hasChanged)
+            else if (_rivals.Forget(vip) || hasChanged)
             {
                 _routes.RecheckRoutes(vip);
             }
 
             bool Owns(string node) => snapshot.Reports.GetValueOrDefault(node)?.Owned.Any(owned => owned.Vip == vip) == true;
         }
-    }
-
-    /// <summary>
-    /// Members that receive no adverts from each other all own the VIP, but only the best-ranked one claims its route. The last report of
-    /// a dead owner looks the same, so only a new report makes this node yield.
-    /// </summary>
-    private void YieldToClaimant(ClusterSnapshot snapshot, string vip)
-    {
-        var claimant = snapshot.Owners()[vip];
-        if (claimant == _settings.Node.Name || snapshot.RouteOf(vip, claimant) is null or { IsRouted: false, Error.Length: > 0 })
-            return;
-
-        var version = snapshot.Reports[claimant].Version;
-        if (_claimantReports.GetValueOrDefault(vip, version) != version)
-            _routes.Yield(vip, YieldTime);
-        _claimantReports[vip] = version;
     }
 
     private void LogChanges()

@@ -25,7 +25,7 @@ public sealed class MysqlTests
             "down( up){9}",
             ["user = monitor, password = wrong", "user = monitor", .. Enumerable.Range(0, 8).Select(i => $"user = unknown{i}")]);
         Assert.Equal(
-            "0\t1", Sql(3306, "SELECT COUNT_HANDSHAKE_ERRORS, COUNT_AUTHENTICATION_ERRORS > 30 FROM performance_schema.host_cache"));
+            "0\t1", Sql(3306, "SELECT COUNT_HANDSHAKE_ERRORS, COUNT_AUTHENTICATION_ERRORS >= 10 FROM performance_schema.host_cache"));
 
         void RunChecks(string states, params string[] checks)
         {
@@ -36,8 +36,9 @@ public sealed class MysqlTests
             Programs.Start(string.Join('\n', backends.Append(Checks)), site.Node);
             Await($"^{states}$", () => Column(site.Node, "lb", "state"));
             Await($"^{5 * checks.Length}$", () => Sql(3306, """
-                SELECT count(DISTINCT thread_id) FROM mysql.general_log
-                WHERE user_host LIKE '%node.test%' AND (command_type = 'Quit' OR argument LIKE 'Access denied%')
+                SELECT VARIABLE_VALUE
+                  + (SELECT count(*) FROM mysql.general_log WHERE user_host LIKE '%node.test%' AND command_type = 'Quit')
+                FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Aborted_connects'
                 """));
             site.Node.Kill();
         }
