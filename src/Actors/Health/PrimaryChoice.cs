@@ -6,14 +6,14 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>A server that may be the primary of its backend.</summary>
-/// <param name="Result">Null before its first check.</param>
+/// <param name="Check">Null before its first check.</param>
 /// <param name="IsExcluded">True if an operator or its agent has taken it out of service.</param>
-internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.ServerChecked? Result, bool IsExcluded)
+internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.ServerChecked? Check, bool IsExcluded)
 {
-    public bool IsReplica => Result?.Last.Code == ProbeCode.L7ROLE;
+    public bool IsReplica => Check?.Last.Code == ProbeCode.L7ROLE;
 
     /// <summary>True if the server is usable and its last probe found a primary.</summary>
-    public bool IsPrimary => Result is { Last: { Ok: true, Primary: not null } } && Result.State.IsUsable();
+    public bool IsPrimary => Check is { Last: { Ok: true, Primary: not null } } && Check.State.IsUsable();
 }
 
 /// <summary>
@@ -65,7 +65,7 @@ internal sealed record PrimaryChoice
         var current = Own is not null && Own.Server == Server && claims.ContainsKey(Own.Server) ? Own : null;
         var votes = current is null ? PeerVotes : PeerVotes.Add(current);
         var elected = PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Server.Name == vote.Server)));
-        if (elected is null && eligible.Exists(each => each.Result is null or { Last.Code: ProbeCode.Unknown }))
+        if (elected is null && eligible.Exists(each => each.Check is null or { Last.Code: ProbeCode.Unknown }))
             return next with { AwaitsFirstChecks = true };
 
         var chosen = elected ?? claimants.MinBy(each => (-claims[each.Name].Seniority, each.Backup, claims[each.Name].StartedAt))?.Name;
@@ -103,7 +103,7 @@ internal sealed record PrimaryChoice
     // A failed probe says nothing about the role, so the last claim stands until the server is down.
     private PrimaryClaim? ClaimOf(PrimaryCandidate candidate)
     {
-        if (candidate.Result is not { } result || !result.State.IsUsable())
+        if (candidate.Check is not { } result || !result.State.IsUsable())
             return null;
         return result.Last.Ok ? result.Last.Primary : Claims.GetValueOrDefault(result.Server);
     }

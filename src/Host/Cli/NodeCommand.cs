@@ -14,7 +14,7 @@ using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Net.Connections;
 using HaActors.Net.Forwarding;
-using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Link;

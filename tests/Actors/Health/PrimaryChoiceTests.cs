@@ -77,7 +77,7 @@ public sealed class PrimaryChoiceTests
         var servers = findings.Split(' ').Select(Candidate).ToList();
         _now = _now.AddSeconds(1);
         _choice = _choice.Next(servers, _now);
-        var usable = servers.Where(each => each.Result is not null && _choice.Apply(each.Result).State.IsUsable());
+        var usable = servers.Where(each => each.Check is not null && _choice.Apply(each.Check).State.IsUsable());
         return string.Concat(usable.Select(each => each.Server.Name));
     }
 }

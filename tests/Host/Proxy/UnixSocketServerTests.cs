@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

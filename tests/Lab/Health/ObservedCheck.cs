@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;

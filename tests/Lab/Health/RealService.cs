@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using HaActors.Lab.Network;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Tests.Shared;

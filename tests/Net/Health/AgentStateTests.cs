@@ -1,4 +1,5 @@
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;

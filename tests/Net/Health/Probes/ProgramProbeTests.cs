@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;

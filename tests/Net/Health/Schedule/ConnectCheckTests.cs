@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;

@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
 
-namespace HaActors.Net.Health;
+namespace HaActors.Net.Health.Factory;
 
 /// <summary>Creates the probe for a check's type.</summary>
 /// <param name="names">Resolves server names; null to use a private instance.</param>
