@@ -135,6 +135,13 @@ public sealed partial class ConnectionRelay(
         ? _result.Interfaces.GetValueOrDefault(vip.RelayInterface ?? vip.Interface)
         : null;
 
+    /// <summary>Whether this node owns or drains a VIP.</summary>
+    public bool Serves(string vip)
+    {
+        lock (_gate)
+            return _owned.Contains(vip) || _drains.Contains(vip);
+    }
+
     /// <summary>Resets the connections to all draining VIPs.</summary>
     public void AbortDrains() => Update(() => _drains.Abort(_ => true, "the shutdown timeout expired"));
 

@@ -12,6 +12,8 @@ internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger
 
     public ImmutableArray<VipSettings> Vips => [.. _drains.Values.Select(drain => drain.Vip)];
 
+    public bool Contains(string vip) => _drains.ContainsKey(vip);
+
     public void Begin(VipSettings vip, TimeSpan now) => _drains[vip.Name] = new Drain(vip, now + vip.DrainTimeout);
 
     /// <summary>Ends a drain and leaves its connections open.</summary>

@@ -101,7 +101,8 @@ internal sealed class RedirectProtocol(
     public void OnDrainsChanged()
     {
         state.Promised = state.Promised.RemoveRange(relay.Draining);
-        foreach (var vip in state.Redirected.Except(relay.Draining).Except(state.Promised.Keys).ToArray())
+        // A drain that a false takeover interrupts has not ended, and the real owner must continue to redirect.
+        foreach (var vip in state.Redirected.Where(vip => !relay.Serves(vip)).ToArray())
         {
             state.Redirected.Remove(vip);
             Broadcast(new KeepingEnded(vip, _self, state.PreviousOwners.GetValueOrDefault(vip)?.Route));
@@ -208,7 +209,7 @@ internal sealed class RedirectProtocol(
     // The segments of the new owner would otherwise circle between it and this node.
     private void OnVipTaken(VipTaken taken)
     {
-        if (!_owned.Contains(taken.Vip) || state.Redirected.Contains(taken.Vip))
+        if (!_owned.Contains(taken.Vip) || state.Promised.ContainsKey(taken.Vip) || relay.Draining.Contains(taken.Vip))
             Bypass(taken.Vip, taken.Taker, taken.Next);
     }
 
