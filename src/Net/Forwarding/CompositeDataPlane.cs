@@ -108,7 +108,7 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
         Servers =
         [
             .. one.Servers.Select(server =>
-                other.Servers.GetValueOrDefault((server.Backend, server.Server)) is { Total: > 0 } forwarded
+                other.Servers.GetValueOrDefault((server.Backend, server.Server)) is { } forwarded and not { Total: 0, Sessions: 0 }
                     ? Sum(server, forwarded)
                     : server),
         ],

@@ -57,7 +57,8 @@ internal sealed class TrafficEntries
     }
 
     private static bool IsUsed(ServerCounters server) =>
-        server.Total > 0 || server.ConnectErrors > 0 || server.Waiting > 0 || !ReferenceEquals(server.Exchanges, ExchangeCounters.None);
+        server.Total > 0 || server.Sessions > 0 || server.ConnectErrors > 0 || server.Waiting > 0
+        || !ReferenceEquals(server.Exchanges, ExchangeCounters.None);
 
     private static ClusterMessages.ServerSessions EntryOf(FrontendCounters read) => new(read.Frontend, read.Sessions, read.Total)
     {

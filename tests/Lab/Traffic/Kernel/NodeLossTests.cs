@@ -48,6 +48,7 @@ public sealed class NodeLossTests
         b.Kill();
 
         Assert.All(proxied, connection => Assert.True(connection.WaitForReset()));
+        Until(() => a.Pbm("lb", "show").Output.Contains("a:1/0", StringComparison.Ordinal), "a counts the connections that it took over");
         Assert.All(replicated, connection => Assert.Equal("s", connection.CompleteRequest()));
     }
 
