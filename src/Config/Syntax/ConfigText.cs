@@ -27,6 +27,13 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>This file and all files that it includes, directly or not.</summary>
     internal IEnumerable<ConfigText> Files => Includes.Values.SelectMany(files => files).SelectMany(file => file.Files).Prepend(this);
 
+    /// <summary>The absolute patterns of the wildcard includes in all <see cref="Files"/>.</summary>
+    internal IEnumerable<string> IncludePatterns =>
+        from each in Files
+        from statement in each.Scanned.Statements
+        where statement.Include is not null && Wildcards.IsPattern(statement.Include.Target)
+        select Path.GetFullPath(statement.Include!.Target, Path.GetDirectoryName(each.FullPath)!);
+
     /// <summary>The keys of all <see cref="Files"/>, in the order in which they take effect.</summary>
     internal IReadOnlyList<Assignment> Assignments => _assignments ??= [.. ListAssignments([])];
 

@@ -8,11 +8,14 @@ internal static class Wildcards
 
     public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
 
+    /// <summary>The folder before the first wildcard, with a trailing slash.</summary>
+    public static string FolderOf(string pattern) => pattern[..(pattern.LastIndexOf('/', pattern.AsSpan().IndexOfAny('*', '?')) + 1)];
+
     /// <summary>Returns the matching files in the order of their names, compared by character code.</summary>
     /// <exception cref="IOException">The folder before the first wildcard does not exist.</exception>
     public static string[] FindFiles(string pattern)
     {
-        var split = pattern.LastIndexOf('/', pattern.AsSpan().IndexOfAny('*', '?')) + 1;
+        var split = FolderOf(pattern).Length;
         var names = pattern[split..].Split('/', StringSplitOptions.RemoveEmptyEntries);
         string[] folders = [pattern[..split]];
         foreach (var name in names[..^1])

@@ -7,7 +7,11 @@ namespace HaActors.Host.Backup;
 
 /// <summary>The node that a backup was made on. Property names are JSON keys.</summary>
 /// <param name="Config">The absolute path of the node's configuration file.</param>
-internal sealed record BackupOrigin(string Cluster, string Node, int ClusterPort, string Config, int Revision, DateTimeOffset Time);
+internal sealed record BackupOrigin(string Cluster, string Node, int ClusterPort, string Config, int Revision, DateTimeOffset Time)
+{
+    /// <summary>The absolute patterns of the configuration's wildcard includes.</summary>
+    public IReadOnlyList<string> IncludePatterns { get; init; } = [];
+}
 
 /// <param name="Path">Absolute, or relative to the state folder.</param>
 internal sealed record BackupFile(string Path, UnixFileMode Mode, byte[] Content)

@@ -43,7 +43,11 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
             var cluster = read.Settings.Cluster;
             var revision = read.Settings.Admin.Apply is null ? 0 : loader.StoreOf(cluster.Name)!.History.Head.Number;
             NoteOmissions(read.Settings);
-            return new BackupArchive(new BackupOrigin(cluster.Name, node.Name, cluster.Port, config, revision, now), [.. _files.Values]);
+            var origin = new BackupOrigin(cluster.Name, node.Name, cluster.Port, config, revision, now)
+            {
+                IncludePatterns = [.. ConfigLoader.Load(config).IncludePatterns],
+            };
+            return new BackupArchive(origin, [.. _files.Values]);
         }
         finally
         {

@@ -40,11 +40,12 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
         }
     }
 
-    /// <summary>The existing files that differ from those in the backup, and the state that the backup does not have.</summary>
+    /// <summary>The existing files that differ from those in the backup, and the state and includes that it does not have.</summary>
     public IReadOnlyList<string> FindConflicts() =>
     [
         .. archive.Files.Where(file => File.Exists(TargetOf(file)) && !IsPresent(file)).Select(TargetOf),
-        .. BackupCollector.ListState(stateFolder).Except(archive.Files.Select(file => file.Path)).Select(InStateFolder),
+        .. BackupCollector.ListState(stateFolder).Except(archive.Files.Select(file => file.Path)).Select(InStateFolder)
+            .Union(FindNewIncludes()),
     ];
 
     /// <summary>Renames the conflicting files and writes the missing ones. It can be repeated after a failure.</summary>
@@ -59,9 +60,16 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
         }
 
         Directory.CreateDirectory(stateFolder);
+        foreach (var pattern in archive.Origin.IncludePatterns)
+            Directory.CreateDirectory(Wildcards.FolderOf(pattern));
         // The node's file comes last, so that a service that keeps retrying cannot start from half of the backup.
         Write(archive.Files.Where(file => !IsPresent(file)).OrderBy(file => file.Path == archive.Origin.Config), stateFolder);
     }
+
+    private IEnumerable<string> FindNewIncludes() => archive.Origin.IncludePatterns
+        .Where(pattern => Directory.Exists(Wildcards.FolderOf(pattern)))
+        .SelectMany(Wildcards.FindFiles)
+        .Except(archive.Files.Select(TargetOf));
 
     private bool IsPresent(BackupFile file) =>
         File.Exists(TargetOf(file)) && File.ReadAllBytes(TargetOf(file)).AsSpan().SequenceEqual(file.Content);

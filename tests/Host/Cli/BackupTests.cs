@@ -89,6 +89,33 @@ public sealed class BackupTests : CommandTest
     }
 
     [Fact]
+    public void Restore_creates_the_empty_folder_of_a_wildcard_include()
+    {
+        var sites = Directory.CreateDirectory($"{Files.Folder}/haactors/sites");
+        File.AppendAllText(_config, "include \"sites/*.conf\"");
+        Backup(_archive);
+        sites.Parent!.Delete(recursive: true);
+
+        Restore(0);
+
+        Assert.True(Directory.Exists(sites.FullName));
+    }
+
+    [Fact]
+    public void File_that_a_wildcard_includes_since_the_backup_is_a_conflict()
+    {
+        Files.Write("haactors/sites/a.conf", "ha.node.weight = 2");
+        File.AppendAllText(_config, "include \"sites/*.conf\"");
+        Backup(_archive);
+        Files.Write("haactors/sites/b.conf", "ha.node.weight = 3");
+
+        Restore(ExitStatus.OutputFailed);
+        Restore(0, "--force");
+
+        Assert.Equal(2, TestConfig.File(_config).Settings!.Services.Node.Weight);
+    }
+
+    [Fact]
     public void Restore_is_refused_while_the_node_runs()
     {
         using var clusterPort = new TcpListener(IPAddress.Loopback, 0);
