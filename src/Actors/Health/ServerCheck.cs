@@ -79,7 +79,7 @@ internal sealed class ServerCheck(
             return;
         }
 
-        if (_isIsolated && _state.IsUsable() && message.Report.Last is { Ok: false } failure && !ProvesReply(failure))
+        if (_isIsolated && _state.IsUsable() && MayResultFromIsolation(message.Report))
             return;
 
         StartRetries = 0;
@@ -149,6 +149,10 @@ internal sealed class ServerCheck(
     }
 
     public void Dispose() => _running?.Dispose();
+
+    // A probe can pass before the end of the isolation is reported. The scheduler then rises from the failures that were ignored.
+    private static bool MayResultFromIsolation(CheckReport report) =>
+        report.Last.Ok ? report.State == HealthState.GoingUp : !ProvesReply(report.Last);
 
     private static bool ProvesReply(ProbeResult failure) =>
         failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP

@@ -28,6 +28,16 @@ public sealed class IsolatedCheckTests : VirtualTimeTest
     }
 
     [Fact]
+    public void First_success_after_ignored_failures_keeps_the_server_usable()
+    {
+        StartWithHealthyServer().Tell(new HealthMessages.IsolationChanged(true));
+
+        _checks.Report(new CheckReport(HealthState.GoingUp, new ProbeResult(ProbeCode.L4OK, "", default)));
+
+        Assert.DoesNotContain(Received<HealthMessages.ServerChecked>(), result => !result.State.IsUsable());
+    }
+
+    [Fact]
     public void After_isolation_only_new_probes_count()
     {
         var check = StartWithHealthyServer();
