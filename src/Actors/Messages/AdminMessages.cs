@@ -50,6 +50,12 @@ public static class AdminMessages
 
         /// <summary>The nodes that may be serving clients and have not confirmed the change.</summary>
         public ImmutableArray<string> Unreached { get; init; } = [];
+
+        /// <summary>Compares the contents of the list.</summary>
+        public bool Equals(ChangeResult? other) => other is not null
+            && (Accepted, Text, IsRedundant) == (other.Accepted, other.Text, other.IsRedundant) && Unreached.SequenceEqual(other.Unreached);
+
+        public override int GetHashCode() => (Accepted, Text).GetHashCode();
     }
 
     /// <summary>Removes the pin set by <see cref="MoveVip"/>. The reply is <see cref="ChangeResult"/>.</summary>
