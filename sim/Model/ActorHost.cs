@@ -6,7 +6,6 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Replication;
 using HaActors.Actors.Serialization;
 using HaActors.Sim.Time;
 

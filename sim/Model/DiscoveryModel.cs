@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config;
 using HaActors.Host.Lifecycle;
-using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Model;
 

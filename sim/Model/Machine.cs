@@ -5,7 +5,6 @@ using HaActors.Lab.Explore;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Netlink;
 using HaActors.Net.Wire;
-using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Model;
 

@@ -4,7 +4,6 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Lifecycle;
-using HaActors.Host.Revisions;
 using HaActors.Lab.Explore.Faults;
 using HaActors.Net.Proxy;
 using HaActors.Net.Status;

@@ -3,7 +3,6 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Host.Revisions;
 using HaActors.Lab.Explore;
 using HaActors.Net.Model;
 using HaActors.Net.Wire;

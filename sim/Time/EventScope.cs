@@ -1,5 +1,3 @@
-using HaActors.Lab.Explore.Faults;
-
 namespace HaActors.Sim.Time;
 
 /// <summary>The events of a process, or of a part of one. They wait while the process is frozen, and are dropped once it ends.</summary>

@@ -1,5 +1,4 @@
 using HaActors.Lab.Explore;
-using HaActors.Net.Redundancy.Runtime.Timing;
 
 namespace HaActors.Sim.Time;
 

@@ -8,7 +8,6 @@ using HaActors.Net.Health;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Health;
 

@@ -1,4 +1,3 @@
-using HaActors.Config.Values;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config.Tls;

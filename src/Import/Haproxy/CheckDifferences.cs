@@ -1,4 +1,3 @@
-using HaActors.Import.Haproxy.Sections;
 using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using HaActors.Import.Haproxy.Sections;
 using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy;

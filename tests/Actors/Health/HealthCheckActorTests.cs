@@ -7,7 +7,6 @@ using HaActors.Net.Health;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Tests.Fakes;
 

@@ -5,7 +5,6 @@ using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic;

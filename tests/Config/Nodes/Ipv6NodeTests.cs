@@ -1,4 +1,3 @@
-using System.Net;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;

@@ -4,7 +4,6 @@ using HaActors.Actors.Health;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;

@@ -1,6 +1,5 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
-using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;

@@ -4,7 +4,6 @@ using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
-using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Host.Admin.Rollout;

@@ -4,7 +4,6 @@ using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Rules;
-using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Frontends;
 

@@ -3,7 +3,6 @@ using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Log;
-using HaActors.Net.Proxy.Preface;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Tls;

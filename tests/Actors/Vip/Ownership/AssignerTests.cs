@@ -1,6 +1,5 @@
 using System.Net;
 using HaActors.Actors.Cluster;
-using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip.Ownership;

@@ -1,4 +1,3 @@
-using HaActors.Actors.Messages;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip.Ownership;
 using HaActors.Net.Redundancy;
