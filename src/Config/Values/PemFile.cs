@@ -45,7 +45,7 @@ internal static class PemFile
     /// <summary>Returns the content of a file as strict PEM, or null if it cannot be read.</summary>
     public static string? ReadText(ConfigReadContext reading, ConfigScalar file) => reading.ReadFile(file, name => PemText.Read(name));
 
-    /// <summary>Returns why .NET's TLS, which serves the status pages and the cluster port, cannot use a key type; null if it can.</summary>
+    /// <summary>Returns why .NET's TLS (status pages, cluster port) cannot use a key type; null if it can.</summary>
     public static string? ValidateManagedKeyType(string algorithm) =>
         algorithm is "1.2.840.113549.1.1.1" or "1.2.840.10045.2.1"      // rsaEncryption, id-ecPublicKey
             ? null

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -121,7 +122,7 @@ public sealed class WholeSessionTests
                 _errors.Enqueue($"{id}: complete after {body.Length} of {expected.Length} bytes");
             Interlocked.Increment(ref _completed);
         }
-        catch (Exception error) when (mayFail && error is HttpRequestException or IOException or ObjectDisposedException)
+        catch (Exception error) when (mayFail && error is HttpRequestException or IOException or SocketException or ObjectDisposedException)
         {
             // The bytes that arrived before the failure are still checked.
         }
