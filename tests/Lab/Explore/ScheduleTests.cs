@@ -87,7 +87,7 @@ public sealed class ScheduleTests
         step => Assert.InRange(step.Fault.Disturbs.Count, 1, schedule.Nodes / 2)));
 
     [Fact]
-    public void Blocked_cluster_port_reload_and_operator_command_mark_no_node_as_faulty() =>
+    public void Blocked_cluster_port_clock_step_reload_and_operator_command_mark_no_node_as_faulty() =>
         Assert.All(Rounds.SelectMany(round => round.Steps), step =>
-            Assert.Equal(step.Fault is BlockedClusterPort or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
+            Assert.Equal(step.Fault is BlockedClusterPort or ClockStep or Reload or OperatorCommand, step.Fault.Disturbs.Count == 0));
 }
