@@ -133,7 +133,7 @@ public enum HttpReuse
 }
 
 /// <summary>A folder of static files.</summary>
-/// <param name="Root">An absolute path. It may be a symbolic link, which each request follows anew.</param>
+/// <param name="Root">An absolute path. It may be a symbolic link, which each request resolves again.</param>
 /// <param name="Index">The file that stands for its folder; empty for none.</param>
 /// <param name="Fallback">The file, relative to the root, that is served in place of a missing one; empty for none.</param>
 public sealed record StaticFolder(string Root, string Index, string Fallback);
