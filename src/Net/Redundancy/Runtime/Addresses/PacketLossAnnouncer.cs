@@ -1,7 +1,6 @@
-using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Timing;
 
-namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
+namespace HaActors.Net.Redundancy.Runtime.Addresses;
 
 /// <summary>
 /// Repeats gratuitous ARP while heartbeats are being lost, and after they were interrupted. A peer may then take an address for a moment
