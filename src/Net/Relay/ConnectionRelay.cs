@@ -16,7 +16,7 @@ namespace HaActors.Net.Relay;
 public sealed partial class ConnectionRelay(
     IRedundancyEngine engine, IHandoverNetwork network, NodeProblems problems, TimeProvider time, ILogger logger) : IDisposable
 {
-    /// <summary>The interval between counts of the connections to draining VIPs, and between attempts after an error.</summary>
+    /// <summary>The interval between counts of draining connections, attempts after an error, and checks for a pause.</summary>
     public static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
     // An unchanged plan is applied again at this interval, because an interface may have been replaced.
@@ -39,6 +39,7 @@ public sealed partial class ConnectionRelay(
     private bool _hasHadClients;
     private TimeSpan _nextCount;
     private ITimer? _timer;
+    private TimeSpan _timerDue = TimeSpan.MaxValue;
     private Progress _progress;
 
     /// <summary>Raised when the rules no longer wait for a node. Handlers must not block.</summary>
@@ -237,6 +238,7 @@ public sealed partial class ConnectionRelay(
     /// <summary>Passes the current plan to the kernel. Changes that arrive meanwhile are combined into one further plan.</summary>
     private void Apply()
     {
+        DetectPause();
         if (_progress == Progress.Applying)
             _progress = Progress.Outdated;
         if (_progress != Progress.Idle)
@@ -247,6 +249,19 @@ public sealed partial class ConnectionRelay(
         Action[] callbacks = [.. _afterNextPlan];
         _afterNextPlan.Clear();
         Continue(network.RelayAsync(plan), result => OnApplied(result, callbacks));
+    }
+
+    // An overdue timer shows that this process did not run.
+    private void DetectPause()
+    {
+        var now = Now;
+        if (now - NodeList.Margin > _timerDue)
+        {
+            foreach (var link in _links)
+                link.Nodes.ExcludePause(now);
+        }
+
+        _timerDue = TimeSpan.MaxValue;
     }
 
     private RelayPlan BuildPlan()
@@ -323,10 +338,12 @@ public sealed partial class ConnectionRelay(
     {
         // The timer fires at multiples of the interval, so that frequent plans do not postpone it.
         var now = Now;
-        var interval = Draining.IsEmpty && _result.Error is null ? RefreshInterval : CountInterval;
+        var isAnySilent = _links.Any(link => link.Nodes.NextDeadline is not null);
+        var interval = Draining.IsEmpty && _result.Error is null && !isAnySilent ? RefreshInterval : CountInterval;
         var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
         if (now < UnheardUntil && UnheardUntil < due)
             due = UnheardUntil.Value;
+        _timerDue = due > now ? due : now;
         _timer ??= time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((due - now).TotalMilliseconds))), Timeout.InfiniteTimeSpan);
     }

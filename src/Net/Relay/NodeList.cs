@@ -26,6 +26,7 @@ public sealed class NodeList
     private Dictionary<MacAddress, TimeSpan> _endedAt = [];
     private double _factor = 1;
     private bool _isRestarted;
+    private TimeSpan _updatedAt;
 
     public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
 
@@ -41,6 +42,7 @@ public sealed class NodeList
         var left = Peers.Where(HasLeft).Select(peer => peer.Mac).ToHashSet();
         var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) && !_isRestarted ? Leave(peer) : peer).ToArray();
         _isRestarted = false;
+        _updatedAt = now;
 
         // After a partition the peers return one by one, and the first must not shorten the wait for the others.
         var factor = FactorFor(peers, isIsolated);
@@ -66,6 +68,13 @@ public sealed class NodeList
     {
         _silentSince.Clear();
         _isRestarted = true;
+    }
+
+    /// <summary>Does not count the time since the last update as silence, because this node was paused and could hear nobody.</summary>
+    public void ExcludePause(TimeSpan now)
+    {
+        _silentSince = _silentSince.ToDictionary(silent => silent.Key, silent => silent.Value + (now - _updatedAt));
+        _updatedAt = now;
     }
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)

@@ -68,6 +68,23 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal([("h2", RelayPeerState.Left)], departures);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(60)]
+    public void Pause_of_this_node_does_not_count_as_silence_of_a_peer(double seconds)
+    {
+        Report(Member);
+        Hear(PeerPhase.Dead);
+        _clock.Advance(1);
+
+        _clock.Pause(seconds);
+
+        _clock.Advance(3.7);
+        Assert.Equal(RelayPeerState.Silent, Peer.State);
+        _clock.Advance(0.1);
+        Assert.Equal(RelayPeerState.Left, Peer.State);
+    }
+
     [Fact]
     public void Heartbeats_alone_list_a_node_unless_a_member_does_not_relay()
     {
@@ -201,12 +218,14 @@ public sealed class ConnectionRelayTests : IDisposable
             return true;
         }
 
+        public void Pause(double seconds) => _now += TimeSpan.FromSeconds(seconds).Ticks;
+
         public void Advance(double seconds)
         {
             var end = _now + TimeSpan.FromSeconds(seconds).Ticks;
             while (_due <= end)
             {
-                _now = _due;
+                _now = Math.Max(_now, _due);
                 _due = long.MaxValue;
                 _callback!(null);
             }
