@@ -15,7 +15,7 @@ using HaActors.Net.Tracking;
 namespace HaActors.Actors.Admin;
 
 /// <summary>Serves operator queries from the state that the guardian forwards to it. One per node, created by the guardian.</summary>
-internal sealed class AdminActor : ReceiveActor
+internal sealed class AdminActor : ReceiveActor, IWithTimers
 {
     private const string GatewayProblem = "silent-gateway";
 
@@ -26,6 +26,7 @@ internal sealed class AdminActor : ReceiveActor
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private readonly OwnerConflicts _conflicts = new();
     private readonly ConfigComparison _configs = new();
+    private readonly DrainedNodeWatch _drained = new();
     private readonly StallDetector _stalls;
     private readonly LocalStatus _status;
     private readonly TimeProvider _time;
@@ -43,6 +44,9 @@ internal sealed class AdminActor : ReceiveActor
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.GetKeyPage(_settings.Fingerprint, request)));
         Receive<StatusMessages.ConfigKeys>(page => ReplyIfAny(_configs.AddPage(page)));
+        Receive<PingDue>(_ => SendPings());
+        Receive<StatusMessages.Ping>(_ => Sender.Tell(new StatusMessages.Pong(Context.GetSelfMember().Uid)));
+        Receive<StatusMessages.Pong>(pong => _drained.OnReply(pong.Incarnation));
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
         Receive<VipMessages.VipWarning>(OnVipWarning);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
@@ -82,6 +86,8 @@ internal sealed class AdminActor : ReceiveActor
         }));
     }
 
+    public ITimerScheduler Timers { get; set; } = null!;
+
     private ImmutableArray<string> CutOff => _snapshot is null ? [] : UnreachedNodes.FindRunning(Observe(_snapshot));
 
     public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
@@ -99,6 +105,22 @@ internal sealed class AdminActor : ReceiveActor
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
             Context.SelectOnNode(snapshot.View.Nodes[node].Address).Tell(request);
+
+        _drained.Update(Observe(snapshot));
+        if (!Timers.IsTimerActive(nameof(PingDue)))
+            SendPings();
+    }
+
+    private void SendPings()
+    {
+        foreach (var node in _drained.Watched)
+        {
+            Context.SelectOnNode(node.Address).Tell(new StatusMessages.Ping());
+            _drained.OnPingSent(node);
+        }
+
+        if (_drained.Watched.Count > 0)
+            Timers.StartSingleTimer(nameof(PingDue), new PingDue(), DrainedNodeWatch.Interval);
     }
 
     private void OnCountersRead(DataPlaneCounters counters)
@@ -146,6 +168,7 @@ internal sealed class AdminActor : ReceiveActor
             .. IntentProblems.Find(_settings, _snapshot.Intent),
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),
             .. NetworkProblems.FindLateReports(seen),
+            .. _drained.FindProblems(),
             .. _stalls.FindProblems(seen.Self),
             .. SkippedRelease.Find(_snapshot.View),
             .. _configs.FindProblems(seen),
@@ -183,4 +206,6 @@ internal sealed class AdminActor : ReceiveActor
             _status.Problems.Clear(GatewayProblem, changed.Vip);
         _vips[changed.Vip] = changed;
     }
+
+    private sealed record PingDue : INodeMessage;
 }

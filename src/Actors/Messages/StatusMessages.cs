@@ -38,6 +38,13 @@ public static class StatusMessages
     /// <summary>Asks a peer for <see cref="ConfigKeys"/>. A peer whose configuration has another hash does not reply.</summary>
     public sealed record GetConfigKeys(string Hash, int Offset) : IClusterMessage;
 
+    /// <summary>Requests a <see cref="Pong"/> from a member with which this node exchanges no heartbeats.</summary>
+    public sealed record Ping : IClusterMessage;
+
+    /// <summary>The reply to a <see cref="Ping"/>.</summary>
+    /// <param name="Incarnation">The Akka UID of the sender's actor system.</param>
+    public sealed record Pong(long Incarnation) : IClusterMessage;
+
     /// <summary>A page of <see cref="ConfigFingerprint.Keys"/>.</summary>
     /// <param name="Total">Keys in all pages.</param>
     public sealed record ConfigKeys(string Hash, int Offset, int Total, ImmutableArray<KeyDigest> Keys) : IClusterMessage;

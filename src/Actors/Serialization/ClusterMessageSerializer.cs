@@ -42,6 +42,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string HealthReport = "HR1";
     private const string Plan = "PL1";
     private const string PackedPlan = "PL2";
+    private const string Ping = "PING1";
+    private const string Pong = "PONG1";
     private const string GetConfigKeys = "GK1";
     private const string ConfigKeys = "CK1";
     private const string IntentShard = "IS1";
@@ -71,6 +73,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public override string Manifest(object o) => o switch
     {
         ClusterMessages.NodeReport => BodyOf(o).IsPacked ? PackedNodeReport : NodeReport,
+        StatusMessages.Ping => Ping,
+        StatusMessages.Pong => Pong,
         StatusMessages.GetConfigKeys => GetConfigKeys,
         StatusMessages.ConfigKeys => ConfigKeys,
         ClusterMessages.HealthReport => HealthReport,
@@ -92,6 +96,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     public override byte[] ToBinary(object obj) => obj switch
     {
         ClusterMessages.NodeReport or Model.Plan => BodyOf(obj).Bytes,
+        StatusMessages.Ping ping => JsonSerializer.SerializeToUtf8Bytes(ping, WireJson.Default.Ping),
+        StatusMessages.Pong pong => JsonSerializer.SerializeToUtf8Bytes(pong, WireJson.Default.Pong),
         StatusMessages.GetConfigKeys request => JsonSerializer.SerializeToUtf8Bytes(request, WireJson.Default.GetConfigKeys),
         StatusMessages.ConfigKeys page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.ConfigKeys),
         ClusterMessages.HealthReport report => JsonSerializer.SerializeToUtf8Bytes(report, WireJson.Default.HealthReport),
@@ -119,6 +125,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             PackedNodeReport => Unpack(bytes, manifest, NodeReport),
             PackedPlan => Unpack(bytes, manifest, Plan),
             NodeReport => Read(bytes, manifest, WireJson.Default.NodeReport, IsValid),
+            Ping => Read(bytes, manifest, WireJson.Default.Ping, _ => true),
+            Pong => Read(bytes, manifest, WireJson.Default.Pong, _ => true),
             GetConfigKeys => Read(bytes, manifest, WireJson.Default.GetConfigKeys, request => request.Offset >= 0),
             ConfigKeys => Read(bytes, manifest, WireJson.Default.ConfigKeys, page => HasNoNulls(page.Keys)),
             HealthReport =>
@@ -220,6 +228,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     MaxDepth = 8)]
 [JsonSerializable(typeof(ClusterMessages.NodeReport))]
+[JsonSerializable(typeof(StatusMessages.Ping))]
+[JsonSerializable(typeof(StatusMessages.Pong))]
 [JsonSerializable(typeof(StatusMessages.GetConfigKeys))]
 [JsonSerializable(typeof(StatusMessages.ConfigKeys))]
 [JsonSerializable(typeof(ClusterMessages.HealthReport))]

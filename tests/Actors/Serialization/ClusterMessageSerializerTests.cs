@@ -51,6 +51,8 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
                 Catalog = ServiceCatalog.From(Samples.Settings("h1", Samples.Vips(2)), _ => true) with { Recent = ["c"] },
             }
         },
+        { "PING1", new StatusMessages.Ping() },
+        { "PONG1", new StatusMessages.Pong(7) },
         { "GK1", new StatusMessages.GetConfigKeys("a", 64) },
         { "CK1", new StatusMessages.ConfigKeys("a", 64, 65, [new("ha.vips.web.id", -5)]) },
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", [new("s1", "up", "L4OK", "", 1.5, 5)]) },

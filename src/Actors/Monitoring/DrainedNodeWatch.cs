@@ -1,0 +1,60 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Monitoring;
+
+/// <summary>
+/// A drained or stopping node neither sends nor receives heartbeats, and reports are too rare to show a fault within a second. Such a node
+/// and its peers therefore ping each other over the cluster connection. Owned by one actor.
+/// </summary>
+internal sealed class DrainedNodeWatch
+{
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    // Pings are counted instead of time, so that a stall of this node does not look like a fault of its peers.
+    private const int MaxUnanswered = 4;
+
+    private Dictionary<long, int> _unanswered = [];     // by incarnation
+
+    public IReadOnlyList<NodeMember> Watched { get; private set; } = [];
+
+    public void Update(ClusterObservation observation)
+    {
+        var snapshot = observation.Snapshot;
+
+        // Release 0.2, which reports no clock, does not reply to pings.
+        Watched =
+        [
+            .. from report in observation.CurrentReports
+               where report.Node != observation.Self && report.ClockUnixMs is not null && !observation.Settings.Vips.IsEmpty
+               let node = snapshot.View.Nodes[report.Node]
+               where snapshot.IsDrainedOrStopping(observation.Self) || snapshot.IsDrainedOrStopping(node.Name)
+                   || _unanswered.GetValueOrDefault(node.Incarnation) > 0
+               orderby node.Incarnation
+               select node,
+        ];
+        _unanswered = Watched.DistinctBy(node => node.Incarnation).ToDictionary(
+            node => node.Incarnation, node => _unanswered.GetValueOrDefault(node.Incarnation, IsLost(node) ? MaxUnanswered : 0));
+
+        bool IsLost(NodeMember node) =>
+            !snapshot.IsDrainedOrStopping(node.Name) && observation.PeersOf(node.Name).Any(peer => peer.IsSilent);
+    }
+
+    public void OnPingSent(NodeMember node) => _unanswered[node.Incarnation] = Math.Min(_unanswered[node.Incarnation] + 1, MaxUnanswered);
+
+    public void OnReply(long incarnation)
+    {
+        if (_unanswered.ContainsKey(incarnation))
+            _unanswered[incarnation] = 0;
+    }
+
+    public IEnumerable<StatusMessages.ProblemRow> FindProblems() =>
+        from node in Watched
+        where _unanswered[node.Incarnation] == MaxUnanswered
+        select new StatusMessages.ProblemRow(
+            "no-reply", ProblemSeverity.Warning, $"{node.Name} does not reply. It is down or stalled, or this node is disconnected.", "")
+        {
+            Nodes = [node.Name],
+        };
+}
