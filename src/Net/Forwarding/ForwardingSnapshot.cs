@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using HaActors.Net.Link;
+using HaActors.Net.Model;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;
 
@@ -16,6 +18,10 @@ internal sealed record ForwardingSnapshot(
     long Sessions, ImmutableArray<FrontendCounters> Frontends, ImmutableDictionary<(string Backend, string Server), ServerCounters> Servers)
 {
     public static readonly ForwardingSnapshot None = new(0, [], ImmutableDictionary<(string, string), ServerCounters>.Empty);
+
+    /// <summary>Whether the entry is the copy of a connection that another node forwards.</summary>
+    public static bool IsReplica(in TrackedConnection connection, FrontendSettings frontend, HashSet<WireAddress> owned) =>
+        frontend.Kernel is { ReplicatesConnections: true } && connection.FollowsDestination && !owned.Contains(connection.Destination);
 
     /// <param name="bypassing">
     /// Receives the flows that match <see cref="ForwardingState.BypassesNat"/>, to save a second pass over the table.
@@ -33,9 +39,7 @@ internal sealed record ForwardingSnapshot(
                 bypassing.Add((connection.Family, connection.Id));
             if (!connection.IsOpen || !here.Contains(connection.Destination) || state.Find(connection) is not ({ } frontend, var server))
                 return;
-            var isReplica = frontend.Kernel is { ReplicatesConnections: true }
-                && connection.FollowsDestination && !owned.Contains(connection.Destination);
-            if (!isReplica)
+            if (!IsReplica(connection, frontend, owned))
                 Add(frontend.Name, frontend.Backend, server, 1);
         });
         foreach (var (target, sessions) in direct.Poll(here))

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Forwarding;
@@ -6,6 +7,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Link;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -184,6 +186,25 @@ public sealed class KernelForwardingTests
         guard.SimulateCrash();
 
         Assert.Equal(global, SystemSettings.Read(Forwarding));
+    });
+
+    [SkippableFact]
+    public Task Replicated_connection_is_killed_only_by_the_owner_of_its_address() => Run(_ =>
+    {
+        Skip.IfNot(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
+        using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
+        forwarding.ReplacePool(
+            new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
+        forwarding.Open(Frontend("10.0.0.99:80") with { Kernel = new KernelSettings([]) { ReplicatesConnections = true } });
+        using var insert = Process.Start(
+            "/usr/sbin/conntrack",
+            "-I -p tcp -t 300 --state ESTABLISHED -s 10.0.0.3 -d 10.0.0.99 --sport 4000 --dport 80 "
+            + "-r 10.0.0.5 -q 10.0.0.99 --reply-port-src 80 --reply-port-dst 4000");
+        Assert.True(insert.WaitForExit(TestTimeout));
+
+        Assert.Equal(0, forwarding.KillConnections(new SessionFilter(Frontend: "web")));
+        TestNetworkNamespace.Ip("address add 10.0.0.99/32 dev eth0");
+        Assert.Equal(1, forwarding.KillConnections(new SessionFilter(Frontend: "web")));
     });
 
     private static Task Run(Action<NftLibrary> test) => TestNetworkNamespace.Run(() =>
