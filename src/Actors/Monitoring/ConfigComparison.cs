@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 
@@ -92,11 +93,21 @@ internal sealed class ConfigComparison
             ProblemSeverity.Warning,
             $"the configuration of {NameList.Format(same)} differs from that of "
             + $"{NameList.Format(ours)}{(keys.IsEmpty ? "" : $" in {NameList.Format(keys, 10)}")}. "
-            + "Copy the same files to all nodes and reload.",
+            + GetAdvice(observation),
             "")
         {
             Nodes = [.. same],
         };
+
+    private static string GetAdvice(ClusterObservation observation)
+    {
+        var kinds = observation.CurrentReports.SelectMany(report => report.Problems ?? []).Select(problem => problem.Kind).ToHashSet();
+        if (kinds.Contains(ServiceProblems.RevisionFork))
+            return "See pbm config history, then run pbm config resolve.";
+        return kinds.Contains(ServiceProblems.OutdatedRevision)
+            ? "Not all nodes run the same revision; see pbm config history."
+            : "Copy the same files to all nodes and reload.";
+    }
 
     /// <summary>Groups the nodes whose configuration differs from this node's by their configuration hash.</summary>
     private static IEnumerable<IGrouping<string, string>> GroupDifferingNodes(ClusterObservation observation) =>

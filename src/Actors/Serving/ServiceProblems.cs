@@ -17,6 +17,9 @@ public static class ServiceProblems
 
     public const string OutdatedRevision = "revision-outdated";
 
+    /// <summary>The node knows of a revision that conflicts with its own.</summary>
+    public const string RevisionFork = "revision-fork";
+
     /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
     public const string FailedRequests = "failed-requests";
 }

@@ -177,6 +177,18 @@ public sealed class ObservedProblemsTests
     }
 
     [Theory]
+    [InlineData("disk", "Copy the same files to all nodes and reload.")]
+    [InlineData("revision-fork", "run pbm config resolve.")]
+    [InlineData("revision-outdated", "see pbm config history.")]
+    public void Advice_for_a_configuration_mismatch_depends_on_its_cause(string kind, string advice)
+    {
+        var snapshot = Healthy.Reporting("h3", report => report with { ConfigHash = "b", Problems = [new(kind, "", false, "", 0)] });
+        var seen = Observe(snapshot) with { Settings = Settings with { Fingerprint = new ConfigFingerprint("a", []) } };
+
+        Assert.EndsWith(advice, Assert.Single(new ConfigComparison().FindProblems(seen)).Text);
+    }
+
+    [Theory]
     [InlineData(-600, "the clock of h1 is 10 minutes behind that of h2, h3")]
     [InlineData(30, "the clock of h1 is 30 s ahead of that of h2, h3")]
     [InlineData(5, null)]

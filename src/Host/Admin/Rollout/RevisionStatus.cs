@@ -11,7 +11,8 @@ internal sealed class RevisionStatus(NodeProblems problems)
     /// <summary>The node does not run the site's revision, so the planner moves its VIPs away.</summary>
     public const string OutdatedKind = ServiceProblems.OutdatedRevision;
 
-    public const string FailureKind = "revision", ForkKind = "revision-fork", StartKind = "revision-start", EditKind = "ignored-edit";
+    public const string ForkKind = ServiceProblems.RevisionFork;
+    public const string FailureKind = "revision", StartKind = "revision-start", EditKind = "ignored-edit";
     public const string UnsavedKind = "revision-unsaved", RejectedKind = "revision-rejected", UnusedKind = "revision-unused";
 
     /// <summary>Each attempt to start renews the problem, so it expires only after an operator has stopped the service.</summary>
