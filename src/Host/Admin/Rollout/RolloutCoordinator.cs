@@ -60,6 +60,12 @@ internal sealed class RolloutCoordinator(
         var target = (number is { } given ? history.Find(given) : history.Previous)
             ?? throw new RevisionException(
                 $"there is no {(number is null ? "previous revision" : $"revision {number}")}; see config history");
+        if (number is null && target.Bundle == history.Head.Bundle)
+        {
+            throw new RevisionException(
+                $"the previous revision, {target.Number}, has the current configuration; see config history and choose one with -to");
+        }
+
         return await RollOutAsync(
             new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" }));
     }

@@ -74,6 +74,13 @@ public sealed class AncestryTests : IDisposable
         await _cluster.SynchronizeAsync();
         Assert.All(_cluster.Nodes, node => Assert.Equal(keepsFork ? 4 : 3, node.Weight));
         Assert.All(_cluster.Nodes, node => Assert.Empty(node.ProblemKinds));
+
+        var rollback = H1.Coordinator.RollBackAsync(null, _cluster.Options);
+        if (keepsFork)
+            Assert.True((await rollback).Ok);
+        else
+            Assert.Contains("-to", (await Assert.ThrowsAsync<RevisionException>(() => rollback)).Message);
+        Assert.Equal([3, 3, 3], _cluster.Weights);
     }
 
     [Theory]
