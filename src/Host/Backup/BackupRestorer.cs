@@ -53,9 +53,11 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
     {
         foreach (var conflict in FindConflicts())
         {
-            var kept = conflict + ReplacedSuffix;
+            // Wildcard includes skip hidden files.
+            var hidden = Path.Combine(Path.GetDirectoryName(conflict)!, $".{Path.GetFileName(conflict)}");
+            var kept = hidden + ReplacedSuffix;
             for (var number = 2; Path.Exists(kept); number++)
-                kept = $"{conflict}.{number}{ReplacedSuffix}";
+                kept = $"{hidden}.{number}{ReplacedSuffix}";
             File.Move(conflict, kept);
         }
 

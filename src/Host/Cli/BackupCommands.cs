@@ -32,7 +32,7 @@ internal sealed class BackupCommands(Func<Interfaces> interfaces, TextWriter out
     {
         var file = new Argument<string>("FILE") { Description = "An archive from haactors backup." };
         var state = CommonOptions.CreateState();
-        var force = new Option<bool>("--force") { Description = $"Rename files that differ to NAME{BackupRestorer.ReplacedSuffix}." };
+        var force = new Option<bool>("--force") { Description = $"Rename files that differ to .NAME{BackupRestorer.ReplacedSuffix}." };
         var command = new Command("restore", "Writes the files of a backup to their original paths. Stop the node first.")
         {
             file, state, force,

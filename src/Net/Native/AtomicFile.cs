@@ -20,13 +20,22 @@ public static class AtomicFile
     private static void Write(string path, ReadOnlySpan<byte> content, FileStreamOptions options)
     {
         var temporary = $"{path}.new";
-        using (var file = new FileStream(temporary, options))
+        var file = new FileStream(temporary, options);
+        try
         {
-            file.Write(content);
-            file.Flush(flushToDisk: true);
-        }
+            using (file)
+            {
+                file.Write(content);
+                file.Flush(flushToDisk: true);
+            }
 
-        File.Move(temporary, path, overwrite: true);
+            File.Move(temporary, path, overwrite: true);
+        }
+        catch
+        {
+            File.Delete(temporary);
+            throw;
+        }
 
         // The rename is durable only after the folder has been flushed too.
         using var folder = FileDescriptor.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);

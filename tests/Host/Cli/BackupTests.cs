@@ -73,6 +73,16 @@ public sealed class BackupTests : CommandTest
     }
 
     [Fact]
+    public void Backup_that_cannot_be_written_leaves_no_temporary_file()
+    {
+        Directory.CreateDirectory(_archive);
+
+        Backup(_archive, ExitStatus.OutputFailed);
+
+        Assert.False(File.Exists($"{_archive}.new"));
+    }
+
+    [Fact]
     public void Restore_changes_nothing_if_files_differ_and_keeps_them_when_it_is_forced()
     {
         Backup(_archive);
@@ -84,8 +94,8 @@ public sealed class BackupTests : CommandTest
 
         Restore(0, "--force");
         Restore(0);
-        Assert.Equal("edited", File.ReadAllText($"{_config}.before-restore"));
-        Assert.Equal(["bans", "other.before-restore"], Directory.GetFiles(_state).Select(Path.GetFileName).Order());
+        Assert.Equal("edited", File.ReadAllText($"{Files.Folder}/haactors/.node.conf.before-restore"));
+        Assert.Equal([".other.before-restore", "bans"], Directory.GetFiles(_state).Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -101,11 +111,13 @@ public sealed class BackupTests : CommandTest
         Assert.True(Directory.Exists(sites.FullName));
     }
 
-    [Fact]
-    public void File_that_a_wildcard_includes_since_the_backup_is_a_conflict()
+    [Theory]
+    [InlineData("*.conf")]
+    [InlineData("*")]
+    public void File_that_a_wildcard_includes_since_the_backup_is_a_conflict(string pattern)
     {
         Files.Write("haactors/sites/a.conf", "ha.node.weight = 2");
-        File.AppendAllText(_config, "include \"sites/*.conf\"");
+        File.AppendAllText(_config, $"include \"sites/{pattern}\"");
         Backup(_archive);
         Files.Write("haactors/sites/b.conf", "ha.node.weight = 3");
 
