@@ -196,7 +196,7 @@ internal static class NodeActors
                 "acme",
                 Lifetime.Node,
                 settings => AcmeActor.Props(Replication(settings), services.Acme, settings.Seeds, services.IsClusterAuthenticated))
-            .Handles<AdminMessages.RetryOrders>()
+            .Handles<IAcmeQuery>()
             .Receives<ClusterSnapshot>();
 
         if (services.Connections is { } connections)

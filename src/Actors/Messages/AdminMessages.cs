@@ -434,7 +434,7 @@ public static class AdminMessages
         string Name, string Type, string Target, string State, int Weight, string Detail, string Vips, string Since);
 
     /// <summary>Ends the wait after failed ACME orders, on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
-    public sealed record RetryOrders : INodeQuery;
+    public sealed record RetryOrders : IAcmeQuery;
 
     /// <summary>Asks for <see cref="CertificateTable"/>.</summary>
     public sealed record GetCertificates : ICertificateQuery

@@ -43,3 +43,6 @@ public interface ICounterQuery : INodeQuery;
 
 /// <summary>Handled by the certificate actor.</summary>
 public interface ICertificateQuery : INodeQuery;
+
+/// <summary>A request that concerns ACME orders.</summary>
+public interface IAcmeQuery : INodeQuery;
