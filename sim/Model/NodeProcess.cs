@@ -4,8 +4,6 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Lifecycle;
-using HaActors.Lab.Explore.Faults;
-using HaActors.Net.Proxy;
 using HaActors.Net.Status;
 using HaActors.Sim.Time;
 using HaActors.Tests.Fakes;

@@ -1,6 +1,5 @@
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
-using HaActors.Net.Model.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;

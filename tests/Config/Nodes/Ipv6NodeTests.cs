@@ -1,5 +1,3 @@
-using HaActors.Config.Values;
-using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Nodes;

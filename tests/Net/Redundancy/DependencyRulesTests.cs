@@ -12,7 +12,7 @@ public sealed partial class DependencyRulesTests
         string[] allowed =
         [
             "System.Buffers", "System.Buffers.Binary", "System.Globalization", "System.Net", "System.Net.Sockets",
-            "System.Collections.Immutable",
+            "System.Collections.Immutable", "System.Numerics",
             "System.Runtime.CompilerServices", "System.Diagnostics.CodeAnalysis", "System.Security.Cryptography", "System.Text",
             "System.Buffers.Text", "HaActors.Net.Model", "HaActors.Net.Model.Vips",
         ];

@@ -77,14 +77,17 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
 
     public override MessageEnd InputEnd => _input switch
     {
+        _ when IsTruncated => MessageEnd.Truncated,
         { IsEnded: true, UnreadBody: 0 } => MessageEnd.Complete,
-        { IsEnded: false } when _isReset => MessageEnd.Truncated,
         _ => MessageEnd.Pending,
     };
 
     public override ReadOnlySpan<byte> InputTrailers => _input.Trailers;
 
     public override bool AwaitsEnd => !_isReset && _output.AwaitsEnd;
+
+    // A connection that ends closes its streams and discards their input, even while a blocked owner has not read it.
+    private bool IsTruncated => Id == 0 || (_isReset && !_input.IsEnded);
 
     /// <summary>Opens the stream. The owner's connection object must be attached to it.</summary>
     /// <param name="kind">The kind of message that will be written.</param>
@@ -251,7 +254,7 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
     /// <summary>See <see cref="Connection.Receive"/>.</summary>
     public int Receive(Span<byte> buffer)
     {
-        if ((_isReset || IsWebSocketDenied) && !_input.IsEnded)
+        if (IsTruncated || (IsWebSocketDenied && !_input.IsEnded))
             return FailWithErrno(Errno.ConnectionReset);
         var received = _input.Read(buffer, out var consumed);
         if (consumed > 0 && !_isDetached)

@@ -278,4 +278,24 @@ public sealed class ServerStreamTests
         Assert.Equal((true, "app", "server push is not enabled"), (report.IsServer, report.Name, report.Description));
         Assert.Equal(plane.Listeners[0].LocalEndPoint, report.Peer);
     }
+
+    [Fact]
+    public void Blocked_response_is_reset_if_its_server_connection_ends()
+    {
+        using var plane = new HttpProxyFixture(pool: Http2);
+        var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, 1));
+        client.SendRequest(1, isEnd: true);
+        var server = Http2TestPeer.ForServer(plane.Accept());
+        server.Expect($"HEADERS 1 end {RequestFields}");
+        server.SendHeaders(1, isEnd: false, ":status=200");
+        server.SendData(1, "ab");
+        Assert.StartsWith("HEADERS 1 ", client.Next());
+        client.Expect("DATA 1 a");
+
+        server.Send(FrameType.PushPromise, FrameFlags.EndHeaders, 1, 0, 0, 0, 2, 0x88);
+        server.Expect("GOAWAY Protocol");
+        client.Send(FrameType.WindowUpdate, 0, 1, Http2TestPeer.Number(100));
+
+        client.Expect("DATA 1 b", "RST_STREAM 1 Internal");
+    }
 }

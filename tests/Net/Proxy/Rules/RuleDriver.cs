@@ -4,7 +4,6 @@ using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Tcp;
 using HaActors.Net.Wire.Http1;
