@@ -140,7 +140,7 @@ public sealed class MachineTableTests
         (Master, "TimerFired:Retry", Master, "-"),
         (Master, "TimerFired:Verify", Master, "judge"),
         (Master, "TimerFired:Claim", Master, "advert:100 Advert={every} garp"),
-        (Master, "TimerFired:DelayedGarp", Master, "garp"),
+        (Master, "TimerFired:DelayedGarp", Master, "garp GarpRound=10000"),
         (Master, "TimerFired:Handover", Initialize, "advert:0 remove stop"),
     ];
 
