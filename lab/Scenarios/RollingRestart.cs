@@ -4,7 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Restarts every node in turn, both with drain and undrain as in docs/operations.md and with SIGTERM alone. Each method runs twice,
+/// Restarts every node in turn, both with drain and undrain as in docs/upgrade.md and with SIGTERM alone. Each method runs twice,
 /// because a round starts from the state that the previous one left.
 /// </summary>
 internal static class RollingRestart

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>A real nginx that sees its clients' own addresses through a node (docs/servers.md, "Servers that see their clients").</summary>
+/// <summary>A real nginx that sees its clients' own addresses through a node (docs/servers.md, "Transparent proxying").</summary>
 public sealed class SourceClientTests
 {
     private const string Node = "a";
