@@ -39,6 +39,7 @@ internal sealed class HosterApi : IDisposable
     private readonly string _router;
     private readonly WebApplication _app;
     private int _claims;
+    private bool _isOutagePending;
 
     /// <param name="host">The lab host on which it listens.</param>
     /// <param name="router">The lab host whose routes it changes.</param>
@@ -89,11 +90,17 @@ internal sealed class HosterApi : IDisposable
 
     public bool IsIdle => _actions.Values.All(action => action.IsCompleted);
 
+    /// <summary>Makes the next claim the first call of an <see cref="ApiFault.Outage"/>.</summary>
+    public void StartOutageAtNextClaim() => Volatile.Write(ref _isOutagePending, true);
+
     public void Dispose() => ((IDisposable)_app).Dispose();
 
     private async Task ServeAsync(HttpContext context)
     {
         var request = context.Request;
+        if (HttpMethods.IsPost(request.Method) && Interlocked.Exchange(ref _isOutagePending, false))
+            Fault = ApiFault.Outage;
+
         (context.Response.StatusCode, var body) = (request.Method, request.Path.Value!.Split('/')[1..]) switch
         {
             _ when request.Headers.Authorization != $"Bearer {Token}" => Error(401, "unauthorized"),

@@ -124,7 +124,8 @@ internal sealed class HosterScenario(ScenarioReporter reporter, RoutedSite site,
         reporter.Step("planned move and reload during an API outage");
         var from = site.AwaitService(reporter);
         var to = site.NextNodeAfter(from);
-        api.Fault = ApiFault.Outage;
+        // A move is refused once its target has seen the outage, and the target may still be polling after its last claim.
+        api.StartOutageAtNextClaim();
         site.MoveVip(reporter, to);
         AwaitUnserved(from, "HTTP 503");
         reporter.Check(from.Pbm("vip", "explain", "-vip", "web").Output.Contains("has not confirmed"), "vip explain names the cause");
