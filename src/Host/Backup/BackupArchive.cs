@@ -32,13 +32,19 @@ internal sealed record BackupArchive(BackupOrigin Origin, IReadOnlyList<BackupFi
 
     public byte[] Encode()
     {
+        var manifest = new Manifest(Format, Origin, Files.ToDictionary(NameOf, file => HashOf(file.Content)));
+        var entries = Files.Select(file => file with { Path = NameOf(file) });
+        return Pack([new BackupFile(ManifestName, Private, RevisionJson.Encode(manifest)), .. entries]);
+    }
+
+    /// <summary>Returns a tar.gz that has each file under its path.</summary>
+    public static byte[] Pack(IEnumerable<BackupFile> files)
+    {
         using var archive = new MemoryStream();
         using (var tar = new TarWriter(new GZipStream(archive, CompressionLevel.Optimal)))
         {
-            var manifest = new Manifest(Format, Origin, Files.ToDictionary(NameOf, file => HashOf(file.Content)));
-            tar.WriteEntry(CreateEntry(ManifestName, Private, RevisionJson.Encode(manifest)));
-            foreach (var file in Files)
-                tar.WriteEntry(CreateEntry(NameOf(file), file.Mode, file.Content));
+            foreach (var file in files)
+                tar.WriteEntry(CreateEntry(file.Path, file.Mode, file.Content));
         }
 
         return archive.ToArray();

@@ -81,6 +81,7 @@ internal static class HostCommands
         var backups = new BackupCommands(Interfaces.ReadLocal, output, errors);
         root.Add(backups.CreateBackup());
         root.Add(backups.CreateRestore());
+        root.Add(new ReportCommand(Interfaces.ReadLocal, ReportCommand.RunInstalledAsync, output, errors).Create());
         var version = new Command("version", "Shows the versions of this program, its runtime and its libraries.");
         version.SetAction(_ =>
         {

@@ -20,7 +20,8 @@ internal static class PbmShortcut
     {
         try
         {
-            using var process = Process.Start(FindPbm(), arguments);
+            using var process = Process.Start(
+                FindProgram("pbm") ?? throw new Win32Exception("it is neither beside haactors nor in PATH"), arguments);
             process.WaitForExit();
             return process.ExitCode;
         }
@@ -31,12 +32,11 @@ internal static class PbmShortcut
         }
     }
 
-    // Process.Start would also search the working directory.
-    private static string FindPbm()
+    /// <summary>Searches beside haactors and in PATH. Process.Start would also search the working directory.</summary>
+    public static string? FindProgram(string name)
     {
         var own = AppContext.BaseDirectory;
-        string[] folders = [own, Path.Combine(own, "..", "pbm"), .. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? []];
-        return folders.Where(Path.IsPathRooted).Select(folder => Path.Combine(folder, "pbm")).FirstOrDefault(File.Exists)
-            ?? throw new Win32Exception("it is neither beside haactors nor in PATH");
+        string[] folders = [own, Path.Combine(own, "..", name), .. Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? []];
+        return folders.Where(Path.IsPathRooted).Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
     }
 }

@@ -54,8 +54,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Shows a table.</summary>
     /// <param name="subject">
-    /// One of <see cref="Subjects"/>, or "config" or "ban". The last two have no web page, because they reveal the topology and client
-    /// addresses.
+    /// One of <see cref="Subjects"/>, "metrics", "config" or "ban". The last two have no web page, because they reveal the topology and
+    /// client addresses.
     /// </param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
@@ -72,6 +72,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         "limit" => Render((await Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows, format),
         "ban" => Render(await Ask<ClientMessages.BanTable>(ClientMessages.GetBans.Instance), format),
         "counters" => Render((await Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows, format),
+        "metrics" => new CommandResult(true, await MetricRow.RenderAsync(this, format)),
         _ => Failure($"{subject}: nothing to show"),
     });
 

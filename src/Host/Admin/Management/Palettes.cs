@@ -118,6 +118,7 @@ internal static class Palettes
 
         CreateShowCommand("counters", PbmLevel.User,
             "Shows this node's counters since it started: adverts, and drops and rejections by cause."),
+        CreateShowCommand("metrics", PbmLevel.User, "Shows this node's Prometheus metrics, also without ha.admin.http."),
         CreateShowCommand("track", PbmLevel.User, "Shows the state of the tracks that this node's VIPs depend on."),
         CreateShowCommand("certificate", PbmLevel.User, "Shows when this node's certificates expire."),
         new("certificate", "retry", PbmLevel.Admin, "Repeats failed ACME orders now, instead of at their next planned attempt.",

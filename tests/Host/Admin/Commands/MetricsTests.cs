@@ -169,6 +169,15 @@ public sealed partial class MetricsTests : IDisposable
         Assert.Equal(0, promtool.ExitCode);
     }
 
+    [Fact]
+    public async Task Metrics_command_shows_the_same_samples_as_text_and_as_json()
+    {
+        var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian("h1"))), TestTimeout, TestReloader.Create());
+
+        Assert.Equal((await RenderAsync()).TrimEnd(), (await console.ShowAsync("metrics", "table")).Text);
+        Assert.Contains("""{"series":"haactors_vip_gap_seconds_sum","value":12.025}""", (await console.ShowAsync("metrics", "json")).Text);
+    }
+
     private async Task<string> RenderAsync(string trafficNode = "h1")
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestReloader.Create());
