@@ -77,7 +77,7 @@ internal sealed class ReportCommand(
 
         var report = new ReportCollector(new ReportRedactor(read.Written, machine?.Cluster.Key is { } key ? [key.File] : []), run);
         report.AddConfiguration(read, check.ToString());
-        await report.AddNodeAsync(machine?.Admin.Pbm);
+        await report.AddNodeAsync(machine?.Admin);
         await report.AddMachineAsync();
         await report.AddLogAsync(read.Settings);
         return report;

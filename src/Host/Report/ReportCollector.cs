@@ -49,9 +49,10 @@ internal sealed class ReportCollector(ReportRedactor redactor, Func<string[], Ta
             _parts.Add(("config-file.txt", Rows.ToTable(redactor.HideInConfig(read.Written))));
     }
 
-    /// <param name="pbm">Null if the configuration is unreadable; pbm then uses its default address.</param>
-    public async Task AddNodeAsync(PbmSettings? pbm)
+    /// <param name="admin">Null if the configuration is unreadable; pbm then uses its default address.</param>
+    public async Task AddNodeAsync(AdminSettings? admin)
     {
+        var pbm = admin?.Pbm;
         string[] client = pbm is null ? ["pbm"] : ["pbm", AddressOf(pbm)];
         var config = pbm is { Endpoint: null, Socket: "" }
             ? new ProgramOutput(null, "", "ha.admin.pbm has neither a socket nor a host")
@@ -72,7 +73,7 @@ internal sealed class ReportCollector(ReportRedactor redactor, Func<string[], Ta
             Omit("pbm config show", config.Errors);
         }
 
-        foreach (var query in Queries)
+        foreach (var query in Queries.Where(query => query is not ["config", "history"] || admin is not { Apply: null }))
             Add($"pbm/{query[0]}-{query[1]}.txt", $"pbm {query[0]} {query[1]}", await run([.. client, .. query]), redactor.HideInTable);
     }
 
