@@ -125,6 +125,18 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
         return min;
     }
 
+    /// <summary>Reads a size in bytes.</summary>
+    public long GetSize(string key, long min, long max)
+    {
+        if (GetScalar(key) is not { } scalar)
+            return min;
+        if (Sizes.TryParse(scalar.Text, out var size) && size >= min && size <= max)
+            return size;
+        var range = min == 0 ? $"up to {Sizes.Format(max)}" : $"from {Sizes.Format(min)} to {Sizes.Format(max)}";
+        reading.Fail(scalar, $"must be a whole number of bytes {range}, with an optional unit: KiB, MiB, GiB, kB, MB or GB");
+        return min;
+    }
+
     /// <summary>Reads one of a set of keywords.</summary>
     public T GetChoice<T>(string key, IReadOnlyDictionary<string, T> words) where T : struct
     {

@@ -12,7 +12,7 @@ internal sealed class SiteBackend(string host, string prefix, ConfigObject block
 
     // The keys that apply to only one kind of target.
     private static readonly (string Key, string Target)[] Options =
-        [("health", "to"), ("sticky", "to"), ("index", "root"), ("fallback", "root")];
+        [("health", "to"), ("sticky", "to"), ("cache", "to"), ("index", "root"), ("fallback", "root")];
 
     private static readonly string[] ForwardingRules =
     [
@@ -44,8 +44,9 @@ internal sealed class SiteBackend(string host, string prefix, ConfigObject block
         RejectUnusedKeys();
         var overrides = InheritBlock("backend", defaults);
         var backend = new BlockBuilder(block);
+        var cache = InheritBlock("cache", defaults);
         if (Target == "to")
-            AddServers(backend, overrides);
+            AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
         if (Target == "root")
             backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("fallback", section.Find("fallback"));
         backend.SetList("rules", [.. CreateAccessRules(), .. CreateRequestRules(defaults)]);

@@ -22,22 +22,6 @@ internal static class HttpReader
         "rules-see-changes", "path-matching", "host-matching", "timeout-http-request", "timeout-http-keep-alive", "request-id-header",
     ];
 
-    // As the HOCON specification defines them.
-    private static readonly Dictionary<string, long> SizeUnits = new(StringComparer.OrdinalIgnoreCase)
-    {
-        [""] = 1,
-        ["B"] = 1,
-        ["K"] = 1 << 10,
-        ["KiB"] = 1 << 10,
-        ["kB"] = 1000,
-        ["M"] = 1 << 20,
-        ["MiB"] = 1 << 20,
-        ["MB"] = 1_000_000,
-        ["G"] = 1 << 30,
-        ["GiB"] = 1 << 30,
-        ["GB"] = 1_000_000_000,
-    };
-
     private static readonly Dictionary<string, bool> Protocols = new() { ["h1"] = false, ["h2"] = true };
 
     private static readonly Dictionary<string, bool> Matchings = new() { ["normalized"] = true, ["raw"] = false };
@@ -94,6 +78,7 @@ internal static class HttpReader
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
         Folder = StaticFolderReader.Read(section),
+        Cache = CacheReader.Read(section),
         Reuse = section.GetChoice("http-reuse", Reuses),
         UsesHttp2 = section.GetChoice("proto", Protocols),
         ServerClose = section.GetBool("http-server-close"),
@@ -112,28 +97,12 @@ internal static class HttpReader
             ForwardedFor = section.GetBool("forwarded-for"),
             ForwardedProto = section.GetBool("forwarded-proto"),
             Forwarded = section.GetBool("forwarded"),
-            MaxBodySize = ReadMaxBodySize(section),
+            MaxBodySize = section.GetSize("max-body-size", 0, MaxBodySize),
             Compression = ReadCompression(section.GetSection("compression")),
             Rules = RuleReader.Read(section, "rules", acls, settings is HttpPoolSettings ? RuleKind.BackendRequest : RuleKind.Request),
             ResponseRules = RuleReader.Read(section, "response-rules", acls, RuleKind.Response),
             ErrorFiles = ErrorPages.Read(section),
         });
-
-    private static long ReadMaxBodySize(Section section)
-    {
-        if (section.GetScalar("max-body-size") is not { } size)
-            return 0;
-        var digits = size.Text.TakeWhile(char.IsAsciiDigit).Count();
-        if (long.TryParse(size.Text[..digits], out var number)
-            && SizeUnits.TryGetValue(size.Text[digits..].Trim(), out var unit)
-            && number <= MaxBodySize / unit)
-        {
-            return number * unit;
-        }
-
-        section.Reading.Fail(size, "must be a whole number of bytes up to 1024GiB, with an optional unit: KiB, MiB, GiB, kB, MB or GB");
-        return 0;
-    }
 
     private static string ReadRequestIdHeader(Section section) => section.GetScalar("request-id-header") is { Text.Length: > 0 } name
         ? RuleErrors.ParseOrReport(section.Reading, name, () => ActionSyntax.ValidateHeader(name.Text, allowsHost: false)) ?? ""

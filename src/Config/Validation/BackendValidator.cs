@@ -169,7 +169,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
 
             if (backend.Http.Folder is { } folder)
                 context.Fail(PathOf(backend, "root"), folder.Root, $"needs mode = http; frontend {frontend.Name} has mode tcp");
-            string[] httpKeys = ["rules", "response-rules", "error-files", "compression", "retry-on"];
+            string[] httpKeys = ["rules", "response-rules", "error-files", "compression", "retry-on", "cache"];
             foreach (var key in httpKeys.Where(key => context.IsSetExplicitly(PathOf(backend, key)) && !HttpFrontendsOf(backend).Any()))
                 context.Fail(PathOf(backend, key), "…", $"needs mode = http; frontend {frontend.Name} has mode tcp");
             if (backend.Http.Rules.Any(rule => rule.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth))

@@ -92,6 +92,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public IReadOnlyList<StickTableInfo> ListStickTables() => proxy.ListStickTables();
 
+    public int PurgeCache(CachePurge purge) => proxy.PurgeCache(purge);
+
     public void ResetPeaks() => proxy.ResetPeaks();
 
     public void Dispose()

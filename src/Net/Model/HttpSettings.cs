@@ -88,6 +88,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
     public StaticFolder? Folder { get; init; }
 
+    /// <summary>The response cache, or null.</summary>
+    public CacheSettings? Cache { get; init; }
+
     /// <summary>Name of the header for <see cref="BalanceAlgorithm.Header"/>; else empty.</summary>
     public string HashHeader { get; init; } = "";
 

@@ -285,6 +285,8 @@ public sealed class DataPlane : IDataPlane
             return _stick.Describe();
     }
 
+    public int PurgeCache(CachePurge purge) => 0;
+
     public ImmutableArray<FailureCount> TakeFailures()
     {
         lock (_lock)

@@ -68,6 +68,14 @@ public interface IDataPlane : IDisposable
 
     IReadOnlyList<StickTableInfo> ListStickTables();
 
+    /// <summary>
+    /// Removes the matching responses from the caches of this node. Matching responses that are in flight are not stored either, so after
+    /// the call every matching response comes from a request that reached a server after it. No clock is involved: a purge that is applied
+    /// late or twice only removes more than it had to.
+    /// </summary>
+    /// <returns>The number of stored responses that were removed.</returns>
+    int PurgeCache(CachePurge purge);
+
     /// <summary>The client limits and bans.</summary>
     ClientGuard Guard { get; }
 

@@ -161,6 +161,18 @@ public sealed class FakeDataPlane : IDataPlane
     public IReadOnlyList<StickTableInfo> ListStickTables() =>
         [new StickTableInfo("app", new StickSettings(StickKey.Source, "", 1000, TimeSpan.FromMinutes(30)), StickEntries.Count)];
 
+    /// <summary>The calls of <see cref="PurgeCache"/>, in order.</summary>
+    public ConcurrentQueue<CachePurge> Purges { get; } = new();
+
+    /// <summary>The result of each <see cref="PurgeCache"/>.</summary>
+    public int PurgedResponses { get; set; }
+
+    public int PurgeCache(CachePurge purge)
+    {
+        Purges.Enqueue(purge);
+        return PurgedResponses;
+    }
+
     /// <summary>Runs at the start of each <see cref="ReadCounters"/>.</summary>
     public Action? OnRead { get; set; }
 

@@ -25,6 +25,9 @@ public sealed record BackendCounters(string Backend, long Waiting)
     /// The request statistics of all the backend's servers together, including error responses that the proxy sent instead of a server.
     /// </summary>
     public ExchangeCounters Exchanges { get; init; } = ExchangeCounters.None;
+
+    /// <summary>Null if the backend has no cache.</summary>
+    public CacheCounters? Cache { get; init; }
 }
 
 /// <summary>Traffic of one frontend through this node.</summary>

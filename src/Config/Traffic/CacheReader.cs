@@ -1,0 +1,34 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>Reads the <c>cache</c> block of a backend.</summary>
+internal static class CacheReader
+{
+    private static readonly TimeSpan MaxTime = TimeSpan.FromDays(365);
+
+    /// <summary>Returns null if the backend has no cache.</summary>
+    public static CacheSettings? Read(Section backend)
+    {
+        var section = backend.GetSection("cache");
+        var isEnabled = section.GetText("enabled") == "auto"
+            ? !ReferenceConf.IsDefault(backend.Find("cache"))
+            : section.GetBool("enabled");
+        var settings = new CacheSettings
+        {
+            MaxSize = section.GetSize("max-size", 64 << 10, 1L << 40),
+            MaxObjectSize = (int)section.GetSize("max-object-size", 1 << 10, 1 << 30),
+            MaxAge = section.GetDuration("max-age", TimeSpan.FromSeconds(1), MaxTime),
+            DefaultMaxAge = section.GetDuration("default-max-age", TimeSpan.Zero, MaxTime),
+            StaleIfDown = section.GetDuration("stale-if-down", TimeSpan.Zero, MaxTime),
+            StaleIfError = section.GetDuration("stale-if-error", TimeSpan.Zero, MaxTime),
+            LockTimeout = section.GetDuration("lock-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1)),
+        };
+        section.RejectUnknownKeys();
+        if (backend.GetText("root").Length == 0)
+            return isEnabled ? settings : null;
+        if (isEnabled && backend.FindOwn("cache") is { } unused)
+            backend.Reading.Fail(unused, "cannot be combined with root: only the responses of servers are cached");
+        return null;
+    }
+}
