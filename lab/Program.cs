@@ -1,4 +1,5 @@
 using System.CommandLine;
+using HaActors.Lab.Cache;
 using HaActors.Lab.Explore;
 using HaActors.Lab.Https;
 using HaActors.Lab.Measure;
@@ -32,6 +33,8 @@ internal static class Program
             CrashDuringMove.Addresses, false, CrashDuringMove.Run),
         ["https"] =
             new("one certificate by ACME, renewed through faults", HttpsScenario.Nodes, HttpsScenario.Addresses, false, HttpsScenario.Run),
+        ["cache"] = new("cached pages outlast their servers; simultaneous misses; purges, also of a node that is away",
+            CacheScenario.Nodes, CacheScenario.Addresses, false, CacheScenario.Run),
         ["partitions"] =
             new("three kinds of network partition, and recovery from each", Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),
         ["cold-start"] = new("starts all nodes together ten times, then random subsets, then two isolated halves", ColdStart.Nodes,

@@ -18,6 +18,7 @@ using HaActors.Actors.Replication;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Traffic.Backends;
+using HaActors.Actors.Traffic.Cache;
 using HaActors.Actors.Traffic.Failures;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stats;
@@ -224,6 +225,11 @@ internal static class NodeActors
 
         yield return new ChildSpec("diagnosis", Lifetime.Node, settings => DiagnosisActor.Props(Replication(settings), services.DataPlane))
             .Handles<IDiagnosisQuery>()
+            .Receives<ClusterSnapshot>();
+
+        yield return new ChildSpec(
+                "purges", Lifetime.Node, settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
+            .Handles<IPurgeQuery>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));

@@ -10,6 +10,7 @@ using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
 using HaActors.Actors.Tls;
 using HaActors.Actors.Traffic;
+using HaActors.Actors.Traffic.Cache;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Actors.Vip;
@@ -121,6 +122,9 @@ public sealed record NodeServices(
 
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();
+
+    /// <summary>The purges of the response caches that this process has applied.</summary>
+    public PurgeLog Purges { get; } = new();
 
     /// <summary>Counts events that have no dedicated counter. One per process.</summary>
     public EventTally Tally { get; init; } = new();

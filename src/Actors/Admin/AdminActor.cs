@@ -72,6 +72,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetServers>(
             _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic) with { CutOff = CutOff }));
         Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.BuildTable(_settings, _clusterTraffic, get.WithServers)));
+        Receive<CacheMessages.GetCaches>(_ => Sender.Tell(new CacheMessages.CacheTable(CacheTables.BuildRows(_settings, _clusterTraffic))));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
         Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(BuildProblemRows())));
         Receive<StatusMessages.GetService>(_ => Sender.Tell(BuildServiceReport()));

@@ -251,10 +251,15 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<long>? Counts { get; init; }
 
+        /// <summary>Set for a whole backend that has a cache.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public CacheReport? Cache { get; init; }
+
         /// <summary>Compares all values, including the contents of the counts.</summary>
         public bool Equals(ServerSessions? other) => other is not null
             && (Server, Sessions, Total, Rate, Waiting, Latency, IsClosed)
                 == (other.Server, other.Sessions, other.Total, other.Rate, other.Waiting, other.Latency, other.IsClosed)
+            && Cache == other.Cache
             && (Counts ?? []).AsSpan().SequenceEqual((other.Counts ?? []).AsSpan());
 
         public override int GetHashCode() => (Server, Sessions, Total).GetHashCode();

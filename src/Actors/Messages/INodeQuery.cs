@@ -32,6 +32,9 @@ public interface ILimitQuery : INodeQuery;
 /// <summary>Handled by the ban actor.</summary>
 public interface IBanQuery : INodeQuery;
 
+/// <summary>Handled by the purge actor.</summary>
+public interface IPurgeQuery : INodeQuery;
+
 /// <summary>Handled by the diagnosis actor.</summary>
 public interface IDiagnosisQuery : INodeQuery;
 

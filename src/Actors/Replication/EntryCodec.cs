@@ -55,6 +55,7 @@ internal static class EntryCodec<TEntry>
 [JsonSerializable(typeof(ConnectionBucket))]
 [JsonSerializable(typeof(FailureGroup))]
 [JsonSerializable(typeof(DiscoveredList))]
+[JsonSerializable(typeof(PurgeEntry))]
 [JsonSerializable(typeof(StickEntry))]
 [JsonSerializable(typeof(TemplateAssignment))]
 [JsonSerializable(typeof(SharedTicketKey))]

@@ -104,6 +104,22 @@ public sealed class TrafficTableTests
         Assert.Equal((0, 8, 190), (row.Sessions, row.Total, row.BytesOut));
     }
 
+    [Fact]
+    public void Cache_table_has_a_row_for_each_running_node()
+    {
+        var cache = new CacheCounters { Hits = 4, Stale = 1, Revalidated = 1, Misses = 3, Bypassed = 9, NotStored = [0, 1, 0, 0, 0, 2] };
+        Report("h1", began: 1, new DataPlaneCounters([], [new BackendCounters("app", 0) { Cache = cache }]));
+        foreach (var node in new[] { "h2", "h3" })
+            Report(node, began: 1, new DataPlaneCounters([], [new BackendCounters("app", 0) { Cache = new() }]));
+        _totals.ClearSessions("h3");
+        var settings = Samples.Settings("h1", []);
+        settings = settings with { Backends = [settings.Backends[0] with { Http = new() { Cache = new() } }] };
+
+        var rows = CacheTables.BuildRows(settings, new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before));
+
+        Assert.Equal([("h1", 66.7, "private:2 method:1"), ("h2", null, "")], rows.Select(row => (row.Node, row.HitPercent, row.NotStored)));
+    }
+
     private void Report(string node, long began, DataPlaneCounters counters)
     {
         var servers = new TrafficMessages.BackendTraffic("app", [.. from name in new[] { "s1", "s2" }

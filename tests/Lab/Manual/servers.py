@@ -28,6 +28,8 @@ class Web(BaseHTTPRequestHandler):
             self.close_connection = True
         elif self.path == "/api/authz/forward-auth":
             self.respond(302, Location="https://auth.example.com/")
+        elif self.path.startswith("/news/"):
+            self.respond(200, name + "\n", **{"Cache-Control": "max-age=600"})
         elif self.path.endswith("/headers"):
             self.respond(200, f"{self.requestline}\n{self.headers}")
         else:

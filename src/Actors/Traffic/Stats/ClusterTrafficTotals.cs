@@ -45,15 +45,15 @@ public sealed class ClusterTrafficTotals
         }
     }
 
-    /// <summary>Zeroes the current sessions of a departed node.</summary>
+    /// <summary>Zeroes the current sessions of a departed node, and removes its caches.</summary>
     public void ClearSessions(string node)
     {
         foreach (var (key, report) in _reports.Where(entry =>
-            entry.Key.Node == node && entry.Value.Servers.Any(server => server.Sessions > 0))
+            entry.Key.Node == node && entry.Value.Servers.Any(server => server.Sessions > 0 || server.Cache is not null))
             .ToArray())
         {
-            _reports[key] =
-                report with { Servers = [.. report.Servers.Select(server => server with { Sessions = 0, Rate = 0, Waiting = 0 })] };
+            var cleared = report.Servers.Select(server => server with { Sessions = 0, Rate = 0, Waiting = 0, Cache = null });
+            _reports[key] = report with { Servers = [.. cleared] };
         }
     }
 

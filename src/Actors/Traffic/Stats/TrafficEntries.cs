@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Stats;
 
@@ -23,7 +24,7 @@ internal sealed class TrafficEntries
         foreach (var backend in backends)
         {
             var read = byName.GetValueOrDefault(backend.Backend);
-            var isQuiet = read is { Rate: 0, Waiting: 0 } && ReferenceEquals(read.Exchanges, ExchangeCounters.None);
+            var isQuiet = read is { Rate: 0, Waiting: 0, Cache: null } && ReferenceEquals(read.Exchanges, ExchangeCounters.None);
             if (isQuiet
                 && _idleBackends.TryGetValue(backend.Backend, out var known)
                 && ReferenceEquals(known.Source, backend)
@@ -83,6 +84,7 @@ internal sealed class TrafficEntries
             Waiting = read.Waiting + servers.Sum(server => server.Waiting),
             Latency = LatencyOf(read.Exchanges),
             Counts = TrafficCounts.From(read, servers),
+            Cache = read.Cache is null ? null : CacheReport.From(read.Cache),
         };
 
     // Returns the latency as the sum of the timers of the individual phases. The last timer is left out, because it holds the total time.

@@ -24,6 +24,7 @@ internal sealed class OpenApiDescription
         ["lb sessions"] = typeof(AdminMessages.SessionRow),
         ["discovery show"] = typeof(ServerMessages.SourceRow),
         ["traffic show"] = typeof(AdminMessages.TrafficRow),
+        ["cache show"] = typeof(CacheMessages.CacheRow),
         ["config show"] = typeof(WrittenValue),
         ["config history"] = typeof(RevisionRow),
         ["events tail"] = typeof(EventMessages.EventRow),

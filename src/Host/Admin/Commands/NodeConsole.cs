@@ -23,7 +23,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 {
     /// <summary>The tables that can be shown.</summary>
     public static readonly string[] Subjects =
-        ["status", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery"];
+        ["status", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery", "cache"];
 
     private const int VipHistoryLength = 20;
     private const int MaxEvents = 2000;
@@ -72,6 +72,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         "limit" => Render((await Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows, format),
         "ban" => Render(await Ask<ClientMessages.BanTable>(ClientMessages.GetBans.Instance), format),
         "counters" => Render((await Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows, format),
+        "cache" => Render((await Ask<CacheMessages.CacheTable>(new CacheMessages.GetCaches())).Rows, format),
         "metrics" => new CommandResult(true, await MetricRow.RenderAsync(this, format)),
         _ => Failure($"{subject}: nothing to show"),
     });

@@ -104,6 +104,8 @@ internal static class Palettes
 
         CreateShowCommand("traffic", PbmLevel.User, "Shows the traffic of each node, by frontend, server and backend."),
 
+        .. CachePalette.Commands,
+
         CreateShowCommand("config", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration."),
         .. ConfigPalette.Commands,
 

@@ -53,7 +53,7 @@ internal static class ActionImport
     // access control and fails closed.
     private static readonly string[] ModifyingPrefixes =
     [
-        "set-", "add-", "replace-", "unset-var", "del-map", "del-acl", "cache-", "wait-for-body", "disable-l7-retry", "do-resolve", "pause",
+        "set-", "add-", "replace-", "unset-var", "del-map", "del-acl", "wait-for-body", "disable-l7-retry", "do-resolve", "pause",
         "reqrep", "reqirep", "rsprep", "rspirep", "expect-",
     ];
 
@@ -63,6 +63,9 @@ internal static class ActionImport
         var name = words.IsEmpty ? "" : words[0].Split('(')[0];
         if (CosmeticActions.Contains(name) || name.StartsWith("sc-", StringComparison.Ordinal))
             return new ImportedAction(ActionKind.Cosmetic, "this action is not supported.");
+        // CacheImport translates and reports these for each backend.
+        if (name is "cache-use" or "cache-store")
+            return new ImportedAction(ActionKind.Nothing);
         if (name.StartsWith("track-sc", StringComparison.Ordinal))
         {
             return words is [_, "src"] or [_, "src", "table", _] && !isResponse

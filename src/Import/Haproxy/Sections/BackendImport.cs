@@ -33,6 +33,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         TimeoutImport.WriteServer(block, section, _warnings);
         ResolverImport.WriteInterval(block, servers, file);
         StickImport.Write(section, block, file);
+        CacheImport.Write(block, section, file.Routes, file.Caches, _warnings);
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
             block.Set("proto", "h2");
         ServerTlsImport.Write(block, servers, file.Global.Stores, _warnings);

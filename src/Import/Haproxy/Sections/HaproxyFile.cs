@@ -31,6 +31,9 @@ internal sealed class HaproxyFile
             .ToDictionary(section => section.Name);
         foreach (var pages in ErrorFiles.Values)
             pages.Consume("errorfile", values: 2);
+        Caches = sections.Where(section => section.Head.Keyword == "cache")
+            .DistinctBy(section => section.Name)
+            .ToDictionary(section => section.Name);
         Resolvers = sections.Where(section => section.Head.Keyword == "resolvers").ToLookup(section => section.Name);
         (Variables, Rates) = (new ImportedVariables(sections), new RateImport(sections));
         _frontends = [.. sections.Where(section => section.IsFrontend && section.IsHttp)];
@@ -69,6 +72,8 @@ internal sealed class HaproxyFile
     public IReadOnlyDictionary<string, ImmutableArray<ImportedUser>> Userlists { get; }
 
     public IReadOnlyDictionary<string, HaproxySection> ErrorFiles { get; }
+
+    public IReadOnlyDictionary<string, HaproxySection> Caches { get; }
 
     /// <summary>The backends by name, including those without servers.</summary>
     public IReadOnlyDictionary<string, HaproxySection> Backends { get; }

@@ -178,6 +178,42 @@ public sealed partial class MetricsTests : IDisposable
         Assert.Contains("""{"series":"haactors_vip_gap_seconds_sum","value":12.025}""", (await console.ShowAsync("metrics", "json")).Text);
     }
 
+    [Fact]
+    public void Cache_metrics_exist_only_for_backends_with_a_cache()
+    {
+        var text = new PrometheusText();
+        var cache = new CacheCounters
+        {
+            Hits = 1,
+            Stale = 2,
+            Revalidated = 3,
+            Misses = 4,
+            Bypassed = 5,
+            NotStored = [0, 6],
+            Evictions = 7,
+            StoredObjects = 8,
+            StoredBytes = 9,
+            MaxBytes = 10,
+        };
+
+        CacheMetrics.AddMetrics(text, [new BackendCounters("app", 0) { Cache = cache }, new BackendCounters("other", 0)]);
+
+        Assert.Equal(
+            """
+            haactors_cache_requests_total{backend="app",result="hit"} 1
+            haactors_cache_requests_total{backend="app",result="stale"} 2
+            haactors_cache_requests_total{backend="app",result="revalidated"} 3
+            haactors_cache_requests_total{backend="app",result="miss"} 4
+            haactors_cache_requests_total{backend="app",result="bypass"} 5
+            haactors_cache_not_stored_total{backend="app",reason="method"} 6
+            haactors_cache_evictions_total{backend="app"} 7
+            haactors_cache_objects{backend="app"} 8
+            haactors_cache_used_bytes{backend="app"} 9
+            haactors_cache_max_bytes{backend="app"} 10
+            """.Split('\n'),
+            text.ToString().TrimEnd().Split('\n').Where(line => !line.StartsWith('#')));
+    }
+
     private async Task<string> RenderAsync(string trafficNode = "h1")
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian(trafficNode))), TestTimeout, TestReloader.Create());

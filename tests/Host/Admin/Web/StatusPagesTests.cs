@@ -47,6 +47,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
     [InlineData("/lb.json", "server", "s1")]
     [InlineData("/track.json", "target", "eth1")]
     [InlineData("/certificate.json", "certificate", "/etc/www.pem")]
+    [InlineData("/cache.json", "notStored", "private:1")]
     [InlineData("/limit.json", "limit", "crowd")]
     [InlineData("/counters.json", "reason", "BadChecksum")]
     [InlineData("/health.json", "check", "L7OK")]
@@ -335,6 +336,8 @@ public sealed class StatusPagesTests : IAsyncLifetime
                 [new("www", "ha.frontends.www.tls.certificates", "/etc/www.pem", "2026-01-02T03:04:05.000Z")])));
             Receive<ClientMessages.GetLimits>(_ =>
                 Sender.Tell(new ClientMessages.LimitTable([new("www", "crowd", "src conn-rate 20/10s", "ban 10m", 5)])));
+            Receive<CacheMessages.GetCaches>(_ =>
+                Sender.Tell(new CacheMessages.CacheTable([new("app", "h1", 75, 3, 0, 0, 1, 0, 1, 512, 1024, 0, "private:1")])));
             Receive<AdminMessages.GetCounters>(_ =>
                 Sender.Tell(new AdminMessages.CounterTable([new("adverts", "dropped", "BadChecksum", 3)])));
             Receive<AdminMessages.GetTrafficCsv>(_ =>

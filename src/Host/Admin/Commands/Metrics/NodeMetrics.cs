@@ -47,6 +47,7 @@ internal static class NodeMetrics
         TrafficMetrics.AddMetrics(text, [.. StatusSummary.WithoutStaleStates(traffic, nodes)]);
         var statistics = await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance);
         AddBudgetMetrics(text, statistics.Counters.Resources);
+        CacheMetrics.AddMetrics(text, statistics.Counters.Backends);
         HaproxyMetrics.AddMetrics(text, statistics.Lines);
     }
 

@@ -1,0 +1,25 @@
+using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using static HaActors.Host.Admin.Management.Argument;
+
+namespace HaActors.Host.Admin.Management;
+
+/// <summary>The commands for the response caches.</summary>
+internal static class CachePalette
+{
+    public static readonly PbmCommand[] Commands =
+    [
+        new("cache", "show", PbmLevel.User, "Shows the response caches of all nodes: hit rate, size, and why responses were not stored.",
+            [Output],
+            run => run.Console.ShowAsync("cache", run.Output)),
+        new("cache", "purge", PbmLevel.Admin, "Removes stored responses on all nodes. A node that is away does so when it returns.",
+            [
+                Optional("url", "One URL with all its variants. A path without a host applies to all hosts.") with { IsPositional = true },
+                Optional("prefix", "Every URL that begins with this one."),
+                Optional("site", "Every URL of this host name, or of all names below *.DOMAIN."),
+                Optional("backend", "Every response of this backend."),
+                Optional("all", "yes: every response.", "no", "yes"),
+            ],
+            run => new CacheConsole(run.Console).PurgeAsync(run["url"], run["prefix"], run["site"], run["backend"], run["all"])),
+    ];
+}
