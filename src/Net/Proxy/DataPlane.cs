@@ -6,6 +6,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Cache;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
@@ -43,6 +44,7 @@ public sealed class DataPlane : IDataPlane
     private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
     private readonly StickTableRegistry _stick = new();
+    private readonly CacheRegistry _caches;
     private readonly ViolationLog _violations = new();
     private readonly Timer _rateTimer;
     private readonly Timer _kernelPollTimer;
@@ -81,11 +83,12 @@ public sealed class DataPlane : IDataPlane
             Certificates = Certificates,
             Faults = Faults,
         };
+        _caches = factory.Caches;
         _loops = [.. Enumerable.Range(0, count).Select(factory.Create)];
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in _loops)
             loop.Start();
-        _rateTimer = new Timer(_ => SampleRates());
+        _rateTimer = new Timer(_ => OnSecond());
         _kernelPollTimer =
             new Timer(_ => _kernel = ListenQueueCounters.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
     }
@@ -222,6 +225,7 @@ public sealed class DataPlane : IDataPlane
             if (pool.Tls is { Certificate: { } certificate } tls)
                 pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
             var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
+            _caches.Configure(pool.Name, pool.Http.Cache);
             // Do not wait for the loops to apply the new pool. It is acceptable that a connection arriving meanwhile uses a server of the
             // previous pool.
             PostToEveryLoop((loop, _) => loop.Backends.Get(pool.Name).ReplacePool(plan));
@@ -285,7 +289,7 @@ public sealed class DataPlane : IDataPlane
             return _stick.Describe();
     }
 
-    public int PurgeCache(CachePurge purge) => 0;
+    public int PurgeCache(CachePurge purge) => _caches.Purge(purge);
 
     public ImmutableArray<FailureCount> TakeFailures()
     {
@@ -333,7 +337,7 @@ public sealed class DataPlane : IDataPlane
         {
             return new DataPlaneCounters(
                 [.. _frontends.Select(entry => entry.Value.ReadCounters(entry.Key))],
-                [.. _backends.Values.Select(shared => shared.ReadCounters())])
+                [.. _backends.Select(entry => entry.Value.ReadCounters(_caches.ReadCounters(entry.Key)))])
             {
                 LostLogLines = _log?.Dropped ?? 0,
                 Places = _sessionLimit.MaxSessions,
@@ -383,6 +387,12 @@ public sealed class DataPlane : IDataPlane
         Guard.Ports = [.. _frontends.Values.SelectMany(shared => shared.Binds.Keys).Select(endpoint => endpoint.Port)];
         _budget.Listeners = _loops.Length * _frontends.Values.Sum(each => each.Binds.Count);
         _sessionLimit.MaxSessions = _budget.MaxSessions(_budget.Listeners);
+    }
+
+    private void OnSecond()
+    {
+        SampleRates();
+        _caches.Shrink();
     }
 
     private void SampleRates()

@@ -1,5 +1,6 @@
 using HaActors.Net.Certificates;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Cache;
 using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
@@ -31,6 +32,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public FaultQueue Faults { get; init; } = new();
 
+    public CacheRegistry Caches { get; } = new(budget);
+
     public EventLoop Create(int index)
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
@@ -44,16 +47,22 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             GetBackend = name => loop.Backends.Get(name),
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });
+        loop.Layers.Add(Caches);
         loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates)));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop));
+        loop.Layers.Add(new BackgroundRequests(loop));
         loop.Layers.Add(new FrontendLoopState(loop, log)
         {
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
             HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
         });
-        loop.OnMemoryShort = loop.Frontends.Shedder.OnMemoryShort;
+        loop.OnMemoryShort = () =>
+        {
+            if (!Caches.TryShrink())
+                loop.Frontends.Shedder.OnMemoryShort();
+        };
         return loop;
     }
 }

@@ -20,6 +20,15 @@ internal static unsafe partial class PeerCertificate
     /// <summary>True if the session was resumed, so the client presented its certificate only on an earlier connection.</summary>
     public static bool IsSessionResumed(nint connection) => SSL_session_reused(connection) == 1;
 
+    /// <summary>True if the peer has sent a certificate, in this handshake or in the one that it resumed.</summary>
+    public static bool Exists(nint connection)
+    {
+        var certificate = SSL_get1_peer_certificate(connection);
+        if (certificate != 0)
+            X509_free(certificate);
+        return certificate != 0;
+    }
+
     /// <summary>The result of certificate verification; 0 means success.</summary>
     public static int GetVerifyResult(nint connection) => (int)SSL_get_verify_result(connection);
 

@@ -98,8 +98,9 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     }
 
     /// <summary>Returns the current counters, with servers sorted by name.</summary>
-    public BackendCounters ReadCounters() => new(name, _waiting.Count)
+    public BackendCounters ReadCounters(CacheCounters? cache = null) => new(name, _waiting.Count)
     {
+        Cache = cache,
         Servers = ReadServers(),
         PeakWaiting = _waiting.Peak,
         Rate = _rate.Current,

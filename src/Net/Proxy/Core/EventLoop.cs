@@ -32,7 +32,7 @@ internal sealed class EventLoop
     // The coalescer that is used while output is held back for batching. Its threshold is one lower than that of
     // _coalescer, because the request whose response is being held back produces no further event.
     private EventCoalescer _responseCoalescer = new(minBatchSize: 4);
-    private readonly Lock _stopLock = new();    // never taken by a loop
+    private readonly Lock _stopLock = new();    // a loop takes it only to wake the requests that wait for its response
     private bool _isStopped;
     private bool _stopping;
     private bool _hasFaulted;           // in this iteration

@@ -74,6 +74,9 @@ internal sealed class LoopMemory : IDisposable
     /// <summary>The bytes that are charged to this loop.</summary>
     public long Charged => _reported + _unreported;
 
+    /// <summary>The part of <see cref="Charged"/> that has reached the budget.</summary>
+    public long Reported => _reported;
+
     /// <summary>Buffers that sessions hold now.</summary>
     public int HeldBuffers => Pools.Sum(pool => pool.Held);
 

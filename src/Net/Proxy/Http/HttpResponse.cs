@@ -32,6 +32,9 @@ internal enum ResponseState
     /// <summary>A stage has used the response to its subrequest. It is not forwarded.</summary>
     Consumed,
 
+    /// <summary>The request's interceptor has responded instead. The server's response is not forwarded.</summary>
+    Replaced,
+
     /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
     TooLarge,
 
@@ -191,7 +194,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         else
             Body.BeginContent(Context.Response.Content, session.Client, Context.ContentSource);
         Body.SetOutput(framing, Context.ResponseFilters);
-        Body.Deliver(default, response.Writer.Written);
+        Body.DeliverContent(response.Writer.Written);
         exchange.CountBytes(0, head.Length);
         return true;
     }
@@ -238,12 +241,24 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return ResponseState.Retryable;
         }
 
+        if (Context.Interceptor is { } interceptor && !request.IsSubrequest)
+            return Intercept(interceptor, server, head, bytes);
         if (!request.IsSubrequest)
             return ForwardFinal(server, head, bytes);
         if (Loop.Pipeline.StageOf(Context).OnSubresponse(Context, head, bytes))
             return Discard(server, head, bytes);
         Context.SelectBackend(server.Server.Backend);
         return ForwardFinal(server, head, bytes);
+    }
+
+    private ResponseState Intercept(IResponseInterceptor interceptor, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        Context.HasLogin |= server.PinsClient;
+        if (!interceptor.TryReplaceResponse(head, bytes))
+            return ForwardFinal(server, head, bytes);
+        accounting.OnResponse(head, bytes);
+        Discard(server, head, bytes);
+        return ResponseState.Replaced;
     }
 
     private ResponseState Discard(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)

@@ -1,5 +1,6 @@
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Native.Tls;
 using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
@@ -136,6 +137,9 @@ internal class HttpSession : Session, IPipelineClient
         (_phase, _requests, _headBegun) = (Phase.Idle, 0, false);
         _deadline = Loop.Now + http.RequestTimeout;
     }
+
+    public bool IsAuthenticatedFor(LoopBackend backend) =>
+        (Client.IsSecure && PeerCertificate.Exists(Client.Tls)) || Exchange.Reuse!.Private.FindPinnedServer(backend) is not null;
 
     public void ResumeRequest() => _transaction.Resume();
 

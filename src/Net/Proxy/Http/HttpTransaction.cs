@@ -197,6 +197,13 @@ internal sealed class HttpTransaction : IExchangeOwner
             return;
         }
 
+        if (status >= 500 && Request.Context?.Interceptor?.TryReplaceFailure() == true)
+        {
+            Exchange.Release();
+            SendReplacement(status, outcome);
+            return;
+        }
+
         Accounting.Fail(status, Phase);
         Exchange.Release();
         Outcome = outcome;
@@ -283,7 +290,24 @@ internal sealed class HttpTransaction : IExchangeOwner
         }
 
         Accounting.Record.IsLocal = true;
-        Accounting.Record.Status = response.Status;
+        SendMessage();
+        if (Context.BackgroundReceiver is not null)
+            Client.Loop.Layers.Get<BackgroundRequests>().Start(Context);
+    }
+
+    /// <summary>Sends the response of the request's interceptor, after the server has been released.</summary>
+    private void SendReplacement(int replacedStatus, SessionOutcome replacedOutcome)
+    {
+        Accounting.OnReplaced(replacedStatus, replacedOutcome);
+        Outcome = SessionOutcome.ClientClosed;
+        Request.Upstream.Release();
+        Response.Release();
+        SendMessage();
+    }
+
+    private void SendMessage()
+    {
+        Accounting.Record.Status = Context.Response.Status;
         if (Response.TrySendMessage())
             OnResponseStarted();
         else
@@ -351,6 +375,10 @@ internal sealed class HttpTransaction : IExchangeOwner
                 Request.Upstream.Release();
                 _phase = TransactionPhase.Suspended;
                 Context.Resume();
+                break;
+            case ResponseState.Replaced:
+                ReleaseServer(keepsClient: true);
+                SendReplacement(Accounting.Record.Status, SessionOutcome.ClientClosed);
                 break;
             case ResponseState.Retryable:
                 Retry(SessionOutcome.NoServer);
@@ -556,13 +584,17 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     private void ReleaseRequest()
     {
-        if (Request.Context is { } context)
+        var context = Request.Context;
+        if (context is not null)
         {
             Accounting.Record.Id = context.Id;
             Accounting.User = context.User;
         }
 
         Request.Release();
+        // Only the release decides whether a response that was being stored is incomplete.
+        if (context is not null)
+            Accounting.Record.Cache = context.Cache;
     }
 
     private void Abort(SessionOutcome outcome, AfterTransaction next = AfterTransaction.Reset)

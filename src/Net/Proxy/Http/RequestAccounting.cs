@@ -23,6 +23,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private long _headAt;
     private long _responseAt;
     private long _bytesBefore;
+    private short _replacedStatus;      // 0 unless a stage has replaced the backend's response
+    private SessionOutcome _replacedOutcome;
 
     /// <summary>When the first byte of the request head arrived.</summary>
     public long StartedAt { private get; set; }
@@ -78,6 +80,17 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _responseAt = -1;
     }
 
+    /// <summary>
+    /// Records what the client would have received if a stage had not replaced it. The backend, the server and the list of failures count
+    /// that, so that a cache does not hide an outage from the operator.
+    /// </summary>
+    public void OnReplaced(int status, SessionOutcome outcome)
+    {
+        _replacedStatus = (short)status;
+        _replacedOutcome = outcome;
+        _record.IsLocal = _responseAt < 0;
+    }
+
     /// <summary>Logs a failed TLS handshake, without counting it as a request.</summary>
     public void FailHandshake()
     {
@@ -98,17 +111,19 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
         var total = (int)(Loop.Now - StartedAt);
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
-        var statusClass = ExchangeCounter.StatusClassOf(_record.Status);
-        session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, isDenied);
-        if (FailureRecorder.IsFailure(_record.Status, outcome))
-            RecordFailure(outcome, isDenied);
+        session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(_record.Status), outcome, _record.IsLocal, isDenied);
+        var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
+        var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;
+        var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
+        if (FailureRecorder.IsFailure(backendStatus, backendOutcome))
+            RecordFailure(backendStatus, backendOutcome, isDenied);
         if (exchange.Backend is { } backend)
         {
             backend.Counters.Add(ExchangeCounter.Responses + statusClass, 1);
             backend.Counters.Add(ExchangeCounter.Requests, 1);
-            if (outcome == SessionOutcome.NoServer)
+            if (backendOutcome == SessionOutcome.NoServer)
                 backend.Counters.Add(ExchangeCounter.NoServer, 1);
-            ExchangeCounter.CountOutcome(backend.Counters, 0, outcome);
+            ExchangeCounter.CountOutcome(backend.Counters, 0, backendOutcome);
             ExchangeCounter.AddTimes(backend.Counters, 0, wait, connect, response, total);
         }
 
@@ -118,7 +133,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             if (_responseAt >= 0)
                 server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Responses + statusClass, 1);
             server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Requests, 1);
-            ExchangeCounter.CountOutcome(server.Counters, ServerCounter.Exchange, outcome);
+            ExchangeCounter.CountOutcome(server.Counters, ServerCounter.Exchange, backendOutcome);
             ExchangeCounter.AddTimes(server.Counters, ServerCounter.Exchange, wait, connect, response, total);
         }
 
@@ -144,6 +159,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         (_isOpen, LimitDecision) = (true, default);
         User = null;
+        _replacedStatus = 0;
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };
@@ -151,8 +167,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         exchange.Reset();
     }
 
-    private void RecordFailure(SessionOutcome outcome, bool isDenied) => Loop.Frontends.Failures.Record(
-        session.Frontend.DescribeFailure(exchange, Math.Max(_record.Status, 0), outcome, isDenied),
+    private void RecordFailure(int status, SessionOutcome outcome, bool isDenied) => Loop.Frontends.Failures.Record(
+        session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), outcome, isDenied),
         _record.Id.GetOrCreate(),
         _headAt >= 0 ? _excerpt : default);
 

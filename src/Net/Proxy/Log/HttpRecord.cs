@@ -1,3 +1,5 @@
+using HaActors.Net.Proxy.Stats;
+
 namespace HaActors.Net.Proxy.Log;
 
 /// <summary>
@@ -17,6 +19,8 @@ internal struct HttpRecord
 
     /// <summary>True if the proxy itself responded because of a rule (HAProxy termination code L).</summary>
     public bool IsLocal;
+
+    public CacheRecord Cache;
 
     public RequestId Id;
 

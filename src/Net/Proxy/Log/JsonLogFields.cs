@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Encodings.Web;
 using HaActors.Net.Model;
+using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Log;
 
@@ -42,6 +43,10 @@ internal static class JsonLogFields
         CreateRawField("status", "%ST"),
         CreateRawField("request_ms", "%TR"),
         CreateRawField("response_ms", "%Tr"),
+        new("cache", "How the cache handled the request.", "hit",
+            WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName()))),
+        new("uncached", "Why the cache did not store the response.", "set-cookie",
+            WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.NotStored.GetName()))),
         CreateRawField("user", "%user") with { Write = CreateDetailWriter(RequestDetail.User) },
         CreateRawField("method", "%HM") with { Write = RequestLinePartWriter(0) },
         new("host", "The request's host.", "example.com", CreateDetailWriter(RequestDetail.Host)),

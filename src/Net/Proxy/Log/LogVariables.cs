@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Syntax;
 
 namespace HaActors.Net.Proxy.Log;
@@ -117,6 +118,10 @@ internal static class LogVariables
             (ref line, in record, _, _) => line.Add(record.Http.Id)),
         new("%user", "The user that basic-auth has verified.", "alice",
             (ref line, in record, text, _) => line.AddQuoted(RequestDetails.Get(record, text, RequestDetail.User)), NeedsDetails: true),
+        new("%cache", "How the cache handled the request, or a dash.", "hit",
+            (ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName() is { Length: > 0 } name ? name : "-")),
+        new("%uncached", "Why the cache did not store the response, or a dash.", "set-cookie",
+            (ref line, in record, _, _) => line.Add(record.Http.Cache.NotStored.GetName() is { Length: > 0 } name ? name : "-")),
         new("%traceparent", "The W3C Trace Context header of the request.", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
             (ref line, in record, text, _) => line.AddQuoted(RequestDetails.Get(record, text, RequestDetail.TraceParent)),
                 NeedsDetails: true),

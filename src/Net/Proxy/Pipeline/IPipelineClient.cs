@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Proxy.Tls;
@@ -12,6 +13,9 @@ internal interface IPipelineClient : IRuleClient
 
     /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
     ClientAuthPolicy? ClientAuth { get; }
+
+    /// <summary>True if the client has sent a certificate, or has authenticated a connection to a server of the backend.</summary>
+    bool IsAuthenticatedFor(LoopBackend backend);
 
     /// <summary>Schedules the suspended request to continue.</summary>
     void ResumeRequest();

@@ -18,6 +18,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The progress through the frontend's rules, and then through the backend's.</summary>
     public RuleCursor Rules;
 
+    /// <summary>For the cache's stage and the log. It stays valid after <see cref="Release"/>, until the next request begins.</summary>
+    public CacheRecord Cache;
+
     private PooledBuffer _received;
     private PooledBuffer _outgoing;
     private int _outgoingLength;
@@ -64,6 +67,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public byte[]? User { get; set; }
 
+    /// <summary>True if a login rule applies to the request, or it was sent on an authenticated server connection.</summary>
+    public bool HasLogin { get; set; }
+
     /// <summary>The authentication rule for which the request was suspended, or null.</summary>
     public CompiledRule? PendingLogin { get; set; }
 
@@ -78,6 +84,12 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>Supplies the body of an <see cref="LocalResponseKind.AsServer"/> response that is not in memory.</summary>
     public IContentSource? ContentSource { get; set; }
+
+    /// <summary>May replace the server's response or an error page.</summary>
+    public IResponseInterceptor? Interceptor { get; set; }
+
+    /// <summary>If set when a stage responds, the request still goes to a server, and this receives that response.</summary>
+    public IResponseReceiver? BackgroundReceiver { get; set; }
 
     /// <summary>Valid after <see cref="StageResult.Respond"/>.</summary>
     public LocalResponse Response { get; private set; }
@@ -97,6 +109,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Client = client;
         Frontend = frontend;
         Http = http;
+        Cache = default;
         _received = Memory.Rent(head.Length);
         received[..head.Length].CopyTo(_received.Span);
         head.NormalizesPath = http.Settings.NormalizesPath;
@@ -199,6 +212,11 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         _awaited = null;
         ContentSource?.Release();
         ContentSource = null;
+        Interceptor?.Release();
+        Interceptor = null;
+        BackgroundReceiver?.Release();
+        BackgroundReceiver = null;
+        HasLogin = false;
         _id = default;
         _draw = null;
         Client = null!;

@@ -230,6 +230,18 @@ internal sealed class Pump
         Write(protocol.Encode(part, _source.Loop), IsLast && isLastData);
     }
 
+    /// <summary>Sends the next part of a body that began with <see cref="BeginContent"/>. Call <see cref="Run"/> afterwards.</summary>
+    /// <param name="head">The message's head, with its first part.</param>
+    public void DeliverContent(ReadOnlySpan<byte> head = default)
+    {
+        var data = _content.Span[..Math.Min(_content.Length, Memory.BufferSize)];
+        _content = _content[data.Length..];
+        _allRead = IsContentComplete;
+        _moved += data.Length;
+        _promisedMore = !_content.IsEmpty && _filters is null;
+        Deliver(data, head);
+    }
+
     /// <param name="isLast">See <see cref="Connection.Send"/>.</param>
     private void Write(ReadOnlySpan<byte> bytes, bool isLast)
     {
@@ -363,15 +375,6 @@ internal sealed class Pump
         if (!_content.IsEmpty)
             _sink!.LastActive = _source.Loop.Now;
         return !_content.IsEmpty;
-    }
-
-    private void DeliverContent()
-    {
-        var data = _content.Span[..Math.Min(_content.Length, Memory.BufferSize)];
-        _content = _content[data.Length..];
-        _allRead = IsContentComplete;
-        _moved += data.Length;
-        Deliver(data);
     }
 
     private void Copy()

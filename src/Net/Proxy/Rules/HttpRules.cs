@@ -21,6 +21,8 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
 
+    public bool HasCache { get; } = settings is HttpPoolSettings { Cache: not null };
+
     public ErrorResponses Errors { get; } = new(settings.ErrorFiles);
 
     /// <summary>Null if responses are not compressed.</summary>
@@ -31,7 +33,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// </summary>
     public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment) =>
         settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
-        && settings.Folder is null
+        && settings.Folder is null && settings.Cache is null
             ? null
             : new HttpRules(settings, environment, seesChanges: true);
 }

@@ -127,6 +127,9 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         SetHeaderPresence(rule.Field, isPresent: false);
     }
 
+    /// <summary>Removes all headers with a name that is not a <see cref="FieldName"/>.</summary>
+    public void Delete(ReadOnlySpan<byte> name, scoped in MessageView message) => Remove(name, message, Headers.Length);
+
     /// <summary>Adds the header lines of a forward-auth service, in place of any headers with the same names.</summary>
     public void SetAuthHeaders(ReadOnlySpan<byte> lines, scoped in MessageView message)
     {

@@ -62,6 +62,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
             // After a failed rewrite, the rule may have matched on incomplete data. Only a denial is still safe.
             if (request.Changes.Failed && rule.Action is not HttpAction.Deny)
                 break;
+            request.HasLogin |= rule.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth;
             var result = Perform(rule, request, view);
             if (result == StageResult.Suspend)
                 request.PendingLogin = rule;

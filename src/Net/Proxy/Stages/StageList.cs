@@ -1,4 +1,5 @@
 using HaActors.Net.Certificates;
+using HaActors.Net.Proxy.Cache;
 using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Pipeline;
@@ -25,6 +26,8 @@ internal static class StageList
             new BodySizeStage(),
             new RuleStage(RuleOwner.Backend, passwords),
             new StaticFolderStage(loop),
+            // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.
+            new CacheStage(loop, loop.Layers.Get<CacheRegistry>()),
         ];
     }
 }

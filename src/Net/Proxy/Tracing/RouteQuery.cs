@@ -8,5 +8,5 @@ namespace HaActors.Net.Proxy.Tracing;
 public sealed record RouteQuery(string Frontend, IPAddress Client, IPEndPoint Destination, string ServerName, string Head);
 
 /// <summary>One step of a request's route.</summary>
-/// <param name="Step">frontend, limit, rule, backend or result.</param>
+/// <param name="Step">frontend, limit, rule, backend, cache or result.</param>
 public sealed record RouteStep(string Step, string Text);

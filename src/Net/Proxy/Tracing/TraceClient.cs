@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Limits;
@@ -41,6 +42,8 @@ internal sealed class TraceClient(EventLoop loop, LoopFrontend frontend, RouteQu
     public void TrackConnection(OpenConnections open) => Trace.Count(open);
 
     public void TrackRequest(OpenConnections open) => Trace.Count(open);
+
+    public bool IsAuthenticatedFor(LoopBackend backend) => IsTls && ClientAuth?.Settings is { CaFile: not null, IsRequired: true };
 
     public void ResumeRequest() => throw new NotSupportedException("A traced request is never suspended.");
 }
