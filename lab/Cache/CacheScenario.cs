@@ -35,7 +35,7 @@ internal sealed class CacheScenario(ScenarioReporter reporter, LabSite site, Ori
         reporter.Step("Three nodes start, each with a cache");
         origin.Start();
         // Responses wait while the scenario opens its connections, which takes seconds on a busy machine.
-        LabSite.AppendSharedConfig($$"""
+        site.Configure($$"""
             ha.frontends.www { mode = http, backend = pages }
             ha.backends.pages {
               servers.origin.address = "{{LabSite.WatcherAddress}}:{{OriginPort}}"
@@ -55,8 +55,8 @@ internal sealed class CacheScenario(ScenarioReporter reporter, LabSite site, Ori
         var node = site.Nodes[0];
         var pages = Visitor.GetTogether(node.Address, Shop, Origin.SlowPath, SimultaneousMisses, () =>
         {
-            reporter.Await(Timeout, "all are waiting", () => node.ShowTable("traffic").Any(row =>
-                row["name"] == "www" && row["node"] == node.Name && int.Parse(row["requests"]) >= SimultaneousMisses));
+            reporter.Await(Timeout, "all are connected", () => node.ShowTable("traffic").Any(row =>
+                row["name"] == "www" && row["node"] == node.Name && int.Parse(row["sessions"]) >= SimultaneousMisses));
             origin.ReleaseSlowPage();
         });
         var served = pages.Count(page => page == new Page(200, "1"));
@@ -115,8 +115,9 @@ internal sealed class CacheScenario(ScenarioReporter reporter, LabSite site, Ori
         }
 
         var failures = pages.FindAll(page => page.Status != 200);
-        reporter.Check(failures.Count == 0, $"{failures.Count} of {pages.Count} requests failed {failures.FirstOrDefault()}");
-        reporter.RecordMeasurement($"{failures.Count} of {pages.Count} requests for stored pages failed");
+        var summary = $"{failures.Count} of {pages.Count} requests for stored pages failed";
+        reporter.Check(failures.Count == 0, summary + string.Concat(failures.Take(3).Select(page => $"; {page}")));
+        reporter.RecordMeasurement(summary);
         reporter.Await(Timeout, "every node has served expired pages", () =>
             site.Nodes[0].ShowTable("cache").Count(row => row["stale"] != "0") == Nodes);
         reporter.Await(Timeout, "they are fetched again", () => !GetFromAllNodes(Shop, paths[0]).Intersect(pages).Any());

@@ -40,10 +40,8 @@ internal sealed class PurgeActor : ReplicatedTableActor<PurgeEntry>
 
     private void OnPurge(CacheMessages.Purge command)
     {
-        var entry = _purges.CreateEntry(command.Selection);
-        var removed = Apply(entry);
+        var removed = Apply(_purges.CreateEntry(command.Selection));
         var text = $"Purged. {_node} had {removed} matching {(removed == 1 ? "response" : "responses")}.";
-        Publish([entry]);
         ConfirmAsync().PipeTo(Sender, Self, unreached => new AdminMessages.ChangeResult(true, text) { Unreached = unreached });
     }
 
@@ -52,6 +50,8 @@ internal sealed class PurgeActor : ReplicatedTableActor<PurgeEntry>
     {
         if (_purges.Merge(entry) is not { } purge)
             return 0;
+        // A peer's entry is passed on too, because its origin may not reach every node, or may die first.
+        Publish([entry]);
         var removed = _plane.PurgeCache(purge);
         if (purge != entry.Purge && removed > 0)
             Log.Info("Emptied the response caches, because this node missed purges that are older than the last {0}.", PurgeLog.MaxPurges);

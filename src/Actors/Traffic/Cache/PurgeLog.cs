@@ -26,7 +26,7 @@ public sealed class PurgeLog
     public IReadOnlyList<PurgeEntry> ReadAll() =>
         [.. _droppedUpTo.Select(dropped => new PurgeEntry(dropped.Key, dropped.Value, null)), .. _purges.Values];
 
-    /// <summary>Numbers a purge that this node has received as a command. The caller merges and publishes the entry.</summary>
+    /// <summary>Numbers a purge that this node has received as a command. The caller merges the entry.</summary>
     public PurgeEntry CreateEntry(CachePurge purge) => new(_self, ++_lastNumber, purge);
 
     /// <summary>Merges an entry, and returns what this node has to remove from its caches because of it, or null.</summary>
