@@ -28,6 +28,9 @@ public sealed class ActiveSettings(ServiceSettings start)
     /// </summary>
     internal ImmutableHashSet<string> RemovedFrontends { get; set; } = [];
 
+    /// <summary>Backends whose cache a reload has removed, until no frontend uses them any more. Used by the guardian only.</summary>
+    internal ImmutableHashSet<string> RemovedCaches { get; set; } = [];
+
     /// <summary><see cref="Current"/> with the servers that were discovered or changed at run time. Set by the guardian.</summary>
     public ServiceSettings Effective
     {

@@ -23,6 +23,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         var previous = settings.Current;
         (settings.Current, settings.Pending) = (next, null);
         settings.RemovedFrontends = settings.RemovedFrontends.Union(FrontendNamesOf(previous)).Except(FrontendNamesOf(next));
+        settings.RemovedCaches = settings.RemovedCaches.Union(CachesOf(previous)).Except(CachesOf(next));
         services.DataPlane.HoldBinds();
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
@@ -55,7 +56,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
 
     /// <summary>
     /// Closes the listeners that the current revision does not have. Runs after the frontends of the current revision have opened, so that
-    /// a port that passes from one frontend to another is never closed.
+    /// a port that passes from one frontend to another is never closed. Also empties the caches of removed backends.
     /// </summary>
     public void Complete()
     {
@@ -67,9 +68,15 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
 
         settings.RemovedFrontends = [];
         services.DataPlane.ReleaseBinds();
+        foreach (var backend in settings.RemovedCaches)
+            services.DataPlane.PurgeCache(new CachePurge { Backend = backend });
+        settings.RemovedCaches = [];
     }
 
     private string Cause => $"it was removed in configuration revision {settings.Current.Revision}";
 
     private static IEnumerable<string> FrontendNamesOf(ServiceSettings revision) => revision.Frontends.Select(frontend => frontend.Name);
+
+    private static IEnumerable<string> CachesOf(ServiceSettings revision) =>
+        revision.Backends.Where(backend => backend.Http.Cache is not null).Select(backend => backend.Name);
 }

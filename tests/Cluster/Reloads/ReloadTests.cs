@@ -113,6 +113,22 @@ public sealed class ReloadTests
         Assert.False(node.DataPlane.HoldsBinds);
     }
 
+    [Fact]
+    public async Task Reload_empties_only_the_cache_of_a_removed_backend()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        await node.AskAsync<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance);
+        var settings = Samples.Settings("h1", cluster.Vips);
+        var kept = settings.Backends[0] with { Http = new() { Cache = new() } };
+        await ReloadAsync(node, settings with { Revision = 2, Backends = [kept, kept with { Name = "removed" }] });
+
+        await ReloadAsync(node, settings with { Revision = 3, Backends = [kept] });
+
+        Assert.Equal([new CachePurge { Backend = "removed" }], node.DataPlane.Purges.Where(purge => purge.Backend.Length > 0));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -79,7 +79,7 @@ internal struct CacheDirectives
         var name = end < 0 ? directive : directive[..end];
         var argument = directive[name.Length..];
         HasAny = true;
-        IsIrregular |= name.IsEmpty || argument is [not (byte)'=', ..];
+        IsIrregular |= !char.IsAsciiLetter((char)directive[0]) || argument is [not (byte)'=', ..];
         NoStore |= Ascii.EqualsIgnoreCase(name, "no-store"u8);
         NoCache |= Ascii.EqualsIgnoreCase(name, "no-cache"u8);
         Private |= Ascii.EqualsIgnoreCase(name, "private"u8);

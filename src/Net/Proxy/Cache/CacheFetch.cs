@@ -1,3 +1,4 @@
+using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Pipeline;
 using HaActors.Net.Proxy.Stats;
@@ -95,13 +96,23 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         var policy = new ResponsePolicy(status, StoredHead.LinesOf(writer.Written), StoredHead.ReadAge(head, bytes));
         if (isConfirmed)
             Confirmed = new StoredResponse(writer.Written.ToArray(), policy, stale!.Body, loop.Now);
-        if (FindObstacle(policy, head) is not NotStoredReason.None and var reason)
+        if (FindObstacle(policy, head, StreamingContent.IsStreamingResponse(head, bytes)) is not NotStoredReason.None and var reason)
             Reject(reason, status);
         else
             Accept(writer.Written.ToArray(), policy, head);
     }
 
     public void OnFailure() => Fail(CacheResult.StaleIfDown);
+
+    /// <summary>Called on any loop whose requests have waited in vain, so that later ones do not.</summary>
+    public void OnLockTimeout()
+    {
+        // The body may be endless, or its client slow. Neither is a failure of the server.
+        if (IsReceiving)
+            cache.Unshared.Add(request, NotStoredReason.None);
+        else
+            stale?.LastFailure = CacheResult.StaleIfDown;
+    }
 
     public ReadOnlySpan<byte> Transform(ReadOnlySpan<byte> data, bool isEnd)
     {
@@ -110,7 +121,7 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         if (!Fits(response.Body.Length + (long)data.Length))
             Reject(NotStoredReason.TooLarge, response.Policy.Status);
         else if (!response.Body.TryAppend(data))
-            Finish(NotStoredReason.Memory, mayRepeat: false);
+            GiveUpForMemory();
         else if (isEnd)
             Store(response);
         return data;
@@ -129,7 +140,7 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
 
     private bool Fits(long length) => length <= Math.Min(cache.Settings.MaxObjectSize, cache.Settings.MaxSize - loop.Memory.BufferSize);
 
-    private NotStoredReason FindObstacle(in ResponsePolicy policy, ResponseHead head)
+    private NotStoredReason FindObstacle(in ResponsePolicy policy, ResponseHead head, bool isStreaming)
     {
         if (request.IsHead && Confirmed is null)
             return NotStoredReason.Method;
@@ -137,7 +148,7 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
             return NotStoredReason.Request;
         if (policy.FindObstacle(request.Audience, cache.Settings) is not NotStoredReason.None and var reason)
             return reason;
-        if (head.Body == BodyKind.UntilClose || (head.Body == BodyKind.Chunked && head.HasOtherTransferCoding))
+        if (head.Body == BodyKind.UntilClose || (head.Body == BodyKind.Chunked && (head.HasOtherTransferCoding || isStreaming)))
             return NotStoredReason.Incomplete;
         return head.Body == BodyKind.Length && !Fits(head.ContentLength) ? NotStoredReason.TooLarge : NotStoredReason.None;
     }
@@ -157,6 +168,8 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         var response = new StoredResponse(stored, policy, body, loop.Now) { Url = Url, Vary = vary, Selector = selector.Written.ToArray() };
         if (Confirmed is null)
             _incoming = response;
+        if (!IsUsable(response))
+            cache.Unshared.Add(request, NotStoredReason.None);
         if (head.Body == BodyKind.None)
             Store(response);
     }
@@ -166,18 +179,20 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         _incoming?.Body.Complete();
         if (!cache.Registry.TryMakeRoom(response.SizeWithoutBody))
         {
-            Finish(NotStoredReason.Memory, mayRepeat: false);
+            GiveUpForMemory();
             return;
         }
 
-        var isUsable = response.GetTimeToLive(loop.Now, cache.Settings) > 0
-            || response.MayServeStale(CacheResult.StaleWhileRevalidate, loop.Now, cache.Settings);
-        if (isUsable)
+        if (IsUsable(response))
             cache.Unshared.Remove(request);
         else
             cache.Unshared.Add(request, NotStoredReason.None);
         Finish(cache.TryStore(response, this) ? NotStoredReason.None : NotStoredReason.Purged, mayRepeat: true);
     }
+
+    private bool IsUsable(StoredResponse response) =>
+        response.GetTimeToLive(loop.Now, cache.Settings) > 0
+        || response.MayServeStale(CacheResult.StaleWhileRevalidate, loop.Now, cache.Settings);
 
     private void Reject(NotStoredReason reason, int status)
     {
@@ -189,6 +204,12 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         if (isReplaced && stale is not null)
             cache.Remove(stale);
         Finish(reason, mayRepeat: false);
+    }
+
+    private void GiveUpForMemory()
+    {
+        cache.Unshared.Add(request, NotStoredReason.Memory);
+        Finish(NotStoredReason.Memory, mayRepeat: false);
     }
 
     private void Fail(CacheResult reason)

@@ -1,7 +1,6 @@
 using HaActors.Net.Common;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Pipeline;
-using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Cache;
 
@@ -54,9 +53,7 @@ internal sealed class FetchWaiters(EventLoop loop)
                 return;
             }
 
-            // A fetch that is receiving may only be slowed down by its client.
-            if (!fetch.IsReceiving)
-                fetch.Stale?.LastFailure = CacheResult.StaleIfDown;
+            fetch.OnLockTimeout();
             ResumeAll(mayRepeat: false);
         }
 

@@ -78,7 +78,7 @@ internal readonly struct ResponsePolicy
         Audience.Anonymous => true,
         // A personal page often has only a validator, or no cache headers at all.
         Audience.WithCookies => _lifetime > 0 || (_lifetime == 0 && _directives.Public),
-        _ => _lifetime is not null && AllowsAuthenticated,
+        _ => AllowsAuthenticated && IsSharedWith(Audience.WithCookies),
     };
 
     public NotStoredReason FindObstacle(Audience audience, CacheSettings settings)

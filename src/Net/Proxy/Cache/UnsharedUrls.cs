@@ -15,7 +15,7 @@ internal sealed class UnsharedUrls
 
     private readonly int[] _slots = new int[1 << SlotBits];
 
-    /// <summary>Returns null if the URL is not listed, and None if its response was stored but needs a revalidation for each use.</summary>
+    /// <summary>Returns null if the URL is not listed, and None if its response can be stored but is too slow or never fresh.</summary>
     public NotStoredReason? Find(CacheRequest request)
     {
         var slot = GetSlot(request, out var tag);

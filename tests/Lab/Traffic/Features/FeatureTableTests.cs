@@ -36,6 +36,18 @@ public sealed class FeatureTableTests(FeatureServers servers) : IClassFixture<Fe
 
     [Theory(Timeout = TimeoutMilliseconds)]
     [MemberData(nameof(Rows))]
+    public async Task Cache_does_not_delay_streamed_messages(Protocol protocol, bool isServerHttp2)
+    {
+        using var proxy = Proxy(isServerHttp2).Load(backend: "cache { default-max-age = 1m }");
+        using var client = proxy.Client(protocol);
+        using var open = await client.OpenAsync();
+        Assert.StartsWith("HaActors; fwd=", client["Cache-Status"]);
+        await open.PassAsync(new string('a', 100_000));
+        await AssertUndisturbedAsync(open);
+    }
+
+    [Theory(Timeout = TimeoutMilliseconds)]
+    [MemberData(nameof(Rows))]
     public async Task Rules_modify_request_and_response_headers_and_deny_affects_only_the_matching_request(
         Protocol protocol, bool isServerHttp2)
     {

@@ -26,10 +26,11 @@ public sealed class CollapsingTests : IDisposable
     [Theory]
     [InlineData("Cache-Control: private")]
     [InlineData("Cache-Control: no-cache|ETag: \"1\"")]
+    [InlineData(Fresh + "|Content-Type: text/event-stream|Transfer-Encoding: chunked")]
     public void Requests_for_a_response_that_cannot_be_shared_go_to_the_server_together(string headers)
     {
         Send(5);
-        _site.Accept().Server.SendText(Response(headers));
+        _site.Accept().Server.SendText(Response(headers, ""));
 
         // Neither those that waited nor later ones wait for each other.
         for (var i = 0; i < 4; i++)

@@ -21,6 +21,7 @@ public sealed class IsolationTests : IDisposable
     [
         "", "max-age=600", "public, max-age=600", "s-maxage=600", "private, max-age=600", "no-store, max-age=600", "no-cache",
         "max-age=0, stale-while-revalidate=600", "public, max-age=0, stale-if-error=600", "max-age=600, set-cookie",
+        "max-age=0, must-revalidate",
     ];
 
     private static readonly string[] Varies = ["", "Accept-Language", "Cookie", "Authorization, X-User", "*"];
@@ -155,7 +156,8 @@ public sealed class IsolationTests : IDisposable
         var isIntruder = user.Login is "basic" or "forward" && choices >= 14;
         if (isIntruder && !headers.Remove("Authorization"))
             headers["X-Token"] = "wrong";
-        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://localhost/{page.Control}/{page.Vary}")
+        var path = $"/{(char)('a' + page.Control)}{(char)('a' + page.Vary)}";
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"https://localhost{path}")
         {
             Version = (choices & 2) == 0 ? HttpVersion.Version11 : HttpVersion.Version20,
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
@@ -177,7 +179,7 @@ public sealed class IsolationTests : IDisposable
         var reader = new Visit(id, user.Login, Select(page, headers.GetValueOrDefault));
         var parts = (await response.Content.ReadAsStringAsync()).Split(' ', 4);
         var author = new Visit(parts[1], parts[2], parts[3]);
-        Assert.Equal(request.RequestUri!.AbsolutePath, parts[0]);
+        Assert.Equal(path, parts[0]);
         Assert.True(author == reader || MayShare(page, author, reader), $"{reader} got the response to {author} for {page}");
     }
 
@@ -195,7 +197,7 @@ public sealed class IsolationTests : IDisposable
         var path = request.Head.Split(' ')[1];
         if (path == "/verify")
             return Response($"X-User: {request["X-Token"]}|{Fresh}", "", request["X-Token"] == "wrong" ? 401 : 200);
-        var page = new Page(path[1] - '0', path[3] - '0');
+        var page = new Page(path[1] - 'a', path[2] - 'a');
         var turn = Interlocked.Increment(ref _served);
         if (turn % 11 == 0)
             return Response("", "failed", 503);
