@@ -41,7 +41,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     {
         var value = Find(key);
         if (value is not (null or ConfigObject))
-            reading.Fail(value, "must be a block { … }");
+            reading.Fail(value, $"must be a block {{ … }}{(ForeignKeys.FindExample(key, [key]) is { } text ? $"; write {text}" : "")}");
         return value as ConfigObject;
     }
 

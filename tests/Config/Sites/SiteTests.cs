@@ -69,6 +69,9 @@ public sealed class SiteTests
     [InlineData("paths.api.to = \"a:80\"", "must be a path")]
     [InlineData("paths.\"/a\".https = off", "unknown key")]
     [InlineData("proxy_pass = a", "write to = [")]
+    [InlineData("proxy_cache = on", "write cache { }")]
+    [InlineData("cache = off", "cache.enabled = off")]
+    [InlineData("cache.ttl = 5m", "write default-max-age")]
     [InlineData("gzip = on", "write backend.compression.algo")]
     public void Error_names_the_site_and_its_line(string keys, string rule)
     {
