@@ -1,4 +1,3 @@
-using HaActors.Net.Model;
 using HaActors.Net.Tests.Proxy.Http2;
 using static HaActors.Net.Tests.Proxy.Cache.CacheFixture;
 
