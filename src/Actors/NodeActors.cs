@@ -222,7 +222,8 @@ internal static class NodeActors
             .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
             .Receives<ClusterSnapshot>();
 
-        yield return new ChildSpec("diagnosis", Lifetime.Node, settings => DiagnosisActor.Props(Replication(settings), services.DataPlane))
+        yield return new ChildSpec(
+                "diagnosis", Lifetime.Node, settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
             .Handles<IDiagnosisQuery>()
             .Receives<ClusterSnapshot>();
 

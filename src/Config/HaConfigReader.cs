@@ -119,7 +119,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
-        root = SiteExpansion.Expand(root, reading);
+        root = SiteExpansion.Expand(root, reading, out var sites);
         var top = new Section(reading, root, ReferenceConf.Tree);
         var ha = top.GetSection("ha");
         var akka = top.GetBlock("akka");
@@ -138,6 +138,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Placement = PlacementReader.Read(ha.GetSection("placement")),
             Tracks = TrackReader.Read(ha),
+            Sites = sites,
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };

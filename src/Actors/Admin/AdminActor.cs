@@ -71,7 +71,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
         Receive<AdminMessages.GetServers>(
             _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic) with { CutOff = CutOff }));
-        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(TrafficTables.BuildTable(_settings, _clusterTraffic, get.WithServers)));
+        Receive<AdminMessages.GetTraffic>(get => Sender.Tell(new AdminMessages.TrafficTable(BuildTrafficRows(get.WithServers))));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
         Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(BuildProblemRows())));
         Receive<StatusMessages.GetService>(_ => Sender.Tell(BuildServiceReport()));
@@ -80,7 +80,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
             ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic).Rows,
             ClusterTables.BuildHealthTable(_settings, _snapshot).Rows,
-            TrafficTables.BuildTable(_settings, _clusterTraffic).Rows)
+            BuildTrafficRows(withServers: true))
         {
             Problems = BuildProblemRows(),
         }));
@@ -126,8 +126,17 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private void OnCountersRead(DataPlaneCounters counters)
     {
         _counters = counters;
-        _status.Requests.Update(_settings, counters, backend => _backends.GetValueOrDefault(backend)?.Failed == true, _status.Problems);
+        _status.Requests.Update(_settings, counters, HasNoServer, _status.Problems);
     }
+
+    private bool HasNoServer(string backend) => _backends.GetValueOrDefault(backend)?.Failed == true;
+
+    // The latency is an average over the last responses, so a backend without a server would keep its last value for ever.
+    private ImmutableArray<AdminMessages.TrafficRow> BuildTrafficRows(bool withServers) =>
+    [
+        .. TrafficTables.BuildTable(_settings, _clusterTraffic, withServers).Rows
+            .Select(row => HasNoServer(row.Backend) ? row with { LatencyMs = 0 } : row),
+    ];
 
     private StatusMessages.ServiceReport BuildServiceReport()
     {

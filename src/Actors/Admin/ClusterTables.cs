@@ -177,6 +177,7 @@ internal static class ClusterTables
         {
             LateWakeUps = last?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = last?.Wire?.WorstLateMs ?? 0,
+            Version = VersionOf(last),
             DownSince = lost.UnixMs == 0 ? "" : DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(lost.UnixMs)),
         };
     }
@@ -202,6 +203,16 @@ internal static class ClusterTables
         {
             LateWakeUps = report?.Wire?.LateWakeUps ?? 0,
             WorstLateMs = report?.Wire?.WorstLateMs ?? 0,
+            Version = VersionOf(report),
         };
     }
+
+    // Releases 0.1 and 0.2 do not report their version, and 0.1 reports no leader either.
+    private static string VersionOf(ClusterMessages.NodeReport? report) => report switch
+    {
+        null => "",
+        { Release: { } release } => release,
+        { Leader: null } => "0.1",
+        _ => "0.2",
+    };
 }

@@ -50,8 +50,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
             }
         });
         Receive<CheckExpiry>(_ => OnCheckExpiry(InUse(), problems, time.GetUtcNow().UtcDateTime));
-        Receive<AdminMessages.GetCertificates>(_ =>
-            Sender.Tell(new AdminMessages.CertificateTable([.. InUse().Select(each => RowOf(each, time.GetUtcNow().UtcDateTime))])));
+        Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings.Sites, time.GetUtcNow().UtcDateTime)));
 
         ImmutableArray<CertificateExpiry> InUse() =>
             [.. CertificateExpiry.ListAll(settings, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
@@ -83,6 +82,14 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private static string SubjectOf(CertificateExpiry certificate) => $"{certificate.Key} {certificate.ChainFile}";
 
     private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
+
+    private AdminMessages.CertificateTable BuildTable(
+        ImmutableArray<CertificateExpiry> certificates, ImmutableArray<SiteSettings> sites, DateTime now) =>
+        new([.. certificates.Select(each => RowOf(each, now))])
+        {
+            Sites = SiteCertificates.Find(sites, certificates)
+                .ToImmutableDictionary(each => each.Site, each => RowOf(each.Certificate, now)),
+        };
 
     private AdminMessages.CertificateRow RowOf(CertificateExpiry certificate, DateTime now)
     {

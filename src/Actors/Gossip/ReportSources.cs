@@ -1,3 +1,4 @@
+using System.Reflection;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Monitoring;
@@ -11,6 +12,9 @@ namespace HaActors.Actors.Gossip;
 public sealed class ReportSources(
     IRedundancyEngine engine, LocalStatus status, OutsideNodes outside, SpreadState spread, PlannedMoves moves)
 {
+    private static readonly string? Release =
+        typeof(ReportSources).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;
+
     /// <summary>Raised on any thread when the node's status changes, so that a report is due.</summary>
     public event Action? Changed
     {
@@ -32,6 +36,7 @@ public sealed class ReportSources(
         {
             Absent = picture.Absent.Entries.IsEmpty ? null : [.. picture.Absent.Entries.Values],
             Leader = picture.View.Leader?.ToString() ?? "",
+            Release = Release,
             IntentDigest = picture.Intent.Digest,
             Foreign = facts.ExternalMasters(outside.VacantSeeds),
             Seats = spread.Members is { IsEmpty: false } seats ? seats : null,

@@ -280,6 +280,9 @@ public static class AdminMessages
 
         /// <summary>When the node went down, in UTC, ISO 8601 with milliseconds. Empty if it is not down.</summary>
         public string DownSince { get; init; } = "";
+
+        /// <summary>The version of its program; empty if it has not reported.</summary>
+        public string Version { get; init; } = "";
     }
 
     /// <summary>The reply to <see cref="GetServers"/>, in configuration order.</summary>
@@ -337,9 +340,9 @@ public static class AdminMessages
     /// <param name="Name">The name of the frontend, backend or server.</param>
     /// <param name="State">open or closed for a frontend; otherwise empty.</param>
     /// <param name="Sessions">Currently open sessions.</param>
-    /// <param name="Rate">Sessions in the last second; requests for a frontend in mode http.</param>
+    /// <param name="Rate">Sessions in the last second; requests in mode http.</param>
     /// <param name="Waiting">Sessions in its queue.</param>
-    /// <param name="LatencyMs">The recent average time from request or connection to the server's response.</param>
+    /// <param name="LatencyMs">The recent average time from request or connection to the server's response; 0 without a server.</param>
     /// <param name="BytesIn">Bytes received from clients.</param>
     public sealed record TrafficRow(
         string Type,
@@ -443,7 +446,11 @@ public static class AdminMessages
     }
 
     /// <summary>The reply to <see cref="GetCertificates"/>: the loaded certificates that this node presents.</summary>
-    public sealed record CertificateTable(ImmutableArray<CertificateRow> Rows) : INodeMessage;
+    public sealed record CertificateTable(ImmutableArray<CertificateRow> Rows) : INodeMessage
+    {
+        /// <summary>The certificate of each site that has one, by site name.</summary>
+        public ImmutableDictionary<string, CertificateRow> Sites { get; init; } = [];
+    }
 
     /// <summary>One certificate.</summary>
     /// <param name="Subject">The frontend, backend or node that presents it.</param>

@@ -59,6 +59,10 @@ public static class ClusterMessages
         /// <summary>The sender's clock when it built the report, in Unix milliseconds. Null from release 0.2.</summary>
         public long? ClockUnixMs { get; init; }
 
+        /// <summary>The version of the sender's program. Null from release 0.2.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Release { get; init; }
+
         /// <summary>The former members, so that new nodes learn of them. Null if there are none.</summary>
         public ImmutableArray<Absence>? Absent { get; init; }
 

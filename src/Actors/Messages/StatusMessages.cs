@@ -86,5 +86,8 @@ public static class StatusMessages
 
         /// <summary>The VIPs that the status counts as not served because of this problem.</summary>
         public ImmutableArray<string> Vips { get; init; } = [];
+
+        /// <summary>The backend, if the problem is that it has no usable server; otherwise empty.</summary>
+        public string EmptyBackend { get; init; } = "";
     }
 }

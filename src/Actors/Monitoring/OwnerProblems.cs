@@ -84,6 +84,11 @@ internal static class OwnerProblems
             _ => ("not-served", $"{sentence}."),
         };
         var severity = kind is FaultKind.RoutePending or FaultKind.Lagging ? ProblemSeverity.Warning : ProblemSeverity.Bad;
-        return new(label, severity, text, "") { Nodes = [.. nodes], Vips = [.. vips] };
+        return new(label, severity, text, "")
+        {
+            Nodes = [.. nodes],
+            Vips = [.. vips],
+            EmptyBackend = kind == FaultKind.Servers ? faults[0].Backend : "",
+        };
     }
 }

@@ -57,6 +57,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string KeepingEnded = "KE1";
     private const string TablePage = "RP1";
     private const string TableAck = "RA1";
+    private const string GetRanking = "GR1";
+    private const string NodeRanking = "RK1";
 
     // The manifests of unreadable messages are remembered so that each is logged only once. A peer can send arbitrary manifests, so the
     // number remembered is limited.
@@ -90,6 +92,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         RedirectMessages.KeepingEnded => KeepingEnded,
         ReplicationMessages.Page => TablePage,
         ReplicationMessages.Ack => TableAck,
+        TopMessages.GetRanking => GetRanking,
+        TopMessages.NodeRanking => NodeRanking,
         _ => throw new ArgumentException($"{o.GetType()} has no manifest", nameof(o)),
     };
 
@@ -104,6 +108,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         Intent.IntentShard shard => IntentShardCodec.Write(shard),
         ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
         ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
+        TopMessages.GetRanking query => JsonSerializer.SerializeToUtf8Bytes(query, WireJson.Default.GetRanking),
+        TopMessages.NodeRanking ranking => JsonSerializer.SerializeToUtf8Bytes(ranking, WireJson.Default.NodeRanking),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
         ClusterMessages.ClusterHere here => JsonSerializer.SerializeToUtf8Bytes(here, WireJson.Default.ClusterHere),
         RedirectMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
@@ -137,6 +143,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             IntentShard => IntentShardCodec.Read(bytes) ?? RejectShard(manifest),
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
+            GetRanking =>
+                Read(bytes, manifest, WireJson.Default.GetRanking, query => Enum.IsDefined(query.Subject) && Enum.IsDefined(query.Order)),
+            NodeRanking => Read(bytes, manifest, WireJson.Default.NodeRanking, ranking => HasNoNulls(ranking.Entries)),
             AskCluster => Read(bytes, manifest, WireJson.Default.AskCluster, _ => true),
             ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoNulls(here.Members)),
             OfferVip => Read(bytes, manifest, WireJson.Default.OfferVip, _ => true),
@@ -235,6 +244,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(ClusterMessages.HealthReport))]
 [JsonSerializable(typeof(ReplicationMessages.Page))]
 [JsonSerializable(typeof(ReplicationMessages.Ack))]
+[JsonSerializable(typeof(TopMessages.GetRanking))]
+[JsonSerializable(typeof(TopMessages.NodeRanking))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]
 [JsonSerializable(typeof(ClusterMessages.ClusterHere))]
 [JsonSerializable(typeof(RedirectMessages.OfferVip))]

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config.Syntax;
+using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
 
@@ -16,6 +17,9 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
     public ConfigObject? Acme { get; init; }
 
     public ConfigScalar? RateLimit { get; init; }
+
+    public SiteSettings ToSettings() =>
+        new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => new SitePath(route.Prefix, route.BackendName))]);
 }
 
 /// <param name="Prefix">A path without a trailing slash; empty for the whole site.</param>

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using HaActors.Config.Syntax;
+using HaActors.Net.Model;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Sites;
@@ -13,10 +15,11 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
 
     private readonly ConfigValue _origin = ha.Find("sites")!;
 
-    public static ConfigObject Expand(ConfigObject root, ConfigReadContext reading)
+    public static ConfigObject Expand(ConfigObject root, ConfigReadContext reading, out ImmutableArray<SiteSettings> settings)
     {
         var earlierErrors = reading.Errors.Length;
         var sites = SiteReader.Read(new Section(reading, root, ReferenceConf.Tree).GetSection("ha"));
+        settings = [.. sites.Select(site => site.ToSettings())];
         if (root.Find("ha") is not ConfigObject ha)
             return root;
         if (ha.Find("sites") is not null)
@@ -74,7 +77,7 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
         if (sites.Exists(site => site.UsesTls))
         {
             backends.Set(RedirectBackend, new BlockBuilder(_origin).Set("rules", "redirect scheme https code 308"));
-            frontends.Set("sites-https", CreateFrontend("sites-https", isTls: true));
+            frontends.Set(SiteSettings.TlsFrontend, CreateFrontend(SiteSettings.TlsFrontend, isTls: true));
         }
 
         return From(ha).Set("frontends", Combine("frontend", frontends)).Set("backends", Combine("backend", backends)).Build();

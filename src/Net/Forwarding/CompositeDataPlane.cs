@@ -6,6 +6,7 @@ using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Proxy.Tracing;
 
 namespace HaActors.Net.Forwarding;
@@ -46,6 +47,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     }
 
     public ImmutableArray<FailureCount> TakeFailures() => proxy.TakeFailures();
+
+    public TopSample TakeTopSample() => proxy.TakeTopSample();
 
     public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => proxy.TraceRoute(query);
 

@@ -9,6 +9,7 @@ using HaActors.Net.Proxy.Backends;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
+using HaActors.Net.Proxy.Http;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Http2.FlowControl;
 using HaActors.Net.Proxy.Limits;
@@ -18,6 +19,7 @@ using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Supervision;
 using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Proxy.Tracing;
 
 namespace HaActors.Net.Proxy;
@@ -294,6 +296,19 @@ public sealed class DataPlane : IDataPlane
             FailureRecorder[] recorders = [.. _loops.Select(_ => new FailureRecorder())];
             RunOnEveryLoop((loop, i) => (loop.Frontends.Failures, recorders[i]) = (recorders[i], loop.Frontends.Failures));
             return [.. recorders.SelectMany(recorder => recorder.Read())];
+        }
+    }
+
+    public TopSample TakeTopSample()
+    {
+        lock (_lock)
+        {
+            if (_disposed)
+                return TopSample.Empty;
+            var samples = _loops.Select(loop => loop.Messages.Top.Take()).ToList();
+            foreach (var loop in _loops.Where(loop => loop.Messages.Top.HasRequests))
+                loop.Post(each => each.Messages.Top.Publish());
+            return new([.. samples.SelectMany(sample => sample.Paths)], [.. samples.SelectMany(sample => sample.Clients)]);
         }
     }
 

@@ -6,6 +6,7 @@ using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Proxy.Tracing;
 
 namespace HaActors.Net.Proxy;
@@ -76,6 +77,9 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Returns the requests and connections that have failed since the previous call.</summary>
     ImmutableArray<FailureCount> TakeFailures();
+
+    /// <summary>Returns requests by path and by client. Does not wait for the loops, so the result lags by one call.</summary>
+    TopSample TakeTopSample();
 
     /// <summary>Determines the route of a request without sending it.</summary>
     ImmutableArray<RouteStep> TraceRoute(RouteQuery query);

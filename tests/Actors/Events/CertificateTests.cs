@@ -2,6 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Events;
 using HaActors.Actors.Messages;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Tests.Fakes;
 
@@ -38,6 +39,29 @@ public sealed class CertificateTests : ActorTest
         var warned = Expect<EventMessages.WarningRaised>();
         Assert.Equal("h1", warned.Subject);
         Assert.StartsWith("the certificate node.pem expired on ", warned.Text);
+    }
+
+    [Fact]
+    public void Site_has_the_certificate_with_its_name_or_else_a_wildcard()
+    {
+        var tls = new TlsBindSettings(
+            [ExpiringIn("all.pem", 20) with { Names = ["*.a.test"] }, ExpiringIn("shop.pem", 30) with { Names = ["shop.a.test"] }],
+            [], TlsVersion.Tls12, null, false);
+        var settings = Samples.Settings("h1", []) with
+        {
+            Frontends = [Samples.Frontend with { Name = SiteSettings.TlsFrontend, Tls = tls }],
+            Sites =
+            [
+                new(["shop.a.test"], true, []), new(["blog.a.test"], true, []), new(["b.test"], true, []), new(["c.a.test"], false, []),
+            ],
+        };
+
+        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time, Timings))
+            .Tell(AdminMessages.GetCertificates.Instance);
+
+        Assert.Equal(
+            ["blog.a.test all.pem", "shop.a.test shop.pem"],
+            Expect<AdminMessages.CertificateTable>().Sites.Select(each => $"{each.Key} {each.Value.Certificate}").Order());
     }
 
     [Fact]

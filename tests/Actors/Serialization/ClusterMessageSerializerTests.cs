@@ -9,6 +9,7 @@ using HaActors.Actors.Serialization;
 using HaActors.Actors.Tests.Placement.Solver;
 using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Health;
+using HaActors.Net.Proxy.Top;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serialization;
@@ -59,6 +60,8 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", []) { Piece = new(2, 1) } },
         { "RP1", new ReplicationMessages.Page(7, 8, "{}\n"u8.ToArray()) },
         { "RA1", new ReplicationMessages.Ack(7, 8) },
+        { "GR1", new TopMessages.GetRanking(TopSubject.Clients, TopOrder.Errors, "shop.test") },
+        { "RK1", new TopMessages.NodeRanking("h1", [new("shop.test", "/cart", new(5, 4, 3, 2, 1))]) },
         { "AC1", new ClusterMessages.AskCluster("10.0.0.1:4053") },
         { "CH1", new ClusterMessages.ClusterHere(["10.0.0.1:4053", "10.0.0.2:4053"]) },
         { "OV1", new RedirectMessages.OfferVip("web", "h1") },
@@ -104,6 +107,15 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
             Assert.Equal(count, servers.Count(server => snapshot.Health.Find("h2", name, server.Server)?.Check == "PROCTOUT"));
         }
+    }
+
+    [Fact]
+    public void Ranking_with_the_longest_names_fits_in_a_frame()
+    {
+        var entry = new TopEntry(new string('s', 253), new string('<', 129), new(1L << 40, 1L << 40, 1L << 40, 1L << 50, 1L << 30));
+        var ranking = new TopMessages.NodeRanking("h1", [.. Enumerable.Repeat(entry, TopMessages.MaxRows)]);
+
+        Assert.InRange(_serializer.ToBinary(ranking).Length, 1, 120_000);
     }
 
     [Theory]

@@ -36,6 +36,8 @@ public sealed class SiteTests
             """);
 
         Assert.Equal(["site-shop_test_a_b", "site-shop_test_a", "site-shop_test"], RoutesOf(services.Frontends[1]));
+        Assert.Equal(["/a/b", "/a", ""], services.Sites.Single().Paths.Select(path => path.Prefix));
+        Assert.Equal(RoutesOf(services.Frontends[1]), services.Sites.Single().Backends);
         var denials = services.Backends[0].Http.Rules.Select(rule => rule.Action).OfType<HttpAction.Deny>();
         Assert.Equal([403, 410, 404, 405], denials.Select(deny => deny.Status));
     }

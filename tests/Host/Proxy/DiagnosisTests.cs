@@ -1,6 +1,7 @@
 using System.Net;
 using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Proxy.Tracing;
 using HaActors.Tests.Shared;
 
@@ -28,6 +29,33 @@ public sealed class DiagnosisTests : ConfiguredProxyTest
         Assert.Equal((1, "GET /dead"), (failure.Count, failure.Request));
         Assert.Contains($"{Guid.Parse(failure.RequestId)}", line);
         Assert.Empty(Plane.TakeFailures());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Requests_are_counted_by_host_and_path_without_the_query_string(bool usesHttp2)
+    {
+        UsesHttp2 = usesHttp2;
+        Configure(
+            Rules("use-backend dead if { path-beg /dead }", "deny if { path /admin }"),
+            $"ha.backends.dead {{ retries = 0, servers.d1.address = \"{TestPorts.NextEndpoint()}\" }}");
+        foreach (var target in new[] { "/?a=1", "/?a=2", "/admin", "/dead;session=secret?token=secret" })
+        {
+            await StatusAsync(target, "Host: Shop.Test:8080");
+            await NextLogLineAsync();
+        }
+
+        Plane.TakeTopSample();
+        // Waits until the loop has run what the first call posted.
+        Plane.ResetPeaks();
+        var sample = Plane.TakeTopSample();
+
+        Assert.Equal(["shop.test / 2 0 0", "shop.test /admin 1 0 1", "shop.test /dead 1 1 0"], sample.Paths.Select(Format).Order());
+        Assert.Equal([" 127.0.0.1 4 1 1", "shop.test 127.0.0.1 4 1 1"], sample.Clients.Select(Format).Order());
+
+        static string Format(TopEntry entry) =>
+            $"{entry.Host} {entry.Subject} {entry.Counts.Requests} {entry.Counts.Errors} {entry.Counts.Rejected}";
     }
 
     [Theory]

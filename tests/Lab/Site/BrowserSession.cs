@@ -66,6 +66,7 @@ internal sealed class BrowserSession : IAsyncDisposable
         foreach (var (width, height) in new[] { (1400, 860), (400, 860) })
         {
             await Page.SetViewportSizeAsync(width, height);
+            await Page.EvaluateAsync("scrollTo(0, 0)");
             await Page.ScreenshotAsync(new() { Path = Path.Combine(folder, $"{name}-{width}.png") });
         }
     }

@@ -23,12 +23,15 @@ public sealed class LivePageTests
         var servers = Path.Combine(LabNetwork.StateFolder, "app.servers");
         File.WriteAllText(servers, "");
         LabSite.AppendSharedConfig($"ha.backends.app.discovery.file = \"{servers}\"");
+        using var sites = new SitesOnPage(site);
         site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 12, lifetime: null);
         await using var alice = await BrowserSession.StartAsync(site.Lab.GetNode("h1"), Login);
         await alice.WaitForTextAsync("#verdict", "6 of 6 addresses served");
         await alice.WaitForTextAsync("#sources td", $"file {servers}");
+        await alice.WaitForTextAsync("#source", "version ");
 
+        await sites.CheckTrafficAsync(alice);
         await ExplainErrorAsync(site, alice);
         await DrainAsync(site, alice);
         await MoveAsync(site, alice);
@@ -37,12 +40,13 @@ public sealed class LivePageTests
         site.Lab.GetNode("h2").Kill();
         await alice.WaitForTextAsync("#verdict", "h2 missing");
         await alice.WaitForTextAsync("#verdict", "6 of 6 addresses served");
-        await alice.WaitForTextAsync("#verdict", "2 servers down");
+        await alice.WaitForTextAsync("#verdict", "10.77.0.12:8081, 10.77.0.12:8082 down (app degraded)");
         site.Await("the others have its addresses", () => site.Lab.HoldAllVips(site.Nodes("h1", "h3")));
         await alice.SaveScreenshotsAsync();
         crowd.Stop();
         await alice.Page.SetViewportSizeAsync(400, 860);
         Assert.Equal(0, await alice.Page.Locator("#addresses .scroll").EvaluateAsync<int>("box => box.scrollWidth - box.clientWidth"));
+        await sites.CheckDeadServerAsync(alice);
     }
 
     /// <summary>A request fails on h3, and the page of h1 explains why.</summary>

@@ -7,6 +7,7 @@ using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Proxy.Stick;
 using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Proxy.Tracing;
 
 namespace HaActors.Tests.Fakes;
@@ -70,6 +71,11 @@ public sealed class FakeDataPlane : IDataPlane
     public int PeakResetCount { get; private set; }
 
     public ImmutableArray<FailureCount> TakeFailures() => [];
+
+    /// <summary>The results of the next calls of <see cref="TakeTopSample"/>.</summary>
+    public ConcurrentQueue<TopSample> TopSamples { get; } = new();
+
+    public TopSample TakeTopSample() => TopSamples.TryDequeue(out var sample) ? sample : TopSample.Empty;
 
     public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => [];
 

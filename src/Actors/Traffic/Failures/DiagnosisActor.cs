@@ -1,22 +1,39 @@
 using Akka.Actor;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
+using HaActors.Actors.Traffic.Top;
 using HaActors.Net.Proxy;
 
 namespace HaActors.Actors.Traffic.Failures;
 
-/// <summary>Collects and replicates the proxy's failed requests, and traces routes. One per node, created by the guardian.</summary>
+/// <summary>
+/// Collects and replicates the proxy's failed requests, ranks its paths and clients, and traces routes. One per node, created by the
+/// guardian.
+/// </summary>
 internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 {
     private readonly FailureTable _table;
+    private readonly TopTables _top;
     private readonly IDataPlane _plane;
+    private readonly ReplicationContext _context;
+    private ClusterSnapshot? _snapshot;
 
-    public DiagnosisActor(ReplicationContext context, IDataPlane plane)
+    public DiagnosisActor(ReplicationContext context, IDataPlane plane, ActiveSettings settings)
         : base("failed requests", context)
     {
         (_table, _plane) = (new FailureTable(context.Node, context.Time), plane);
-        Receive<Poll>(_ => CollectFailures());
+        _top = new TopTables(settings, context.Time);
+        _context = context;
+        Receive<Poll>(_ =>
+        {
+            CollectFailures();
+            _top.Add(plane.TakeTopSample());
+        });
+        Receive<TopMessages.GetRanking>(query => Sender.Tell(new TopMessages.NodeRanking(context.Node, _top.Rank(query))));
+        Receive<TopMessages.GetClusterRanking>(get => CollectRankings(get.Query));
         Receive<DiagnosisMessages.GetFailures>(_ =>
         {
             CollectFailures();
@@ -25,8 +42,8 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         Receive<DiagnosisMessages.TraceRoute>(trace => Sender.Tell(new DiagnosisMessages.Route(plane.TraceRoute(trace.Query))));
     }
 
-    public static Props Props(ReplicationContext context, IDataPlane plane) =>
-        Akka.Actor.Props.Create(() => new DiagnosisActor(context, plane));
+    public static Props Props(ReplicationContext context, IDataPlane plane, ActiveSettings settings) =>
+        Akka.Actor.Props.Create(() => new DiagnosisActor(context, plane, settings));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Poll), new Poll(), TimeSpan.FromSeconds(1));
 
@@ -40,6 +57,29 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
     {
         foreach (var entry in entries)
             _table.Merge(entry);
+    }
+
+    protected override void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        // After a reload the member list is empty until the cluster state has been read again.
+        if (!snapshot.View.Nodes.IsEmpty)
+            _snapshot = snapshot;
+    }
+
+    private void CollectRankings(TopMessages.GetRanking query)
+    {
+        var nodes = new Dictionary<string, ICanTell> { [_context.Node] = Self };
+        List<string> skipped = _snapshot is null ? [] : [.. _context.FindUnreached(_snapshot)];
+        foreach (var peer in _snapshot?.View.Nodes.Values.Where(node => node.Name != _context.Node) ?? [])
+        {
+            // A node that reports no release is too old to know the query.
+            if (peer.Reachable && _snapshot!.Reports.GetValueOrDefault(peer.Name)?.Release is not null)
+                nodes[peer.Name] = Context.SelectOnNode(peer.Address);
+            else
+                skipped.Add(peer.Name);
+        }
+
+        Context.ActorOf(RankingActor.Props(new(query, nodes, [.. skipped.Except(nodes.Keys)], Sender)));
     }
 
     private void CollectFailures()

@@ -79,7 +79,7 @@ internal sealed class TrafficEntries
     private static ClusterMessages.ServerSessions EntryOf(BackendCounters read, IReadOnlyCollection<ServerCounters> servers) =>
         new("", servers.Sum(server => server.Sessions), servers.Sum(server => server.Total))
         {
-            Rate = read.Rate,
+            Rate = Math.Max(read.Rate, read.RequestRate),
             Waiting = read.Waiting + servers.Sum(server => server.Waiting),
             Latency = LatencyOf(read.Exchanges),
             Counts = TrafficCounts.From(read, servers),

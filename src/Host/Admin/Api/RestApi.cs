@@ -93,6 +93,13 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         return node with { Origin = new CommandOrigin($"token {token.Name} from {address}", IsAuthenticated: true) };
     }
 
+    /// <summary>Puts the warning of a result into a header, because the body is JSON.</summary>
+    public static void AddWarning(HttpResponse response, CommandResult result)
+    {
+        if (result.Warning is { } warning)
+            response.Headers[WarningHeader] = string.Concat(warning.Select(c => c is >= ' ' and <= '~' ? c : ' '));
+    }
+
     private async Task HandleQueryAsync(HttpContext context, PbmCommand command, ManagedNode node, List<(string, string)> switches)
     {
         // Read the ETag before the table. If a change happens in between, the client gets an outdated tag and its conditional write safely
@@ -100,8 +107,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         var tag = await tags.GetCurrentTagAsync(command, node);
         var result = EnsureSuccess(await command.RunAsync(node, switches, _ => { }, context.RequestAborted));
         context.Response.Headers.ETag = tag;
-        if (result.Warning is { } warning)
-            context.Response.Headers[WarningHeader] = string.Concat(warning.Select(c => c is >= ' ' and <= '~' ? c : ' '));
+        AddWarning(context.Response, result);
         context.Response.ContentType = ApiResponses.ContentType;
         await context.Response.WriteAsync(result.Text + "\n");
     }

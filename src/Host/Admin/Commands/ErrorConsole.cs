@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -10,16 +11,20 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
 {
     private const int MaxRequests = 100;
 
-    /// <param name="frontend">Filters by frontend; empty matches all. <paramref name="backend"/> works the same way.</param>
+    /// <param name="site">Filters by site; empty matches all. The other filters work the same way.</param>
     /// <param name="view">summary or requests.</param>
-    public Task<CommandResult> ShowAsync(string frontend, string backend, string view, string output) =>
+    public Task<CommandResult> ShowAsync(string site, string frontend, string backend, string view, string output) =>
         console.ExecuteAsync(output, async format =>
         {
+            var backends = new SiteIndex(console.Settings.Sites).Find(site.ToLowerInvariant())?.Backends;
+            if (site.Length > 0 && backends is null)
+                return new CommandResult(false, $"-site {site}: no such site");
             if (frontend.Length > 0 && console.Settings.Frontends.All(known => known.Name != frontend))
                 return new CommandResult(false, $"-frontend {frontend}: no such frontend");
             if (backend.Length > 0 && console.Settings.Backends.All(known => known.Name != backend))
                 return new CommandResult(false, $"-backend {backend}: no such backend");
             var groups = (await console.Ask<DiagnosisMessages.FailureGroups>(new DiagnosisMessages.GetFailures())).Groups
+                .Where(group => backends?.Contains(group.Key.Backend) != false)
                 .Where(group => frontend.Length == 0 || group.Key.Frontend == frontend)
                 .Where(group => backend.Length == 0 || group.Key.Backend == backend);
             return view switch

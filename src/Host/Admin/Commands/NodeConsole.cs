@@ -23,7 +23,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 {
     /// <summary>The tables that can be shown.</summary>
     public static readonly string[] Subjects =
-        ["status", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery"];
+        ["status", "site", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery"];
 
     private const int VipHistoryLength = 20;
     private const int MaxEvents = 2000;
@@ -60,6 +60,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
         "status" => Render((await GetFindingsAsync()).Select(StatusRow.From).ToArray(), format),
+        "site" => Render(await SiteTable.ReadAsync(this), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
         "lb" => Render(await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance), format),
@@ -103,7 +104,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
         (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
         (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows,
-        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows);
+        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows,
+        Settings.Sites);
 
     /// <summary>The settings that the actors use, including the servers that were discovered or added at run time.</summary>
     public ServiceSettings Settings => reloader.Active.Effective;

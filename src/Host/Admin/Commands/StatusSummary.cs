@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Net.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Commands;
@@ -34,14 +35,21 @@ internal static class StatusSummary
         IReadOnlyCollection<AdminMessages.NodeRow> nodes,
         IReadOnlyCollection<AdminMessages.ServerRow> servers,
         IReadOnlyCollection<AdminMessages.TrafficRow> traffic,
-        IReadOnlyCollection<StatusMessages.ProblemRow> problems) =>
-    [
-        .. CheckVips(vips, problems)
-            .Concat(problems.Select(ToFinding).DistinctBy(finding => finding.Text))
-            .Concat(nodes.Select(CheckNode).OfType<Finding>())
-            .Concat(CheckBackends(servers)).Concat(CheckServers(servers)).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
-            .OrderByDescending(finding => finding.Level),
-    ];
+        IReadOnlyCollection<StatusMessages.ProblemRow> problems,
+        IEnumerable<SiteSettings>? sites = null)
+    {
+        var causes = new ServerFindings(servers, sites ?? []);
+        return
+        [
+            .. CheckVips(vips, problems)
+                .Concat(problems.Where(problem => !causes.Explains(problem)).Select(ToFinding).DistinctBy(finding => finding.Text))
+                .Concat(nodes.Select(CheckNode).OfType<Finding>())
+                .Concat(causes.Find()).Concat(CheckServers(servers)).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
+                .OrderByDescending(finding => finding.Level)
+                // A dead server precedes the count of the addresses that it leaves unserved.
+                .ThenByDescending(finding => finding is { Level: StatusLevel.Bad, Kind: "server" }),
+        ];
+    }
 
     /// <summary>
     /// Clears the frontend states of nodes that have left the cluster. Such a node closed its frontends when it stopped, and its last
@@ -100,26 +108,19 @@ internal static class StatusSummary
         return level == StatusLevel.Good ? null : new Finding(level, "node", $"{node.Name} {text}", node.DownSince, node.Name);
     }
 
-    /// <summary>Finds backends with no server available for new clients.</summary>
-    private static IEnumerable<Finding> CheckBackends(IReadOnlyCollection<AdminMessages.ServerRow> servers) => servers
-        .GroupBy(server => server.Backend)
-        .Where(backend =>
-            !backend.Any(server => server is { Admin: "ready", State: not ("down" or "going-up" or "draining" or "standby") }))
-        .Select(backend => new Finding(StatusLevel.Bad, "backend", $"{backend.Key} has no server", "", backend.Key));
-
+    /// <summary>Finds servers that an operator or an agent has taken out of service.</summary>
     private static IEnumerable<Finding> CheckServers(IReadOnlyCollection<AdminMessages.ServerRow> servers)
     {
-        (StatusLevel Level, string Text, Func<AdminMessages.ServerRow, bool> Fits)[] findings =
+        (string Text, Func<AdminMessages.ServerRow, bool> Fits)[] findings =
         [
-            (StatusLevel.Warning, "down", server => server is { Admin: "ready", State: "down" or "going-up" }),
-            (StatusLevel.Wanted, "draining", server => server.Admin == "drain" || server is { Admin: "ready", State: "draining" }),
-            (StatusLevel.Wanted, "in maintenance", server => server.Admin == "maint"),
+            ("draining", server => server.Admin == "drain" || server is { Admin: "ready", State: "draining" }),
+            ("in maintenance", server => server.Admin == "maint"),
         ];
         return from finding in findings
                let found = servers.Where(finding.Fits).Select(server => $"{server.Backend}/{server.Server}").ToArray()
                where found.Length > 0
                select new Finding(
-                   finding.Level, "server", $"{FormatCount(found.Length, "server", "servers")} {finding.Text}", "",
+                   StatusLevel.Wanted, "server", $"{FormatCount(found.Length, "server", "servers")} {finding.Text}", "",
                    string.Join(' ', found));
     }
 

@@ -1,22 +1,26 @@
+using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The <c>lb</c> commands that explain errors and routing.</summary>
+/// <summary>The <c>lb</c> commands that explain traffic, errors and routing.</summary>
 internal static class DiagnosisPalette
 {
     public static readonly PbmCommand[] Commands =
     [
         new("lb", "errors", PbmLevel.Operator, "Shows the recent errors of all nodes by status, cause and server.",
             [
+                WithShortSwitch("site", "Filter by site."),
                 WithShortSwitch("frontend", "Filter by frontend."),
                 WithShortSwitch("backend", "Filter by backend."),
                 Optional("view", "summary, or requests for the latest failed requests with their IDs.", "summary", "requests"),
                 Output,
             ],
-            run => new ErrorConsole(run.Console).ShowAsync(run["frontend"], run["backend"], run["view"], run.Output)),
+            run => new ErrorConsole(run.Console).ShowAsync(run["site"], run["frontend"], run["backend"], run["view"], run.Output)),
+        CreateRanking("paths", TopSubject.Paths, "Shows the busiest, slowest or most failing paths of the last five minutes."),
+        CreateRanking("clients", TopSubject.Clients, "Shows the busiest clients of the last five minutes."),
         new("lb", "route", PbmLevel.Operator, "Shows the rules that a request would match and its backend, without sending it.",
             [
                 Required("url", "An http or https URL."),
@@ -32,4 +36,14 @@ internal static class DiagnosisPalette
             [Output],
             run => new RouteConsole(run.Console).ShowFrontendsAsync(run.Output)),
     ];
+
+    private static PbmCommand CreateRanking(string name, TopSubject subject, string description) => new(
+        "lb", name, PbmLevel.Operator, description,
+        [
+            WithShortSwitch("site", "Only this site or host name.") with { IsPositional = true },
+            Optional("by", "Rank by requests, latency or errors.", "requests", "latency", "errors"),
+            Optional("count", $"Number of rows, 1-{TopMessages.MaxRows}.", "20"),
+            Output,
+        ],
+        run => new TopConsole(run.Console).ShowAsync(subject, run["site"], run["by"], run["count"], run.Output));
 }

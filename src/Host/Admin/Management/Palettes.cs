@@ -21,6 +21,8 @@ internal static class Palettes
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
             run => run.Console.ShowStatusAsync(run["check"], run.Output)),
 
+        CreateShowCommand("site", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site."),
+
         CreateShowCommand("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),
         new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
             [Vip, Node],

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 
 namespace HaActors.Net.Model.Tls;
@@ -22,6 +23,9 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
 
     /// <summary>The start of its validity, UTC.</summary>
     public DateTime NotBefore { get; init; }
+
+    /// <summary>The host names that it is used for.</summary>
+    public ImmutableArray<string> Names { get; init; } = [];
 
     /// <summary>The ACME settings of the certificate; null if it was loaded from a file.</summary>
     public AcmeSettings? Acme { get; init; }
@@ -50,7 +54,12 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
         {
             var used = resolve?.Invoke(configured) ?? configured;
             var hint = used.Acme is null ? ReloadHint : "run pbm certificate show to see the reason why it has not been renewed";
-            return new(key, subject, used.ChainFile, used.NotAfter, hint) { NotBefore = used.NotBefore, Acme = used.Acme };
+            return new(key, subject, used.ChainFile, used.NotAfter, hint)
+            {
+                NotBefore = used.NotBefore,
+                Names = used.Acme?.Names ?? used.Names,
+                Acme = used.Acme,
+            };
         }
     }
 

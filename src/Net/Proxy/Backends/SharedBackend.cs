@@ -26,6 +26,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private SharedServer[] _sortedServers = [];                     // sorted by name
     private ImmutableArray<ServerCounters> _cachedCounters = [];    // reused until a server is first used
     private readonly RateMeter _rate = new();
+    private readonly RateMeter _requestRate = new();
     private long _plans;
     private TlsConnector? _tls;
     private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
@@ -78,6 +79,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     /// <summary>Samples the rates. Called once a second.</summary>
     public void SampleRates()
     {
+        _requestRate.Sample(_cells.Sum(ExchangeCounter.Requests));
         if (!Volatile.Read(ref _wasUsed.Value))
             return;
         long total = 0;
@@ -103,6 +105,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         Servers = ReadServers(),
         PeakWaiting = _waiting.Peak,
         Rate = _rate.Current,
+        RequestRate = _requestRate.Current,
         PeakRate = _rate.Peak,
         Exchanges = ExchangeCounters.FromCells(_cells, 0),
     };

@@ -1,5 +1,6 @@
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Log;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http;
@@ -13,6 +14,8 @@ internal sealed class HttpWorkspace(EventLoop loop)
     public ResponseHead Response { get; } = new();
 
     public DateHeaderCache Date { get; } = new();
+
+    public TopRecorder Top { get; } = new();
 
     /// <summary>The texts of the requests that will be logged.</summary>
     public LoopPool<RequestLogText> LogTexts { get; } = new(loop, RequestLogText.MaxLength, () => new RequestLogText());

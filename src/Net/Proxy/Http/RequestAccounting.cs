@@ -4,6 +4,7 @@ using HaActors.Net.Proxy.Failures;
 using HaActors.Net.Proxy.Frontends;
 using HaActors.Net.Proxy.Log;
 using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Proxy.Top;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Net.Proxy.Http;
@@ -19,6 +20,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private RequestLogText? _logText;
     private HttpRecord _record;
     private RequestExcerpt _excerpt;
+    private TopKey _path;
     private bool _isOpen;
     private long _headAt;
     private long _responseAt;
@@ -49,6 +51,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _http = http;
         _headAt = Loop.Now;
         _excerpt.Set(head.RequestLine(bytes));
+        head.TryGetValue(bytes, "host"u8, out var host);
+        _path.SetPath(host, head.Path(bytes));
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
@@ -102,6 +106,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         session.Frontend.CountRequest(statusClass, outcome, _record.IsLocal, isDenied);
         if (FailureRecorder.IsFailure(_record.Status, outcome))
             RecordFailure(outcome, isDenied);
+        if (_headAt >= 0)
+            RecordPathAndClient(outcome, isDenied);
         if (exchange.Backend is { } backend)
         {
             backend.Counters.Add(ExchangeCounter.Responses + statusClass, 1);
@@ -155,6 +161,16 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         session.Frontend.DescribeFailure(exchange, Math.Max(_record.Status, 0), outcome, isDenied),
         _record.Id.GetOrCreate(),
         _headAt >= 0 ? _excerpt : default);
+
+    private void RecordPathAndClient(SessionOutcome outcome, bool isDenied)
+    {
+        var isRejected = isDenied || _record.Status is >= 400 and < 500;
+        var isError = !isRejected && FailureRecorder.IsFailure(_record.Status, outcome);
+        // The time of the response body is left out, because it depends on the client.
+        var latency = _record.IsLocal ? 0 : (_responseAt >= 0 ? _responseAt : Loop.Now) - _headAt;
+        var counts = new TopCounts(1, isError ? 1 : 0, isRejected ? 1 : 0, latency, latency);
+        Loop.Messages.Top.Record(_path, session.Endpoints.Source.AddressBytes, counts);
+    }
 
     private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)
     {

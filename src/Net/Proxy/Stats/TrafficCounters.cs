@@ -18,6 +18,9 @@ public sealed record BackendCounters(string Backend, long Waiting)
     /// <summary>Sessions started in the last second.</summary>
     public long Rate { get; init; }
 
+    /// <summary>Requests in the last second, including those that needed or found no server.</summary>
+    public long RequestRate { get; init; }
+
     /// <summary>The peak number of sessions started per second.</summary>
     public long PeakRate { get; init; }
 

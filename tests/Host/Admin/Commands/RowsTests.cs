@@ -20,7 +20,7 @@ public sealed class RowsTests
             Keys<AdminMessages.VipRow>(Vips[0]));
         Assert.Equal(
             "name address status weight vips drained sessions bytesIn bytesOut revision epoch reportAge unreachable lateWakeUps "
-            + "worstLateMs downSince",
+            + "worstLateMs downSince version",
             Keys(new AdminMessages.NodeRow("h1", "h1:4053", "up", 100, 2, false, 0, 0, 0, 1, 1, 0.5, "")));
         Assert.Equal("backend server address state admin check weight sessions total perNode since downs failedChecks",
             Keys(new AdminMessages.ServerRow("app", "s1", "h:1", "up", "ready", "L4OK", 100, 1, 2)));
@@ -66,7 +66,7 @@ public sealed class RowsTests
     {
         Assert.Equal(
             "name  address  status  weight  vips  drained  sessions  bytesIn  bytesOut  revision  epoch  reportAge  unreachable  "
-            + "lateWakeUps  worstLateMs  downSince", Rows.ToTable(Array.Empty<AdminMessages.NodeRow>()));
+            + "lateWakeUps  worstLateMs  downSince  version", Rows.ToTable(Array.Empty<AdminMessages.NodeRow>()));
     }
 
     private static string Keys<T>(T row)

@@ -8,7 +8,7 @@ public sealed class StatusSummaryTests
 {
     private static readonly AdminMessages.VipRow Web = new("web", "10.77.0.101/24", "h1", "master", 254, "h1 h2", "", "");
     private static readonly AdminMessages.NodeRow Node = new("h1", "", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "");
-    private static readonly AdminMessages.ServerRow Server = new("app", "s1", "", "up", "ready", "L4OK", 100, 0, 0);
+    private static readonly AdminMessages.ServerRow Server = new("app", "s1", "10.0.0.21:80", "up", "ready", "L4OK", 100, 0, 0);
 
     [Fact]
     public void Healthy_cluster_reports_only_that_all_vips_are_served()
@@ -41,8 +41,8 @@ public sealed class StatusSummaryTests
     }
 
     [Theory]
-    [InlineData("down", "ready", StatusLevel.Warning, "1 server down")]
-    [InlineData("going-up", "ready", StatusLevel.Warning, "1 server down")]
+    [InlineData("down", "ready", StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
+    [InlineData("going-up", "ready", StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
     [InlineData("draining", "ready", StatusLevel.Wanted, "1 server draining")]
     [InlineData("up", "drain", StatusLevel.Wanted, "1 server draining")]
     [InlineData("down", "maint", StatusLevel.Wanted, "1 server in maintenance")]
@@ -85,7 +85,7 @@ public sealed class StatusSummaryTests
             [],
             []);
         Assert.Equal(
-            ["app has no server", "1 server down", "h1 drained", "1 server draining", "1 of 1 address served"],
+            ["10.0.0.21:80 down (app unavailable)", "h1 drained", "1 server draining", "1 of 1 address served"],
             findings.Select(finding => finding.Text));
     }
 

@@ -34,7 +34,8 @@ public sealed class PalettesTests : IDisposable
     public void Only_read_only_commands_are_allowed_below_admin_level() => Assert.All(
         Palettes.All.Where(command => command.Level < PbmLevel.Admin),
         command => Assert.Contains(
-            command.Name, new[] { "show", "history", "explain", "plan", "tail", "sessions", "table", "errors", "route", "frontends" }));
+            command.Name,
+            "show history explain plan tail sessions table errors route frontends paths clients".Split(' ')));
 
     [Fact]
     public void No_command_defines_the_same_switch_twice() =>

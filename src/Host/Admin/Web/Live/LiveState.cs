@@ -37,10 +37,14 @@ internal sealed record LiveState(
             var (vips, nodes, servers, health, traffic) = overview;
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             var certificates = await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance);
+            var sites = console.Settings.Sites;
             ImmutableArray<ILiveTable> tables =
             [
                 new LiveTable<Finding>(
-                    "verdict", StatusSummary.CollectFindings(vips, nodes, servers, traffic, overview.Problems), finding => finding.Text),
+                    "verdict",
+                    StatusSummary.CollectFindings(vips, nodes, servers, traffic, overview.Problems, sites),
+                    finding => finding.Text),
+                new LiveTable<SiteRow>("sites", SiteTable.Build(sites, servers, traffic, certificates), row => row.Site),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
                 // Omit columns that change every second and are of little use.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),
@@ -49,7 +53,7 @@ internal sealed record LiveState(
                 new LiveTable<AdminMessages.HealthRow>(
                     "health", health.Select(row => row with { DurationMs = 0 }), row => $"{row.Backend}/{row.Server}@{row.Node}"),
                 new LiveTable<LiveTraffic>(
-                    "traffic", LiveTraffic.FromRows(StatusSummary.WithoutStaleStates(traffic, nodes), lines), row => row.Key),
+                    "traffic", LiveTraffic.FromRows(StatusSummary.WithoutStaleStates(traffic, nodes), lines, sites), row => row.Key),
                 new LiveTable<ServerMessages.SourceRow>(
                     "sources",
                     (await console.GetSourcesAsync()).Select(row => row with { Age = null }),

@@ -1,9 +1,11 @@
 using HaActors.Actors.Messages;
+using HaActors.Host.Admin.Commands;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Web.Live;
 
-/// <summary>The traffic of one frontend or backend, summed over all nodes, for the live page.</summary>
-/// <param name="Type">frontend or backend.</param>
+/// <summary>The traffic of one frontend, backend or site, summed over all nodes, for the live page.</summary>
+/// <param name="Type">frontend, backend or site.</param>
 /// <param name="Closed">Nodes on which the frontend is not listening, separated by spaces.</param>
 /// <param name="Rate">Sessions or requests in the last second.</param>
 /// <param name="Waiting">Sessions in the backend's queue.</param>
@@ -31,22 +33,24 @@ internal sealed record LiveTraffic(
 {
     public string Key => $"{Type} {Name}";
 
-    /// <summary>Sums the rows per frontend and backend, in configuration order. Has no side effects.</summary>
+    /// <summary>Sums the rows per frontend, backend and site, in configuration order. Has no side effects.</summary>
     public static IEnumerable<LiveTraffic> FromRows(
-        IEnumerable<AdminMessages.TrafficRow> rows, IReadOnlyDictionary<string, TrafficSeries> lines) =>
-        from row in rows
-        where row.Type != "server"
-        group row by (row.Type, row.Name) into nodes
-        select Sum(nodes.Key.Type, nodes.Key.Name, [.. nodes], lines);
+        IEnumerable<AdminMessages.TrafficRow> rows,
+        IReadOnlyDictionary<string, TrafficSeries> lines,
+        IEnumerable<SiteSettings>? sites = null)
+    {
+        var nodesOf = rows.Where(row => row.Type != "server").ToLookup(row => (row.Type, row.Name));
+        return nodesOf.Select(nodes => Sum(nodes.Key.Type, nodes.Key.Name, [.. nodes], lines)).Concat(
+            from site in sites ?? []
+            select Sum("site", site.Name, [.. site.Backends.SelectMany(backend => nodesOf[("backend", backend)])], lines));
+    }
 
     private static LiveTraffic Sum(
         string type, string name, IReadOnlyCollection<AdminMessages.TrafficRow> nodes, IReadOnlyDictionary<string, TrafficSeries> lines)
     {
         // Average the latency over the nodes, weighted by each node's rate. Nodes without traffic have no latency value and are skipped.
         var timed = nodes.Where(node => node.LatencyMs > 0).ToList();
-        // Take the maximum instead of the sum, because in mode http a connect error or an invalid response is also counted as the 5xx
-        // response that the client receives.
-        var failed = nodes.Sum(node => Math.Max(node.Answers5xx, node.ConnectErrors + node.BadAnswers) + node.BadRequests);
+        var failed = nodes.Sum(SiteTable.CountFailures);
         var line = lines.GetValueOrDefault($"{type} {name}", TrafficSeries.Empty);
         return new LiveTraffic(
             type,

@@ -1,5 +1,7 @@
 using System.Net;
 using HaActors.Actors.Admin;
+using HaActors.Actors.Messages;
+using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -12,6 +14,8 @@ namespace HaActors.Host.Admin.Web.Live;
 /// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, EventTally tally)
 {
+    private const string RankingLength = "10";
+
     private delegate Task<CommandResult> CommandHandler(NodeConsole console, Func<string, string> value);
 
     private static readonly Dictionary<string, CommandHandler> Handlers = new()
@@ -36,7 +40,12 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
         app.MapGet("/errors.json", ServeErrorsAsync);
         app.MapGet("/frontends.json", ServeFrontendsAsync);
         app.MapGet("/route.json", ServeRouteTraceAsync);
+        app.MapGet("/paths.json", context => ServeRankingAsync(context, TopSubject.Paths));
+        app.MapGet("/clients.json", context => ServeRankingAsync(context, TopSubject.Clients));
     }
+
+    private Task ServeRankingAsync(HttpContext context, TopSubject subject) => RespondToOperatorAsync(context, node =>
+        new TopConsole(node).ShowAsync(subject, GetQueryValue(context, "site"), GetQueryValue(context, "by"), RankingLength, "json"));
 
     private Task ServeFrontendsAsync(HttpContext context) =>
         RespondToOperatorAsync(context, node => new RouteConsole(node).ShowFrontendsAsync("json"));
@@ -45,14 +54,18 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
         new RouteConsole(node).TraceAsync(GetQueryValue(context, "url"), "", "GET", RouteConsole.DefaultClient, "", "json"));
 
     private Task ServeErrorsAsync(HttpContext context) => RespondAsync(context, node =>
-        new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator))
-            .ShowAsync(GetQueryValue(context, "frontend"), GetQueryValue(context, "backend"), GetQueryValue(context, "view"), "json"));
+        new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator)).ShowAsync(
+            GetQueryValue(context, "site"),
+            GetQueryValue(context, "frontend"),
+            GetQueryValue(context, "backend"),
+            GetQueryValue(context, "view"),
+            "json"));
 
-    // Responds only to operators, because the result shows rules. Rules are part of the configuration, which read-only users may not see.
+    // Responds only to operators, because read-only users may see neither the configuration nor what clients requested.
     private Task RespondToOperatorAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query) =>
         context.User.IsInRole(PageAuthentication.Operator)
             ? RespondAsync(context, query)
-            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see rules and routes, log in (see ha.admin.http.auth).");
+            : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see this, log in (see ha.admin.http.auth).");
 
     private Task ServePlanAsync(HttpContext context) =>
         RespondAsync(context, node => node.SimulateMovesAsync(
@@ -79,6 +92,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)
     {
         var result = console() is { } node ? await query(node) : new CommandResult(false, "this node is not in service yet");
+        RestApi.AddWarning(context.Response, result);
         await WriteResponseAsync(context, result.Ok ? StatusCodes.Status200OK : StatusCodes.Status409Conflict, result.Text);
     }
 

@@ -46,7 +46,8 @@ internal sealed class TrafficHistory(Func<NodeConsole?> console, TimeProvider ti
     {
         try
         {
-            Add(LiveTraffic.FromRows((await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows, _lines));
+            var traffic = await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers);
+            Add(LiveTraffic.FromRows(traffic.Rows, _lines, node.Settings.Sites));
         }
         catch (Akka.Actor.AskTimeoutException)
         {

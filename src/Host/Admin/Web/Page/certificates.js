@@ -2,7 +2,8 @@
 import { html } from './html.js';
 
 const looks = { valid: 'up', expired: 'down', failing: 'down' };
-const date = time => time ? `${time.slice(0, 16).replace('T', ' ')} UTC` : '–';
+export const date = time => time ? `${time.slice(0, 16).replace('T', ' ')} UTC` : '–';
+export const certificateState = state => html`<span class="state ${looks[state] ?? 'going'}">${state}</span>`;
 
 export const certificateHead = () =>
   [{ key: 'head', cells: ['Certificate', ...['State', 'Expires', 'Next renewal'].map(content => ({ tag: 'th', content }))] }];
@@ -13,7 +14,7 @@ export const certificateRows = tables => Object.entries(tables.certificates ?? {
   text: `${row.subject} ${row.certificate} ${row.state}`,
   cells: [
     html`${row.certificate} <small>${row.subject}</small>`,
-    { content: html`<span class="state ${looks[row.state] ?? 'going'}">${row.state}</span> <small>${row.error ?? ''}</small>` },
+    { content: html`${certificateState(row.state)} <small>${row.error ?? ''}</small>` },
     { content: date(row.ends) },
     { content: date(row.renews) },
   ],

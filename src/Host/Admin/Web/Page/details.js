@@ -1,7 +1,9 @@
-// The details dialog for one VIP, node, server or backend: its state and the actions that are available for it.
+// The details dialog for one site, VIP, node, server or backend: its state and the actions that are available for it.
 import { errorContent, frontendConfiguration, loadErrors, routeContent } from './diagnosis.js';
-import { html, showRows } from './html.js';
+import { facts, html, showRows } from './html.js';
 import { mayAct, order, table } from './orders.js';
+import { loadRankings, rankingContent } from './rankings.js';
+import { siteContent } from './sites.js';
 import { state } from './stream.js';
 import { since, tick } from './time.js';
 import { nodeLook, nodesOf, nodeWord, serverLook, serverWord } from './views.js';
@@ -41,6 +43,8 @@ export function refreshDetails() {
 
 const questions = {
   errors: loadErrors,
+  site: loadRankings,
+  rankings: () => loadRankings(),
   route: url => table('route.json', { url }),
   frontend: () => table('frontends.json'),
   vip: vip => table('explain.json', { vip }),
@@ -48,14 +52,15 @@ const questions = {
 };
 
 const button = (name, parameters, text, look = '') => html`<button data-order="${name}" data-with="${JSON.stringify(parameters)}" class="${look}">${text}</button>`;
-const facts = pairs => html`<dl>${pairs.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 const actions = (...buttons) => mayAct() ? html`<p class="actions">${buttons}</p>` : readOnly;
 
 const contents = {
   errors: errorContent,
   route: routeContent,
+  site: (name, rankings) => siteContent(state.tables.sites?.[name], rankings),
+  rankings: (_, rankings) => rankingContent(rankings),
   keys: () => [html`<dl class="keys"><dt>/</dt><dd>filter; Esc clears it</dd><dt>o</dt><dd>only problems</dd><dt>p</dt><dd>pause</dd>
-    <dt>Tab, Enter</dt><dd>go to an address, node or server, and open it</dd><dt>Esc</dt><dd>close</dd></dl>
+    <dt>Tab, Enter</dt><dd>go to a site, address, node or server, and open it</dd><dt>Esc</dt><dd>close</dd></dl>
     <p class="quiet">The URL includes the filter and the selection, so you can bookmark them.</p>`],
 
   vip(name, more) {
@@ -77,7 +82,7 @@ const contents = {
     const what = node.drained ? 'An undrain would move here' : 'A drain would move';
     return [
       facts([['Address', node.address], ['State', html`<span class="state ${nodeLook(node)}">${nodeWord(node)}</span> ${since(node.downSince, 'for ')}`], ['Addresses', node.vips ?? 0],
-        ['Connections', node.sessions ?? 0], ['Weight', node.weight], ['Configuration revision', node.revision], ['Cannot reach', node.unreachable], ['Late wake-ups', node.lateWakeUps ? `${node.lateWakeUps}, ${Math.round(node.worstLateMs)} ms at worst` : '']]),
+        ['Connections', node.sessions ?? 0], ['Weight', node.weight], ['Version', node.version], ['Configuration revision', node.revision], ['Cannot reach', node.unreachable], ['Late wake-ups', node.lateWakeUps ? `${node.lateWakeUps}, ${Math.round(node.worstLateMs)} ms at worst` : '']]),
       isDown ? '' : html`<h3>${what}</h3>${more?.problem ?? ''}${moves.length ? html`<ul class="why">${moves}</ul>` : more ? html`<p>No address.</p>` : '…'}`,
       isDown ? actions(button('forget', { node: name }, 'Forget it: it will not come back'))
         : node.drained ? actions(button('undrain', { node: name }, `Undrain ${name}`))

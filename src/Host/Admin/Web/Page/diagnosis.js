@@ -5,7 +5,7 @@ import { since } from './time.js';
 
 const destination = row => [row.frontend, row.backend, row.server].filter(Boolean).join(' → ');
 
-// Loads the failed requests of a frontend or backend. `name` has the form "frontend NAME" or "backend NAME".
+// Loads the failed requests of a site, frontend or backend. `name` has the form "site NAME".
 export async function loadErrors(name) {
   const filter = Object.fromEntries([name.split(' ')]);
   const [summary, requests] = await Promise.all(['summary', 'requests'].map(view => table('errors.json', { ...filter, view })));

@@ -20,6 +20,9 @@ export function html(parts, ...values) {
 // Renders the name of an object, such as a VIP or server, as a button that opens its details dialog.
 export const subject = (kind, name, text = name) => html`<button class="subject" data-kind="${kind}" data-name="${name}">${text}</button>`;
 
+// Renders pairs of a name and a value as a list. Omits the pairs without a value.
+export const facts = pairs => html`<dl>${pairs.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+
 // Shows rows in a table or list. Updates only the elements that have changed, so that focus, selection and hover are preserved. A row is {
 // key, tag, look, cells }. A cell is { tag, look, span, content }, or just its content. `look` is the CSS class.
 export function showRows(parent, rows) {

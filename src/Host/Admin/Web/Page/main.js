@@ -3,8 +3,9 @@
 import { html, showRows, subject } from './html.js';
 import { follow, silentFor, state } from './stream.js';
 import { exact, since, spoken, tick } from './time.js';
-import { frontendHead, frontendRows } from './traffic.js';
-import { addressHead, addressRows, eventRows, serverHead, serverRows, sourceHead, sourceRows } from './views.js';
+import { siteHead, siteRows } from './sites.js';
+import { alignGraphs, frontendHead, frontendRows } from './traffic.js';
+import { addressHead, addressRows, eventRows, serverHead, serverRows, sourceHead, sourceRows, versionText } from './views.js';
 import { certificateHead, certificateRows } from './certificates.js';
 import { refreshDetails, showDetails, showKeys } from './details.js';
 
@@ -24,7 +25,10 @@ function render() {
 function showAll() {
   const { tables } = state;
   showVerdict(Object.values(tables.verdict ?? {}));
-  const fits = row => (!isOn(problems) || row.problem) && row.text.toLowerCase().includes(filter.value.trim().toLowerCase());
+  const wanted = filter.value.trim().toLowerCase();
+  const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
+  alignGraphs(tables);
+  showTable('#sites', siteHead(), siteRows(tables), fits);
   showTable('#addresses', addressHead(tables), addressRows(tables), fits);
   showTable('#frontends', frontendHead(), frontendRows(tables), fits);
   const servers = serverRows(tables);
@@ -32,11 +36,15 @@ function showAll() {
   showTable('#servers', serverHead(tables), servers, row => row.heads ? backends.has(row.heads) : fits(row));
   showTable('#sources', sourceHead(), sourceRows(tables), fits);
   showTable('#certificates', certificateHead(), certificateRows(tables), fits);
-  const events = eventRows(state.events);
+  const events = eventRows(state.events, tables);
   $('#events').hidden = events.length === 0;
-  showRows($('#events ol'), events.filter(row => row.text.toLowerCase().includes(filter.value.trim().toLowerCase())).slice(0, 100));
+  showRows($('#events ol'), events.filter(row => matches(row, wanted)).slice(0, 100));
   refreshDetails();
 }
+
+// A row matches a part of its text or of one of its host names, or a name below one of its wildcards.
+const matches = (row, wanted) => row.text.toLowerCase().includes(wanted)
+  || row.hosts?.some(host => host.includes(wanted) || host.startsWith('*.') && wanted.endsWith(host.slice(1)));
 
 function showTable(section, head, all, fits) {
   const rows = all.filter(fits);
@@ -46,10 +54,10 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// Findings are sorted by severity, worst first. Within one severity, VIPs come first and nodes second, because the other findings are
-// usually consequences of those.
+// Findings are sorted by severity, worst first. Within one severity, causes precede their consequences: a server that leaves a site
+// without service, then VIPs, then nodes.
 const order = ['vip', 'node', 'backend', 'server', 'frontend'];
-const rank = finding => order.indexOf(finding.kind) - 10 * (finding.level ?? 0);
+const rank = finding => (finding.kind === 'server' && finding.level === 3 ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
 
 function showVerdict(findings) {
   findings.sort((a, b) => rank(a) - rank(b));
@@ -77,7 +85,8 @@ function findingText({ kind, subjects = '', text }) {
 function showSource() {
   const worst = Object.values(state.tables.verdict ?? {}).sort((a, b) => rank(a) - rank(b)).find(finding => finding.level >= 2);
   document.title = `${worst ? `${worst.text} – ` : ''}${state.node} – HaActors`;
-  $('#source').textContent = isOn(pause) ? `paused since ${exact(pausedAt).slice(11, 19)}` : `as ${state.node} sees it${state.user ? `, ${state.user}` : ', read-only'}`;
+  $('#source').textContent = isOn(pause) ? `paused since ${exact(pausedAt).slice(11, 19)}`
+    : [`as ${state.node} sees it`, state.user || 'read-only', versionText(state.tables)].filter(Boolean).join(', ');
 }
 
 function toggle(button) {
@@ -120,6 +129,7 @@ $('#route').addEventListener('submit', event => {
 filter.addEventListener('input', keep);
 problems.addEventListener('click', () => toggle(problems));
 pause.addEventListener('click', () => toggle(pause));
+$('#rankings').addEventListener('click', () => showDetails('rankings', 'Paths and clients'));
 $('#help').addEventListener('click', showKeys);
 
 const chosen = new URLSearchParams(location.hash.slice(1));

@@ -12,14 +12,14 @@ export async function order(name, parameters) {
 
 // Fetches a table with a single request. Returns its rows, or the reason why they are not available.
 export async function table(path, parameters) {
-  const [ok, text] = await ask(`${path}?${new URLSearchParams(parameters)}`);
-  return ok ? { rows: JSON.parse(text) } : { rows: [], problem: text };
+  const [ok, text, warning] = await ask(`${path}?${new URLSearchParams(parameters)}`);
+  return ok ? { rows: JSON.parse(text), warning } : { rows: [], problem: text };
 }
 
 async function ask(path, options) {
   try {
     const answer = await fetch(path, options);
-    return [answer.ok, await answer.text()];
+    return [answer.ok, await answer.text(), answer.headers.get('X-Warning')];
   } catch {
     return [false, `${state.node} does not answer`];
   }

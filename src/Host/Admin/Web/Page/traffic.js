@@ -1,4 +1,4 @@
-// Shows the traffic of frontends and backends: the current values and the last hour.
+// Shows the traffic of sites, frontends and backends: the current values and the last hour.
 import { html, subject } from './html.js';
 import { spoken } from './time.js';
 
@@ -14,22 +14,42 @@ export const count = (number, one, many = `${one}s`) => `${short(number)} ${numb
 
 const lately = row => `last ${spoken(1000 * row.pointSeconds * (row.counts ?? '').split(' ').length)}`;
 
+const pointsOf = text => (text ?? '').split(' ').filter(Boolean).map(Number);
+
+let graphSeconds = 0;
+
+// Gives all graphs the time axis of the longest one, so that one moment is at the same place in each.
+export function alignGraphs(tables) {
+  graphSeconds = Object.values(tables.traffic ?? {}).reduce((most, row) => Math.max(most, row.pointSeconds * (pointsOf(row.counts).length - 1)), 0);
+}
+
 // Draws a sparkline of up to an hour. `text` holds the values, separated by spaces. The newest value is drawn on the right.
 function line(row, text, most) {
-  const points = (text ?? '').split(' ').filter(Boolean).map(Number);
+  const points = pointsOf(text);
   if (points.length < 3) return '';
   const highest = Math.max(...points);
-  const path = points.map((point, i) => `${i},${(19 - 17 * point / (highest || 1)).toFixed(1)}`).join(' ');
-  return html`<span class="graph"><svg class="line" viewBox="0 0 ${points.length - 1} 20" preserveAspectRatio="none" role="img"><title>${lately(row)}: at most ${most(highest)}</title><polyline points="${path}"/></svg>
-    <small>0 to ${most(highest)}, ${lately(row)}</small></span>`;
+  const path = points.map((point, i) => `${(i + 1 - points.length) * row.pointSeconds},${(19 - 17 * point / (highest || 1)).toFixed(1)}`).join(' ');
+  return html`<span class="graph"><svg class="line" viewBox="${-graphSeconds} 0 ${graphSeconds} 20" preserveAspectRatio="none" role="img"><title>${lately(row)}: at most ${most(highest)}</title><polyline points="${path}"/></svg>
+    <small>0 to ${most(highest)}, last ${spoken(1000 * graphSeconds)}</small></span>`;
 }
 
 const rates = row => line(row, row.counts, most => `${(most / row.pointSeconds).toFixed(most < 10 * row.pointSeconds ? 1 : 0)}/s`);
 const latencies = row => line(row, row.latencies, most => `${most} ms`);
 const failures = row => row.failedLately ? html`<span class="bad" title="${lately(row)}: 5xx responses, bad requests and failed server connections">${subject('errors', `${row.type} ${row.name}`, count(row.failedLately, 'error'))}</span>` : '';
 
-export const frontendHead = () => [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, ...['Sessions', 'Rate'].map(text => ({ tag: 'th', look: 'number', content: text })),
-  { tag: 'th', look: 'history', content: 'Rate over time' }, { tag: 'th', content: 'Errors' }, { tag: 'th', look: 'number total', content: 'Total' }] }];
+// The last columns of the tables of sites and frontends. They have fixed widths, so that the graphs of both line up.
+export const trafficHead = [['number rate', 'Rate'], ['history', 'Rate over time'], ['errors', 'Errors'], ['number total', 'Total']]
+  .map(([look, content]) => ({ tag: 'th', look, content }));
+
+export const trafficCells = row => [
+  { look: 'number rate', content: `${short(row.rate)}/s` },
+  { look: 'history', content: rates(row) },
+  { look: 'errors', content: failures(row) },
+  { look: 'number total', content: short(row.total) },
+];
+
+export const frontendHead = () =>
+  [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, ...trafficHead] }];
 
 export function frontendRows(tables) {
   return Object.values(tables.traffic ?? {}).filter(row => row.type === 'frontend').map(row => {
@@ -42,18 +62,16 @@ export function frontendRows(tables) {
         subject('frontend', row.name),
         row.closed ? html`<span class="state ${everywhere ? 'down' : 'drain'}">${everywhere ? 'closed' : `closed on ${row.closed}`}</span>` : html`<span class="state up">open</span>`,
         { look: 'number', content: short(row.sessions) },
-        { look: 'number', content: `${short(row.rate)}/s` },
-        { look: 'history', content: rates(row) },
-        failures(row),
-        { look: 'number total', content: short(row.total) },
+        ...trafficCells(row),
       ],
     };
   });
 }
 
-// Renders the traffic summary that is shown next to a backend's name.
-export function backendTraffic(row) {
-  if (!row) return '';
-  return html`<small>${count(row.sessions, 'session')}${row.waiting ? html`, <span class="bad">${short(row.waiting)} waiting</span>` : ''}</small>
-    <span class="traffic"><small>Rate</small> ${short(row.rate)}/s ${rates(row)}</span> <span class="traffic"><small>Latency</small> ${row.latencyMs ? `${row.latencyMs} ms` : '< 1 ms'} ${latencies(row)}</span> ${failures(row)}`;
+// Renders the heading of a backend: its title, and then its traffic in columns of fixed width.
+export function backendHeading(title, row = {}, hasServer) {
+  const latency = !hasServer || !row.total ? '–' : row.latencyMs ? `${row.latencyMs} ms` : '< 1 ms';
+  return html`<div class="heading"><span>${title} <small>${count(row.sessions, 'session')}${row.waiting ? html`, <span class="bad">${short(row.waiting)} waiting</span>` : ''}</small></span>
+    <span class="traffic"><span><small>Rate</small> ${short(row.rate)}/s</span>${rates(row)}</span>
+    <span class="traffic latency"><span><small>Latency</small> ${latency}</span>${latencies(row)}</span><span>${failures(row)}</span></div>`;
 }

@@ -1,7 +1,8 @@
 // Builds the rows of the page's tables, in the format of showRows.
 import { html, subject } from './html.js';
+import { hostsByBackend } from './sites.js';
 import { since } from './time.js';
-import { backendTraffic, count, short } from './traffic.js';
+import { backendHeading, count, short } from './traffic.js';
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
@@ -11,6 +12,14 @@ export const nodesOf = tables => Object.keys(tables.nodes ?? {}).sort(byName);
 export function nodeLook(node) {
   if (node.status === 'down' || node.status === 'unreachable' || node.status === 'silent') return 'down';
   return node.drained ? 'drain' : node.status === 'up' ? 'up' : 'going';
+}
+
+// Returns the version of the nodes, or each version with its nodes during an upgrade.
+export function versionText(tables) {
+  const nodes = nodesOf(tables).filter(name => tables.nodes[name].version && tables.nodes[name].status !== 'down');
+  const versions = [...new Set(nodes.map(name => tables.nodes[name].version))];
+  if (versions.length < 2) return versions.map(version => `version ${version}`).join('');
+  return versions.map(version => `${version} on ${nodes.filter(name => tables.nodes[name].version === version).join(', ')}`).join('; ');
 }
 
 export const nodeWord = node => node.status === 'down' ? 'missing' : node.status === 'up' && node.drained ? 'drained' : node.status;
@@ -75,17 +84,18 @@ export const sourceRows = tables => Object.entries(tables.sources ?? {}).map(([k
 
 export function serverRows(tables) {
   const nodes = nodesOf(tables);
-  const keys = Object.keys(tables.servers ?? {});
-  return [...new Set(keys.map(key => tables.servers[key].backend))].flatMap(backend => {
-    const own = keys.filter(key => tables.servers[key].backend === backend);
+  const hosts = hostsByBackend(tables);
+  return [...Map.groupBy(Object.keys(tables.servers ?? {}), key => tables.servers[key].backend)].flatMap(([backend, own]) => {
     const up = own.filter(key => serverLook(tables.servers[key]) === 'up').length;
     const expected = own.filter(key => tables.servers[key].state !== 'standby').length || own.length;
+    const hasServer = own.some(key => !['down', 'going-up'].includes(tables.servers[key].state) && tables.servers[key].admin !== 'maint');
+    const title = html`${subject('backend', backend)} <span class="state ${up === expected ? 'up' : up ? 'going' : 'down'}">${up} of ${expected} up</span>`;
     return [{
       key: `backend ${backend}`,
       look: 'backend',
       heads: backend,
-      cells: [{ span: 5 + nodes.length, content: html`${subject('backend', backend)} <span class="state ${up === expected ? 'up' : up ? 'going' : 'down'}">${up} of ${expected} up</span> ${backendTraffic(tables.traffic?.[`backend ${backend}`])}` }],
-    }, ...own.map(key => serverRow(tables, key, nodes))];
+      cells: [{ span: 5 + nodes.length, content: backendHeading(title, tables.traffic?.[`backend ${backend}`], hasServer) }],
+    }, ...own.map(key => ({ ...serverRow(tables, key, nodes), hosts: hosts.get(backend) }))];
   });
 }
 
@@ -112,7 +122,8 @@ function serverRow(tables, key, nodes) {
 }
 
 // Builds the event rows, newest first. Identical events that several nodes report within a few seconds are merged into one row.
-export function eventRows(events) {
+export function eventRows(events, tables) {
+  const hosts = hostsByBackend(tables);
   const rows = [];
   for (const event of events.toReversed()) {
     const same = rows.findLast(row => row.event.subject === event.subject && row.event.text === event.text && Date.parse(row.event.time) - Date.parse(event.time) < 5000);
@@ -120,14 +131,22 @@ export function eventRows(events) {
     else rows.push({ event, nodes: new Set([event.node]) });
   }
 
+  // The server of a site has a generated name, so show the site and the address instead.
+  const titleOf = ({ kind, subject }) => {
+    const server = tables.servers?.[subject];
+    if (hosts.has(server?.backend)) return `${hosts.get(server.backend)[0]} ${server.address}`;
+    return kind === 'plan' && subject > 0 ? `plan ${subject}` : subject;
+  };
+
   return rows.map(({ event, nodes }) => ({
+    hosts: hosts.get(event.subject.split('/')[0]),
     key: `${event.time} ${event.node} ${event.subject} ${event.text}`,
     tag: 'li',
     look: eventLook(event),
     text: `${[...nodes].join(' ')} ${event.kind} ${event.subject} ${event.text}`,
     cells: [
       { tag: 'span', look: 'when', content: since(event.time) },
-      { tag: 'b', content: event.kind === 'plan' && event.subject > 0 ? `plan ${event.subject}` : event.subject },
+      { tag: 'b', content: titleOf(event) },
       { tag: 'span', look: 'what', content: event.text.startsWith(`${event.subject} `) ? event.text.slice(event.subject.length + 1) : event.text },
       { tag: 'small', content: html`${event.kind}, reported by ${[...nodes].sort(byName).join(', ')}${event.gapMs ? `; ${Math.round(event.gapMs)} ms without an owner` : ''}` },
     ],

@@ -113,6 +113,18 @@ public sealed class PageCommandTests : IAsyncLifetime
         Assert.Empty(_state.Received);
     }
 
+    [Theory]
+    [InlineData("/paths.json?by=requests")]
+    [InlineData("/clients.json?by=requests")]
+    public async Task Paths_and_clients_are_hidden_without_a_login(string path)
+    {
+        await using var pages = Start();
+        using var client = new HttpClient { Timeout = TestTimeout, BaseAddress = pages.Address };
+        using var response = await client.GetAsync(path);
+        Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
+        Assert.Empty(_state.Received);
+    }
+
     [Fact]
     public async Task Server_stops_cleanly_with_a_connected_viewer()
     {

@@ -1,0 +1,52 @@
+// The table of sites, in the format of showRows, and the details of a site.
+import { certificateState, date } from './certificates.js';
+import { facts, html, subject } from './html.js';
+import { rankingContent } from './rankings.js';
+import { trafficCells, trafficHead } from './traffic.js';
+
+const looks = { up: 'up', degraded: 'going', down: 'down' };
+const words = text => (text ?? '').split(' ').filter(Boolean);
+const namesOf = site => [site.site, ...words(site.aliases)];
+const siteState = site => html`<span class="state ${looks[site.state]}">${site.state}</span>`;
+const certificate = site => site.certificate ? certificateState(site.certificate) : html`<span class="quiet">HTTP</span>`;
+
+// Returns the host names of each backend that belongs to a site, so that a filter by host name also finds the site's servers.
+export const hostsByBackend = tables =>
+  new Map(Object.values(tables.sites ?? {}).flatMap(site => words(site.backends).map(backend => [backend, namesOf(site)])));
+
+export const siteHead = () =>
+  [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), ...trafficHead] }];
+
+// Sites that are down come first, then those with another problem.
+export function siteRows(tables) {
+  return Object.values(tables.sites ?? {}).map(site => {
+    const traffic = tables.traffic?.[`site ${site.site}`] ?? {};
+    const problem = site.state !== 'up' || (site.certificate ?? 'valid') !== 'valid';
+    return {
+      key: site.site,
+      problem,
+      severity: site.state === 'down' ? 2 : Number(problem),
+      hosts: namesOf(site),
+      text: `${site.state} ${site.certificate ?? ''}`,
+      cells: [
+        html`${subject('site', site.site)} <small>${site.aliases}</small>`,
+        html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>`,
+        html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
+        ...trafficCells(traffic),
+      ],
+    };
+  }).sort((a, b) => b.severity - a.severity || a.key.localeCompare(b.key));
+}
+
+export function siteContent(site, rankings) {
+  if (!site) return [html`<p>It is no longer in the configuration.</p>`];
+  return [
+    facts([
+      ['State', siteState(site)], ['Aliases', site.aliases], ['Servers up', site.servers],
+      ['Certificate', html`${certificate(site)} ${site.expires ? `until ${date(site.expires)}` : ''}`],
+      ['Requests', `${site.rate ?? 0}/s, ${site.requests ?? 0} so far`],
+      ['Errors', site.errors ? subject('errors', `site ${site.site}`, `${site.errors} so far`) : 0],
+    ]),
+    ...rankingContent(rankings),
+  ];
+}
