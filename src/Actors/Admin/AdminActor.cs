@@ -84,6 +84,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             BuildTrafficRows(withServers: true))
         {
             Problems = BuildProblemRows(),
+            Caches = CacheTables.BuildRows(_settings, _clusterTraffic),
         }));
     }
 

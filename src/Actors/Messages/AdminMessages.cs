@@ -415,6 +415,9 @@ public static class AdminMessages
     {
         /// <summary>As in <see cref="StatusMessages.ProblemTable"/>.</summary>
         public ImmutableArray<StatusMessages.ProblemRow> Problems { get; init; } = [];
+
+        /// <summary>As in <see cref="CacheMessages.CacheTable"/>.</summary>
+        public ImmutableArray<CacheMessages.CacheRow> Caches { get; init; } = [];
     }
 
     /// <summary>Asks for <see cref="TrackTable"/>.</summary>

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Messages;
 public static class CacheMessages
 {
     /// <summary>Removes stored responses on all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
-    public sealed record Purge(CachePurge Selection) : IPurgeQuery;
+    public sealed record Purge(ImmutableArray<CachePurge> Selections) : IPurgeQuery;
 
     /// <summary>Asks for <see cref="CacheTable"/>.</summary>
     public sealed record GetCaches : ITableQuery;

@@ -31,7 +31,7 @@ internal sealed class SitesOnPage : IDisposable
             ha.sites {
               "shop.example.com" { aliases = [store.example.com], certificate = "{{file}}", to = ["10.77.0.11:8081", "10.77.0.13:8081"] }
               "blog.example.com" { https = off, to = "{{SharedServer}}" }
-              "wiki.example.com" { https = off, to = ["{{SharedServer}}", "10.77.0.13:8082"] }
+              "wiki.example.com" { https = off, to = ["{{SharedServer}}", "10.77.0.13:8082"], cache.default-max-age = 1h }
             }
             """);
         _server = StartOn("h1", Programs.Find("lab"), "serve", "h1", SharedServer);
@@ -57,6 +57,10 @@ internal sealed class SitesOnPage : IDisposable
         await alice.WaitForTextAsync(".paths.by-requests tbody tr", "blog.example.com/<i>x</i>");
         await alice.SaveScreenshotsAsync("rankings");
         await alice.Page.Keyboard.PressAsync("Escape");
+
+        Request("h3", "http://wiki.example.com:8090/{start,start,start,start}");
+        await alice.WaitForTextAsync($"{Row("wiki")} .cache", "75 % from cache");
+        await alice.WaitForTextAsync("#servers tr.backend:has-text('site-wiki') .cache", "75 % from cache");
 
         await alice.Page.FillAsync("#filter", "store.example");
         Assert.Equal(["shop.example.com"], await alice.Page.Locator("#sites tbody .subject[data-kind=site]").AllTextContentsAsync());

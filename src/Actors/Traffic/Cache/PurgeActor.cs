@@ -40,7 +40,7 @@ internal sealed class PurgeActor : ReplicatedTableActor<PurgeEntry>
 
     private void OnPurge(CacheMessages.Purge command)
     {
-        var removed = Apply(_purges.CreateEntry(command.Selection));
+        var removed = command.Selections.Sum(purge => Apply(_purges.CreateEntry(purge)));
         var text = $"Purged. {_node} had {removed} matching {(removed == 1 ? "response" : "responses")}.";
         ConfirmAsync().PipeTo(Sender, Self, unreached => new AdminMessages.ChangeResult(true, text) { Unreached = unreached });
     }

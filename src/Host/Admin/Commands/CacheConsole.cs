@@ -20,7 +20,8 @@ internal sealed partial class CacheConsole(NodeConsole console)
                 var purge = Select(url, prefix, site, backend, all);
                 if (console.Settings.Backends.All(known => known.Http.Cache is null))
                     return new CommandResult(false, "no backend has a cache; add cache { } to a site or a backend");
-                return await console.ApplyChangeAsync("cache", new CacheMessages.Purge(purge), $"purged {Describe(purge)}");
+                var command = new CacheMessages.Purge([.. WithAliases(purge)]);
+                return await console.ApplyChangeAsync("cache", command, $"purged {Describe(purge)}");
             }
             catch (FormatException e)
             {
@@ -44,6 +45,19 @@ internal sealed partial class CacheConsole(NodeConsole console)
         if (backend.Length > 0 && !console.Settings.Backends.Any(known => known.Name == backend && known.Http.Cache is not null))
             throw new FormatException($"-backend {backend}: no such backend has a cache; pbm cache show lists those that do");
         return new CachePurge { Backend = backend };
+    }
+
+    /// <summary>All names of a site have the same pages. The names that match a wildcard may each have their own.</summary>
+    private IEnumerable<CachePurge> WithAliases(CachePurge purge)
+    {
+        var settings = console.Settings;
+        if (settings.Sites.FirstOrDefault(site => site.Hosts.Contains(purge.Host)) is { } named)
+            return named.Hosts.Select(host => purge with { Host = host });
+        var hasOwnBackends = settings.Backends.Where(backend => backend.Http.Cache is not null).Select(backend => backend.Name)
+            .Except(settings.Sites.SelectMany(site => site.Backends)).Any();
+        if (hasOwnBackends || purge.Host is "" or ['*', ..] || new SiteIndex(settings.Sites).Find(purge.Host) is not null)
+            return [purge];
+        throw new FormatException($"{purge.Host}: no site has this name; pbm site show lists them");
     }
 
     // Uri would normalize the path, but the cache knows it as clients send it.
@@ -71,7 +85,7 @@ internal sealed partial class CacheConsole(NodeConsole console)
     {
         try
         {
-            return host.Length == 0 || host.StartsWith('[') ? host : new IdnMapping().GetAscii(host).ToLowerInvariant();
+            return host.Length == 0 || host.StartsWith('[') ? host : new IdnMapping().GetAscii(host).TrimEnd('.').ToLowerInvariant();
         }
         catch (ArgumentException)
         {

@@ -20,7 +20,7 @@ public sealed class PurgeActorTests : ActorTest
         var actor = StartActor();
         actor.Tell(CreateSnapshot(2, Plan.None));
 
-        actor.Tell(new CacheMessages.Purge(News));
+        actor.Tell(new CacheMessages.Purge([News]));
 
         Assert.Equal(
             new AdminMessages.ChangeResult(true, "Purged. h1 had 3 matching responses.") { Unreached = ["h2"] },

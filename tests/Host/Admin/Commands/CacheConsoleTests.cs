@@ -11,6 +11,11 @@ namespace HaActors.Host.Tests.Admin.Commands;
 
 public sealed class CacheConsoleTests : IDisposable
 {
+    private const string Sites = """
+        ha.site-defaults { https = off, cache { } }
+        ha.sites { "a.example" { aliases = [b.example], to = "10.0.0.1:80" }, "*.users.example" { to = "10.0.0.1:80" } }
+        """;
+
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ActorSystem _system = ActorSystem.Create("cache-test");
@@ -37,8 +42,24 @@ public sealed class CacheConsoleTests : IDisposable
         Assert.True((await PurgeAsync(switches)).Ok);
 
         Assert.Equal(
-            new CacheMessages.Purge(new CachePurge { Backend = backend, Host = host, Target = target, IsPrefix = isPrefix }), Take());
+            new CachePurge { Backend = backend, Host = host, Target = target, IsPrefix = isPrefix },
+            Assert.Single(Assert.IsType<CacheMessages.Purge>(Take()).Selections));
     }
+
+    [Theory]
+    [InlineData("-site a.example", "a.example b.example")]
+    [InlineData("-url b.example/news", "a.example b.example")]
+    [InlineData("-site x.users.example", "x.users.example")]
+    public async Task Purge_of_a_site_includes_its_other_names(string switches, string hosts)
+    {
+        Assert.True((await PurgeAsync(switches, Sites)).Ok);
+
+        Assert.Equal(hosts.Split(' '), Assert.IsType<CacheMessages.Purge>(Take()).Selections.Select(purge => purge.Host));
+    }
+
+    [Fact]
+    public async Task Misspelled_host_is_rejected_if_only_sites_have_caches() =>
+        Assert.Contains("no site has this name", (await PurgeAsync("-site a.exmaple", Sites)).Text);
 
     [Theory]
     [InlineData("", "exactly one")]

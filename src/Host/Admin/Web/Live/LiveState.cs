@@ -54,6 +54,7 @@ internal sealed record LiveState(
                     "health", health.Select(row => row with { DurationMs = 0 }), row => $"{row.Backend}/{row.Server}@{row.Node}"),
                 new LiveTable<LiveTraffic>(
                     "traffic", LiveTraffic.FromRows(StatusSummary.WithoutStaleStates(traffic, nodes), lines, sites), row => row.Key),
+                new LiveTable<LiveCache>("caches", LiveCache.FromRows(overview.Caches, sites), row => row.Key),
                 new LiveTable<ServerMessages.SourceRow>(
                     "sources",
                     (await console.GetSourcesAsync()).Select(row => row with { Age = null }),

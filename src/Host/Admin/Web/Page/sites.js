@@ -2,7 +2,7 @@
 import { certificateState, date } from './certificates.js';
 import { facts, html, subject } from './html.js';
 import { rankingContent } from './rankings.js';
-import { trafficCells, trafficHead } from './traffic.js';
+import { hitRate, trafficCells, trafficHead } from './traffic.js';
 
 const looks = { up: 'up', degraded: 'going', down: 'down' };
 const words = text => (text ?? '').split(' ').filter(Boolean);
@@ -29,7 +29,7 @@ export function siteRows(tables) {
       hosts: namesOf(site),
       text: `${site.state} ${site.certificate ?? ''}`,
       cells: [
-        html`${subject('site', site.site)} <small>${site.aliases}</small>`,
+        html`${subject('site', site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
         html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>`,
         html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
         ...trafficCells(traffic),

@@ -37,6 +37,12 @@ const rates = row => line(row, row.counts, most => `${(most / row.pointSeconds).
 const latencies = row => line(row, row.latencies, most => `${most} ms`);
 const failures = row => row.failedLately ? html`<span class="bad" title="${lately(row)}: 5xx responses, bad requests and failed server connections">${subject('errors', `${row.type} ${row.name}`, count(row.failedLately, 'error'))}</span>` : '';
 
+// Renders the hit rate of a backend or site, if it has a cache.
+export function hitRate(tables, key) {
+  const cache = tables.caches?.[key];
+  return cache ? html`<small class="cache" title="Since the nodes started. pbm cache show has the details.">${cache.hitPercent ?? 0} % from cache</small>` : '';
+}
+
 // The last columns of the tables of sites and frontends. They have fixed widths, so that the graphs of both line up.
 export const trafficHead = [['number rate', 'Rate'], ['history', 'Rate over time'], ['errors', 'Errors'], ['number total', 'Total']]
   .map(([look, content]) => ({ tag: 'th', look, content }));

@@ -2,7 +2,7 @@
 import { html, subject } from './html.js';
 import { hostsByBackend } from './sites.js';
 import { since } from './time.js';
-import { backendHeading, count, short } from './traffic.js';
+import { backendHeading, count, hitRate, short } from './traffic.js';
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
@@ -94,7 +94,7 @@ export function serverRows(tables) {
       key: `backend ${backend}`,
       look: 'backend',
       heads: backend,
-      cells: [{ span: 5 + nodes.length, content: backendHeading(title, tables.traffic?.[`backend ${backend}`], hasServer) }],
+      cells: [{ span: 5 + nodes.length, content: backendHeading(html`${title} ${hitRate(tables, `backend ${backend}`)}`, tables.traffic?.[`backend ${backend}`], hasServer) }],
     }, ...own.map(key => ({ ...serverRow(tables, key, nodes), hosts: hosts.get(backend) }))];
   });
 }
