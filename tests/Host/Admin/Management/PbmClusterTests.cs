@@ -17,11 +17,12 @@ public sealed class PbmClusterTests
     private static async Task<PbmNode> StartAsync()
     {
         var node = PbmNode.Start(ClusterPalette.Commands, akka: Config);
-        var up = new TaskCompletionSource();
         var cluster = Cluster.Get(node.System);
-        cluster.RegisterOnMemberUp(() => up.TrySetResult());
         cluster.Join(cluster.SelfAddress);
-        await up.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        // The commands read Cluster.State, which may be updated after the callbacks of RegisterOnMemberUp have run.
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (!cluster.State.Members.Any(member => member.Status == MemberStatus.Up))
+            await Task.Delay(10, timeout.Token);
         return node;
     }
 
