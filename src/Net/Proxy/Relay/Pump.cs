@@ -306,7 +306,7 @@ internal sealed class Pump
                 break;
             var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && IsVerbatim;
             if (_input == Input.Content)
-                DeliverContent();
+                SendContent();
             else if (isBulk && _sink!.IsPlain && (_pipe ??= Memory.RentPipe()) is { } pipe)
                 OnBulkRead(pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize)));
             else if (isBulk && _sink!.Encrypts && Memory.CanRentBulkBuffer)
@@ -375,6 +375,23 @@ internal sealed class Pump
         if (!_content.IsEmpty)
             _sink!.LastActive = _source.Loop.Now;
         return !_content.IsEmpty;
+    }
+
+    /// <summary>Content that needs no encoding is sent with one call. A full socket leaves at most one buffer to copy.</summary>
+    private void SendContent()
+    {
+        if (_content.Length > Memory.BufferSize && IsVerbatim && _sink is { IsPlain: true, Writable: true })
+        {
+            _promisedMore = _moreContent is { IsComplete: false };
+            var sent = Math.Max(_sink.Send(_content.Span, more: _promisedMore), 0);
+            _content = _content[sent..];
+            _allRead = IsContentComplete;
+            _moved += sent;
+            if (_content.IsEmpty)
+                return;
+        }
+
+        DeliverContent();
     }
 
     private void Copy()
