@@ -105,7 +105,7 @@ tests:
         exp_alerts: [{ exp_labels: { instance: "a", node: "h1", severity: "warning" }, exp_annotations: { summary: "The machine of h1 is starved, so that its node may lose addresses" } }]
   - interval: 10s
     input_series:
-      - { series: 'haactors_counter_total{instance="a",area="adverts",kind="dropped",reason="BadPassword"}', values: '0+1x60' }
+      - { series: 'haactors_occurrences_total{instance="a",area="adverts",kind="dropped",reason="BadPassword"}', values: '0+1x60' }
     alert_rule_test:
       - eval_time: 9m
         alertname: HaActorsAdvertsRefused
@@ -144,7 +144,7 @@ tests:
       - { series: 'haactors_node_unreachable{instance="a",node="h1"}', values: '0x360' }
       - { series: 'haactors_track_failed{instance="a",track="uplink"}', values: '0x360' }
       - { series: 'haactors_node_late_wakeups_total{instance="a",node="h1"}', values: '3x360' }
-      - { series: 'haactors_counter_total{instance="a",area="adverts",kind="dropped",reason="UnknownVrid"}', values: '0+1x360' }
+      - { series: 'haactors_occurrences_total{instance="a",area="adverts",kind="dropped",reason="UnknownVrid"}', values: '0+1x360' }
       - { series: 'haactors_node_drained{instance="a",node="h1"}', values: '0x360' }
       - { series: 'haactors_certificate_end_timestamp_seconds{instance="a",key="www",file="/etc/www.pem"}', values: '9000000x360' }
       - { series: 'haactors_certificate_end_timestamp_seconds{instance="a",key="short",file="acme:a.test"}', values: '518400x360' }

@@ -1,4 +1,4 @@
-# Alerts for Prometheus, from the tables of docs/monitoring.md. The job that scrapes the nodes is called haactors.
+# Alerts for Prometheus. The job that scrapes the nodes is called haactors.
 groups:
   - name: haactors-now
     rules:
@@ -69,7 +69,7 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "The machine of {{ $labels.node }} is starved, so that its node may lose addresses" }
       - alert: HaActorsAdvertsRefused
-        expr: increase(haactors_counter_total{area="adverts",kind="dropped",reason!="UnknownVrid"}[10m]) > 0
+        expr: increase(haactors_occurrences_total{area="adverts",kind="dropped",reason!="UnknownVrid"}[10m]) > 0
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.instance }} refuses adverts: {{ $labels.reason }}" }
       - alert: HaActorsDrainForgotten

@@ -16,7 +16,7 @@ public sealed partial class DocumentationTests
         var source = string.Concat(new[] { "src", "embedded" }
             .SelectMany(folder => Directory.GetFiles(Path.Combine(Root, folder), "*.cs", SearchOption.AllDirectories))
             .Select(file => LiteralContinuation().Replace(File.ReadAllText(file), "")));
-        var quoted = from row in Section("troubleshooting.md", "When the log says").Split('\n')
+        var quoted = from row in Section("troubleshooting.md", "Log messages").Split('\n')
                      where row.StartsWith("| `", StringComparison.Ordinal)
                      from Match code in Code().Matches(row.Split(" | ")[0])
                      from part in Placeholder().Split(code.Groups[1].Value)

@@ -7,7 +7,7 @@ using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Http;
 
-/// <summary>Tests failing servers: the response, the log line and the counters (docs/troubleshooting.md, "How sessions end").</summary>
+/// <summary>Tests failing servers: the response, the log line and the counters (docs/troubleshooting.md, "Termination codes").</summary>
 public sealed class ServerFailureTests
 {
     private const string Half = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";

@@ -9,7 +9,7 @@ using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
 namespace HaActors.Net.Tests.Proxy.Log;
 
-/// <summary>Tests the logged termination codes in mode tcp (docs/troubleshooting.md, "How sessions end").</summary>
+/// <summary>Tests the logged termination codes in mode tcp (docs/troubleshooting.md, "Termination codes").</summary>
 public sealed class TerminationTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);
