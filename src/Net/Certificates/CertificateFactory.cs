@@ -10,6 +10,14 @@ namespace HaActors.Net.Certificates;
 /// <summary>Parses certificates, and creates the keys, requests and self-signed certificates that ACME needs.</summary>
 public static class CertificateFactory
 {
+    // Clients reject it whatever its names, so all pending certificates share one. Creating and loading it takes milliseconds.
+    private static readonly Lazy<TlsCertificate> Placeholder = new(() =>
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = CreateSelfSigned(key);
+        return Parse(new PemPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()));
+    });
+
     /// <exception cref="CryptographicException">The text is malformed, or the key is not that of the first certificate.</exception>
     public static TlsCertificate Parse(PemPair pem, string chainFile = "", string keyFile = "")
     {
@@ -45,15 +53,12 @@ public static class CertificateFactory
     ];
 
     /// <summary>
-    /// Creates a self-signed certificate that lets a frontend listen before the CA has issued the real one. Its expiry is not monitored.
+    /// Returns a self-signed certificate that lets a frontend listen before the CA has issued the real one. Its expiry is not monitored.
     /// </summary>
     public static TlsCertificate CreatePlaceholder(AcmeSettings acme)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = CreateSelfSigned(key, BuildSanExtension(acme.Names));
-        var pem = new PemPair(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         var label = $"acme:{acme.Names[0]}";
-        return Parse(pem, label, label) with { Acme = acme, NotAfter = DateTime.MaxValue };
+        return Placeholder.Value with { ChainFile = label, KeyFile = label, Names = acme.Names, Acme = acme, NotAfter = DateTime.MaxValue };
     }
 
     /// <summary>A new RSA 2048 or ECDSA P-256 key, as PEM.</summary>

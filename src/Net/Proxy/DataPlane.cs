@@ -136,7 +136,9 @@ public sealed class DataPlane : IDataPlane
             _frontends.TryGetValue(frontend.Name, out var known);
             var shared = known ?? new SharedFrontend(frontend.Name, _loops.Length, _sessionLimit);
             // Load TLS before opening anything, so an unusable certificate changes nothing.
-            var tls = frontend.Tls is null ? null : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, Certificates);
+            var tls = frontend.Tls is null
+                ? null
+                : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, Certificates, shared.Loops[0].Tls);
             // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
             HttpFrontend?[] http = [.. _loops.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
             ConnectionRules?[] rules = [.. _loops.Select(loop => ConnectionRules.Create(frontend, loop.Rules))];
@@ -481,11 +483,11 @@ public sealed class DataPlane : IDataPlane
         {
             if (_disposed)
                 return;
-            foreach (var (name, shared) in _frontends)
+            foreach (var shared in _frontends.Values)
             {
-                if (shared.Settings?.Tls is not { } settings || shared.Loops[0].Tls is not { } previous || !previous.IsOutdated(settings))
+                if (shared.Settings?.Tls is null || shared.Loops[0].Tls is not { } previous || !previous.IsOutdated())
                     continue;
-                var renewed = new TlsTerminator(name, settings, TicketKeys, Certificates, previous);
+                var renewed = previous.Renew();
                 RunOnEveryLoop((_, i) => shared.Loops[i].Tls = renewed);
             }
 

@@ -3,13 +3,17 @@ using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native.Tls;
 
-/// <summary>The decisions of a TLS server during a handshake.</summary>
-internal interface IHandshakeHandler
+/// <summary>The first decision of a TLS server during a handshake.</summary>
+internal interface IClientHelloHandler
 {
     /// <summary>Selects the certificates and the client authentication for a ClientHello.</summary>
     /// <returns>0, or the alert that ends the handshake.</returns>
     int OnClientHello(nint connection);
+}
 
+/// <summary>The later decisions, which belong to the context that the ClientHello has selected.</summary>
+internal interface IHandshakeHandler
+{
     /// <summary>Returns the supported protocols as an ALPN list, the preferred one first.</summary>
     ReadOnlySpan<byte> GetProtocols(ReadOnlySpan<byte> offered);
 
@@ -18,8 +22,8 @@ internal interface IHandshakeHandler
 }
 
 /// <summary>
-/// Passes OpenSSL's callbacks to an <see cref="IHandshakeHandler"/>. An exception that reached OpenSSL's frames would end the process, so
-/// it fails the handshake instead and is thrown again after OpenSSL has returned.
+/// Passes OpenSSL's callbacks to their handlers. An exception that reached OpenSSL's frames would end the process, so it fails the
+/// handshake instead and is thrown again after OpenSSL has returned.
 /// </summary>
 internal static unsafe class HandshakeCallbacks
 {
@@ -32,7 +36,7 @@ internal static unsafe class HandshakeCallbacks
     private static Exception? _pending;
 
     /// <summary>Installs the callbacks that every context of a server needs.</summary>
-    /// <param name="handler">A <see cref="GCHandle"/> of the handler.</param>
+    /// <param name="handler">A <see cref="GCHandle"/> of an <see cref="IHandshakeHandler"/>.</param>
     public static void Install(nint context, nint handler)
     {
         OpenSsl.SetContextData(context, handler);
@@ -40,6 +44,7 @@ internal static unsafe class HandshakeCallbacks
     }
 
     /// <summary>Installs the callbacks of the context with which every handshake starts.</summary>
+    /// <param name="handler">A <see cref="GCHandle"/> of an <see cref="IClientHelloHandler"/>.</param>
     public static void InstallFirst(nint context, nint handler, bool usesTickets)
     {
         OpenSsl.SetClientHelloCallback(context, &OnClientHello, handler);
@@ -67,7 +72,7 @@ internal static unsafe class HandshakeCallbacks
         var failure = InternalError;
         try
         {
-            failure = Resolve(handler).OnClientHello(connection);
+            failure = ((IClientHelloHandler)GCHandle.FromIntPtr(handler).Target!).OnClientHello(connection);
         }
         catch (Exception error)
         {
