@@ -105,6 +105,26 @@ public sealed class CommandLineTests : CommandTest
         Assert.Contains("haactors --help", Errors.ToString());
     }
 
+    [Theory]
+    [InlineData("-c node.conf -t", "haactors check FILE")]
+    [InlineData("run --config node.conf", "haactors node --config FILE")]
+    [InlineData("check -c node.conf", "--config FILE")]
+    [InlineData("-s reload", "haactors reload")]
+    [InlineData("file-server --root /srv", "root = ")]
+    [InlineData("vip show", "pbm vip --help")]
+    public void Command_of_another_program_shows_its_equivalent(string command, string equivalent)
+    {
+        Assert.Equal(ExitStatus.Usage, HostCommands.Run(command.Split(' '), Output, Errors));
+        Assert.Contains(equivalent, Errors.ToString().Split('\n')[0]);
+    }
+
+    [Fact]
+    public void Valid_word_in_a_wrong_command_line_does_not_hide_the_error()
+    {
+        Assert.Equal(ExitStatus.Usage, HostCommands.Run(["node", "--config", "node.conf", "--konfig"], Output, Errors));
+        Assert.Contains("'--konfig'", Errors.ToString());
+    }
+
     [Fact]
     public void Help_names_the_commands_and_the_exit_statuses()
     {

@@ -60,15 +60,25 @@ internal static partial class SiteReader
     {
         ConfigScalar[] hosts = [name, .. site.Find("aliases") is null ? [] : site.GetList("aliases")];
         foreach (var host in hosts.Where(host => !IsHost(host.Text)))
-        {
-            site.Reading.Fail(host, "must be one host name or \"*.DOMAIN\", without scheme, port or path; "
-                + "use aliases = [...] for more names, https = off for plain HTTP, and ha.frontends.sites-https.bind for another port");
-        }
-
+            site.Reading.Fail(host, FindHostRule(host.Text));
         return [.. hosts.Select(host => host with { Text = host.Text.ToLowerInvariant().TrimEnd('.') })];
 
         static bool IsHost(string text) =>
             Names.IsHostName(text is ['*', '.', ..] ? text[2..] : text) || Endpoints.TryParseIPv4(text, out _);
+    }
+
+    /// <summary>Shows the equivalent of the parts that a site address of Caddy can have.</summary>
+    private static string FindHostRule(string text)
+    {
+        if (text.AsSpan().ContainsAny(", "))
+            return "must be one host name; write \"example.com\" { aliases = [\"www.example.com\"] }";
+        if (text.Contains("://", StringComparison.Ordinal))
+            return "must be a host name without a scheme; for plain HTTP, write https = off";
+        if (text.Contains('/'))
+            return "must be a host name without a path; write \"example.com\" { paths { \"/api\" { to = \"10.0.0.31:8080\" } } }";
+        if (text.Contains(':'))
+            return "must be a host name without a port; write ha.frontends.sites-https.bind = \":8443\", or sites-http with https = off";
+        return "must be a host name or \"*.DOMAIN\"; for all other names, set ha.frontends.sites-http.backend";
     }
 
     private static ImmutableArray<SiteRoute> ReadRoutes(Section site, SiteBackend whole, Section defaults)

@@ -45,8 +45,9 @@ internal static class HostCommands
                 });
         }
 
-        foreach (var error in parsed.Errors)
-            errors.WriteLine(error.Message);
+        string[] messages = ForeignCommands.FindHint(parsed) is { } hint ? [hint] : [.. parsed.Errors.Select(error => error.Message)];
+        foreach (var message in messages)
+            errors.WriteLine(message);
         errors.WriteLine("haactors --help shows the usage.");
         return ExitStatus.Usage;
     }

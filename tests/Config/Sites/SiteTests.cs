@@ -81,6 +81,15 @@ public sealed class SiteTests
         Assert.EndsWith(":2", error.Source);
     }
 
+    [Theory]
+    [InlineData("a.test, b.test", "aliases = [")]
+    [InlineData("http://a.test", "https = off")]
+    [InlineData("a.test/api", "paths { ")]
+    [InlineData("a.test:8443", "sites-https.bind = ")]
+    [InlineData("*", "sites-http.backend")]
+    public void Error_for_a_site_address_of_Caddy_shows_its_equivalent(string name, string equivalent) =>
+        Assert.Contains(equivalent, TestConfig.ReadSingleError($"ha.sites.\"{name}\".to = \"a:80\"").Rule);
+
     [Fact]
     public void Listed_servers_are_named_after_their_addresses() => Assert.Equal(
         ["a_80", "b_8080"], Read("""ha.backends.app.servers = ["a:80", "http://b:8080"]""").Backends[0].Servers.Select(each => each.Name));
