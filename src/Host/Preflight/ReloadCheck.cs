@@ -25,7 +25,9 @@ internal static class ReloadCheck
                 : $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
         }
 
-        var changesTls = changes.Paths.Any(path => path.Contains(".tls.", StringComparison.Ordinal));
+        // A site's certificate is not in a tls block.
+        var changesTls = changes.Paths.Any(path =>
+            path.Contains(".tls.", StringComparison.Ordinal) || path.EndsWith(".certificate", StringComparison.Ordinal));
         foreach (var message in changesTls ? TlsValidation.BuildContexts(after.Services) : [])
             yield return message;
 
