@@ -5,7 +5,8 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Migrates a pair of routers that share an address to HaActors, one machine at a time, and then migrates back, following docs/migrate/switch-over.md.
+/// Migrates a pair of routers that share an address to HaActors, one machine at a time, and then migrates back, following
+/// docs/migrate/switch-over.md.
 /// Covers keepalived with both VRRP versions, and ucarp.
 /// </summary>
 internal static class Migration

@@ -3,7 +3,7 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Tests the halfway point of docs/migrate/switch-over.md: one machine is a node and the other seed still runs keepalived.</summary>
+/// <summary>Tests docs/migrate/switch-over.md halfway: one machine is a node and the other seed still runs keepalived.</summary>
 public sealed class BesideKeepalivedTests
 {
     [SkippableTheory]
