@@ -6,22 +6,19 @@ namespace HaActors.Bench.Failover;
 /// <summary>A cluster of HaActors nodes.</summary>
 internal sealed class HaActorsRouter : Router
 {
-    private const int ClusterPort = 4053;
-
-    private readonly Dictionary<string, LabNode> _nodes;
+    private readonly LabCluster _cluster;
 
     /// <param name="programs">The folder that contains haactors and pbm.</param>
     /// <param name="timing">Additional HOCON settings; empty for the defaults.</param>
     public HaActorsRouter(string name, string programs, string timing)
     {
         Name = name;
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        var seeds = string.Join(", ", Segment.Hosts.Select(host => $"\"{Segment.AddressOf(host)}:{ClusterPort}\""));
+        _cluster = new LabCluster(Segment.Hosts.Select(host => new LabNode(host, Segment.AddressOf(host), programs)));
         // Disable flap detection: the benchmark fails the same node repeatedly, which the cluster would otherwise treat as flapping.
-        File.WriteAllText(shared, $$"""
+        _cluster.Configure($$"""
             ha {
               placement { flap-threshold = 0 }
-              cluster { name = bench, port = {{ClusterPort}}, seeds = [{{seeds}}] }
+              cluster { name = bench, port = {{LabCluster.Port}}, seeds = {{_cluster.Seeds}} }
               vips { web { id = 51, addresses = ["{{Segment.Address}}/24"], home = {{Segment.Hosts[0]}}, requires = [app] } }
               frontends { www { bind = ["*:{{Segment.Port}}"], mode = tcp, backend = app } }
               backends { app { check { type = tcp, inter = 1s }, servers { s1 { address = "{{Segment.ServerAddress}}:{{Segment.Port}}" } } } }
@@ -29,25 +26,22 @@ internal sealed class HaActorsRouter : Router
             }
 
             """);
-        _nodes = Segment.Hosts.ToDictionary(host => host, host => new LabNode(host, Segment.AddressOf(host), programs));
-        foreach (var node in _nodes.Values)
-            node.WriteConfig(shared);
     }
 
     public override string Name { get; }
 
-    public override bool IsSettled => _nodes.Values.All(node => node.ShowTable("vip") is [var vip]
+    public override bool IsSettled => _cluster.Nodes.All(node => node.ShowTable("vip") is [var vip]
         && Segment.Hosts.All(vip["ranking"].Split(' ').Contains)
         && vip["ranking"].StartsWith(vip["owner"], StringComparison.Ordinal));
 
     public override string Explanation =>
-        string.Concat(_nodes.Values.Select(node => $"\n{node.Name} says:\n{node.Pbm("vip", "explain", "-vip", "web").Output}"));
+        string.Concat(_cluster.Nodes.Select(node => $"\n{node.Name} says:\n{node.Pbm("vip", "explain", "-vip", "web").Output}"));
 
-    public override void Start(string host) => _nodes[host].Start();
+    public override void Start(string host) => _cluster.GetNode(host).Start();
 
-    public override void Kill(string host) => _nodes[host].Kill();
+    public override void Kill(string host) => _cluster.GetNode(host).Kill();
 
-    public override void Stop(string host) => _nodes[host].Stop();
+    public override void Stop(string host) => _cluster.GetNode(host).Stop();
 
     /// <summary>Pins the address to a host with an operator command.</summary>
     public void MoveVipTo(string host) => RunCommand("vip", "move", "-vip", "web", "-node", host);
@@ -64,7 +58,7 @@ internal sealed class HaActorsRouter : Router
 
     public override string DescribeLastTakeover(string host)
     {
-        (var status, var output, _) = _nodes[host].Pbm("vip", "explain", "-vip", "web", "-o", "json");
+        (var status, var output, _) = _cluster.GetNode(host).Pbm("vip", "explain", "-vip", "web", "-o", "json");
         if (status != 0)
             return "";
         using var json = JsonDocument.Parse(output);
@@ -74,16 +68,12 @@ internal sealed class HaActorsRouter : Router
             .LastOrDefault(text => text.Contains("to master", StringComparison.OrdinalIgnoreCase)) ?? "";
     }
 
-    public override void Dispose()
-    {
-        foreach (var node in _nodes.Values)
-            node.Dispose();
-    }
+    public override void Dispose() => _cluster.Dispose();
 
     // Runs a <c>pbm</c> command on the host that the benchmark never fails.
     private void RunCommand(params string[] words)
     {
-        (var status, _, var error) = _nodes[Segment.Hosts[^1]].Pbm(words);
+        (var status, _, var error) = _cluster.Nodes[^1].Pbm(words);
         if (status != 0)
             throw new BenchException($"{string.Join(' ', words)}: {error.Trim()}");
     }

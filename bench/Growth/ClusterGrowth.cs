@@ -11,48 +11,32 @@ internal static class ClusterGrowth
 
     public static void Measure(string programs)
     {
-        LabNode[] usual = CreateNodes(programs, "usual", 1, 3), large = CreateNodes(programs, "large", 2, 10);
-        LabNode[] all = [.. usual, .. large];
-        GrowthTable.PrintHeader("nodes", usual.Length, large.Length);
-        try
-        {
-            LabNetwork.Create(all.ToDictionary(node => node.Name, node => $"{node.Address}/24"));
-            // Put the two clusters on separate switches, or each would receive the other's adverts.
-            LabNetwork.SetPartitioned(usual.Select(node => node.Name), apart: true);
-            Start(usual, "10.77.1");
-            Start(large, "10.77.2");
-            Wait.Until("both clusters", () => IsServing(usual) && IsServing(large), all);
-            Thread.Sleep(SettleTime);
+        using LabCluster usual = CreateCluster(programs, "usual", 1, 3), large = CreateCluster(programs, "large", 2, 10);
+        GrowthTable.PrintHeader("nodes", usual.Nodes.Length, large.Nodes.Length);
+        usual.CreateNetwork(24, large.ListHosts(24));
+        // Put the two clusters on separate switches, or each would receive the other's adverts.
+        LabNetwork.SetPartitioned(usual.Nodes.Select(node => node.Name), apart: true);
+        Start(usual, "10.77.1");
+        Start(large, "10.77.2");
+        Wait.Until("both clusters", () => IsServing(usual.Nodes) && IsServing(large.Nodes), [.. usual.Nodes, .. large.Nodes]);
+        Thread.Sleep(SettleTime);
 
-            var (ofUsual, ofLarge) = (new CpuMeter(usual), new CpuMeter(large));
-            Thread.Sleep(MeasureTime);
-            GrowthTable.PrintRow("idle, % of a core per node", ofUsual.Percent, ofLarge.Percent);
-            GrowthTable.PrintRow("resident memory per node, MB", AverageMegabytes(usual), AverageMegabytes(large));
-            if (!IsServing(usual) || !IsServing(large))
-                throw new BenchException("a cluster lost a member or an owner, so its nodes were not idle; the machine may be overloaded");
-        }
-        finally
-        {
-            foreach (var node in all)
-                node.Dispose();
-        }
+        var (ofUsual, ofLarge) = (new CpuMeter(usual.Nodes), new CpuMeter(large.Nodes));
+        Thread.Sleep(MeasureTime);
+        GrowthTable.PrintRow("idle, % of a core per node", ofUsual.Percent, ofLarge.Percent);
+        GrowthTable.PrintRow("resident memory per node, MB", AverageMegabytes(usual.Nodes), AverageMegabytes(large.Nodes));
+        if (!IsServing(usual.Nodes) || !IsServing(large.Nodes))
+            throw new BenchException("a cluster lost a member or an owner, so its nodes were not idle; the machine may be overloaded");
     }
 
-    private static LabNode[] CreateNodes(string programs, string prefix, int subnet, int count) =>
-        [.. Enumerable.Range(1, count).Select(i => new LabNode($"{prefix}{i}", $"10.77.{subnet}.{10 + i}", programs))];
+    private static LabCluster CreateCluster(string programs, string name, int subnet, int count) =>
+        new(Enumerable.Range(1, count).Select(i => new LabNode($"{name}{i}", $"10.77.{subnet}.{10 + i}", programs))) { Name = name };
 
-    private static void Start(LabNode[] nodes, string network)
+    private static void Start(LabCluster cluster, string network)
     {
-        var shared = Path.Combine(LabNetwork.StateFolder, $"{nodes[0].Name}-cluster.conf");
-        File.WriteAllLines(shared, [
-            $"ha.cluster.seeds = [{string.Join(", ", nodes.Select(node => $"\"{node.Address}:4053\""))}]",
-            .. Enumerable.Range(1, nodes.Length).Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"{network}.{100 + i}/24\"] }}"),
-        ]);
-        foreach (var node in nodes)
-        {
-            node.WriteConfig(shared);
-            node.Start();
-        }
+        var vips = Enumerable.Range(1, cluster.Nodes.Length)
+            .Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"{network}.{100 + i}/24\"] }}\n");
+        cluster.Start($"ha.cluster.seeds = {cluster.Seeds}\n{string.Concat(vips)}");
     }
 
     private static bool IsServing(LabNode[] nodes) =>

@@ -19,9 +19,10 @@ internal sealed class NodePair : IDisposable
     /// <param name="size">The size of the larger node.</param>
     public NodePair(string programs, string subject, int size)
     {
-        LabNode usual = new("usual", "10.77.0.11", programs), large = new("large", "10.77.0.12", programs);
-        LabNetwork.Create(new[] { usual, large }.ToDictionary(node => node.Name, node => $"{node.Address}/16"));
-        (_usual, _large) = (new SizedNode(usual, size / Factor), new SizedNode(large, size));
+        var pair = LabCluster.Named(programs, "usual", "large");
+        pair.CreateNetwork(16);
+        _usual = new SizedNode(pair.Nodes[0], size / Factor);
+        _large = new SizedNode(pair.Nodes[1], size);
         GrowthTable.PrintHeader(subject, _usual.Size, _large.Size);
     }
 

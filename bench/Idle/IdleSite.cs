@@ -10,36 +10,30 @@ namespace HaActors.Bench.Idle;
 /// <param name="isEarlier">See <see cref="LabNode.IsEarlierVersion"/>.</param>
 internal sealed class IdleSite(string lab, string programs, bool isEarlier) : IDisposable
 {
-    private readonly LabNode[] _nodes =
-        [.. Enumerable.Range(1, 3).Select(i => new LabNode($"h{i}", $"10.77.0.{10 + i}", programs) { IsEarlierVersion = isEarlier })];
+    private readonly LabCluster _cluster = LabCluster.Numbered(programs, 3);
 
     /// <summary>The mean CPU time per node since startup.</summary>
-    public TimeSpan Cpu => TimeSpan.FromSeconds(_nodes.Average(node => node.Resources().CpuSeconds));
+    public TimeSpan Cpu => TimeSpan.FromSeconds(Nodes.Average(node => node.Resources().CpuSeconds));
 
     /// <summary>The part of the CPU time used by the advert and heartbeat threads.</summary>
     public TimeSpan RedundancyCpu =>
-        CpuSchedulingStats.Read(_nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / _nodes.Length;
+        CpuSchedulingStats.Read(Nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / Nodes.Length;
 
     /// <summary>The mean resident memory per node.</summary>
-    public double Megabytes => _nodes.Average(node => node.Resources().ResidentMegabytes);
+    public double Megabytes => Nodes.Average(node => node.Resources().ResidentMegabytes);
+
+    private LabNode[] Nodes => _cluster.Nodes;
 
     /// <param name="defaults">Keys for <c>vip-defaults</c>.</param>
     public void Start(string defaults)
     {
         LabNetwork.Name = lab;
         LabNetwork.Remove();
-        LabNetwork.Create(_nodes.ToDictionary(node => node.Name, node => $"{node.Address}/16"));
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllLines(shared, [
-            $"ha.cluster.seeds = [{string.Join(", ", _nodes.Select(node => $"\"{node.Address}:4053\""))}]",
-            $"ha.vip-defaults {{ {defaults} }}",
-            .. Enumerable.Range(1, _nodes.Length).Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"10.77.1.{i}/16\"] }}"),
-        ]);
-        foreach (var node in _nodes)
-        {
-            node.WriteConfig(shared);
-            node.Start();
-        }
+        _cluster.CreateNetwork(16);
+        foreach (var node in Nodes)
+            node.IsEarlierVersion = isEarlier;
+        var vips = Enumerable.Range(1, Nodes.Length).Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"10.77.1.{i}/16\"] }}\n");
+        _cluster.Start($"ha.cluster.seeds = {_cluster.Seeds}\nha.vip-defaults {{ {defaults} }}\n{string.Concat(vips)}");
     }
 
     /// <summary>
@@ -49,8 +43,8 @@ internal sealed class IdleSite(string lab, string programs, bool isEarlier) : ID
     public bool IsServing()
     {
         LabNetwork.Name = lab;
-        return LabSite.IsOneCluster(_nodes)
-            && _nodes.All(node =>
+        return LabSite.IsOneCluster(Nodes)
+            && Nodes.All(node =>
                 LabSite.InterfaceAddresses(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)) == 1);
     }
 
@@ -59,7 +53,6 @@ internal sealed class IdleSite(string lab, string programs, bool isEarlier) : ID
         LabNetwork.Name = lab;
         NodeLogs.Save(isEarlier ? "idle-earlier" : "idle");
         LabNetwork.Remove();
-        foreach (var node in _nodes)
-            node.Dispose();
+        _cluster.Dispose();
     }
 }

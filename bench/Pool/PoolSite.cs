@@ -29,20 +29,19 @@ internal sealed partial class PoolSite : IDisposable
     /// <summary>An address served by the first two nodes, with each client assigned to one of them.</summary>
     public static readonly IPAddress ByClient = IPAddress.Parse("10.77.0.104");
 
+    private readonly LabCluster _cluster;
+
     /// <param name="programs">Folder of haactors and pbm.</param>
     public PoolSite(string programs)
     {
-        Nodes = [.. Enumerable.Range(1, Addresses.Length).Select(i => new LabNode($"h{i}", $"10.77.0.{10 + i}", programs))];
-        var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/24");
-        (hosts[Client], hosts[ServerHost]) = ("10.77.0.2/24", $"{Server.Address}/24");
-        LabNetwork.Create(hosts);
+        _cluster = LabCluster.Numbered(programs, Addresses.Length);
+        var hosts = _cluster.CreateNetwork(24, (Client, "10.77.0.2/24"), (ServerHost, $"{Server.Address}/24"));
         Packets = hosts.Keys.ToDictionary(host => host, host => new NapiThreads(host));
         StartServer();
 
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllText(shared, $$"""
+        _cluster.Start($$"""
             ha {
-              cluster { name = pool, seeds = [{{string.Join(", ", Nodes.Select(node => $"\"{node.Address}:4053\""))}}] }
+              cluster { name = pool, seeds = {{_cluster.Seeds}} }
               vip-defaults.spread = connections
               vips {
                 one   { id = 51, addresses = ["{{Addresses[0]}}/24"], eligible = [h1] }
@@ -58,14 +57,9 @@ internal sealed partial class PoolSite : IDisposable
             }
 
             """);
-        foreach (var node in Nodes)
-        {
-            node.WriteConfig(shared);
-            node.Start();
-        }
     }
 
-    public IReadOnlyList<LabNode> Nodes { get; }
+    public IReadOnlyList<LabNode> Nodes => _cluster.Nodes;
 
     /// <summary>The packet processing threads of each host.</summary>
     public IReadOnlyDictionary<string, NapiThreads> Packets { get; }
@@ -126,11 +120,7 @@ internal sealed partial class PoolSite : IDisposable
         return result!;
     }
 
-    public void Dispose()
-    {
-        foreach (var node in Nodes)
-            node.Dispose();
-    }
+    public void Dispose() => _cluster.Dispose();
 
     private static void StartServer()
     {

@@ -21,37 +21,33 @@ internal sealed class BigSite : IDisposable
     // The health check interval is long, so that a regularly scheduled check is not mistaken for one that a configuration change triggered.
     private const string Check = "{ type = tcp, inter = 10s }";
 
+    private readonly LabCluster _cluster;
     private readonly PageServer _servers;
-    private readonly string _shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
 
     /// <param name="programs">Folder of haactors and pbm.</param>
     public BigSite(string programs)
     {
-        Nodes = [.. Enumerable.Range(1, 3).Select(i => new LabNode($"h{i}", $"10.77.0.{10 + i}", programs))];
-        var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/16");
-        (hosts[Client], hosts[ServerHost]) = ("10.77.0.2/16", $"{ServerAddress}/16");
-        LabNetwork.Create(hosts);
+        _cluster = LabCluster.Numbered(programs, 3);
+        _cluster.CreateNetwork(16, (Client, "10.77.0.2/16"), (ServerHost, $"{ServerAddress}/16"));
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf(ServerHost), "route", "add", "local", "10.80.0.0/16", "dev", "lo");
         foreach (var node in Nodes)
             Shell.Run("ip", "-n", LabNetwork.NamespaceOf(node.Name), "route", "add", "10.80.0.0/16", "via", ServerAddress);
 
         _servers = PageServer.Start(ServerHost, ServerPort);
-        SetWeight(100);
-        foreach (var node in Nodes)
-            node.WriteConfig(_shared);
+        _cluster.Configure(BuildConfig(weight: 100));
     }
 
-    public IReadOnlyList<LabNode> Nodes { get; }
+    public IReadOnlyList<LabNode> Nodes => _cluster.Nodes;
 
     public static IReadOnlyList<string> Addresses { get; } = [.. Enumerable.Range(1, Vips).Select(i => $"10.77.1.{i}")];
 
     /// <summary>Writes the shared configuration with the given weight for one server.</summary>
-    public void SetWeight(int weight)
+    public void SetWeight(int weight) => File.WriteAllText(_cluster.SharedConfig, BuildConfig(weight));
+
+    private string BuildConfig(int weight)
     {
         var text = new StringBuilder("ha {\n");
-        text.Append(
-            $"  cluster {{ name = site, port = 4053, seeds = [{string.Join(", ", Nodes.Select(node => $"\"{node.Address}:4053\""))}] }}\n"
-            + $"  vips {{\n");
+        text.Append($"  cluster {{ name = site, port = {LabCluster.Port}, seeds = {_cluster.Seeds} }}\n  vips {{\n");
         for (var i = 0; i < Vips; i++)
             text.Append($"    v{i + 1} {{ id = {i + 1}, addresses = [\"{Addresses[i]}/16\"], requires = [b{(i % Backends) + 1}] }}\n");
         text.Append($"  }}\n  frontends {{ www {{ bind = [\"*:{Port}\"], backend = b1 }} }}\n  backends {{\n");
@@ -68,7 +64,7 @@ internal sealed class BigSite : IDisposable
             text.Append("    } }\n");
         }
 
-        File.WriteAllText(_shared, text.Append("  }\n}\n").ToString());
+        return text.Append("  }\n}\n").ToString();
     }
 
     public int[] AddressesPerNode() =>
@@ -95,7 +91,6 @@ internal sealed class BigSite : IDisposable
     public void Dispose()
     {
         _servers.Dispose();
-        foreach (var node in Nodes)
-            node.Dispose();
+        _cluster.Dispose();
     }
 }

@@ -15,6 +15,7 @@ internal sealed class ExplorerSite : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
+    private readonly LabCluster _cluster;
     private readonly IReadOnlyList<string> _names;
 
     /// <summary>
@@ -33,14 +34,13 @@ internal sealed class ExplorerSite : IDisposable
         UsesApply = usesApply;
         _names = SiteLayout.NodeNames(nodes);
         _lifecycle = _names.ToDictionary(name => name, _ => new Lock());
-        Nodes = [.. _names.Select(name => new LabNode(name, SiteLayout.AddressOf(name), programs))];
-
-        var hosts = Nodes.ToDictionary(node => node.Name, node => $"{node.Address}/24");
-        hosts[LabSite.Client] = "10.77.0.1/24";
-        hosts[LabSite.Watcher] = $"{LabSite.WatcherAddress}/24";
-        hosts[SiteLayout.Servers] = $"{SiteLayout.ServerAddress}/24";
-        LabNetwork.Create(hosts);
-        Shell.Run(Path.Combine(programs, "haactors"), "cluster-key", LabSite.ClusterKey);
+        _cluster = LabCluster.Numbered(programs, nodes);
+        _cluster.CreateNetwork(
+            24,
+            (LabSite.Client, "10.77.0.1/24"),
+            (LabSite.Watcher, $"{LabSite.WatcherAddress}/24"),
+            (SiteLayout.Servers, $"{SiteLayout.ServerAddress}/24"));
+        _cluster.CreateKey();
         if (hasProvider)
         {
             Provider = new HosterApi(SiteLayout.Servers, SiteLayout.ServerAddress, LabSite.Client, Nodes, SiteLayout.VipAddresses(nodes))
@@ -49,10 +49,9 @@ internal sealed class ExplorerSite : IDisposable
             };
         }
 
-        WriteConfig(revision: 0);
+        _cluster.Configure(BuildSharedFile(revision: 0));
         foreach (var node in Nodes)
         {
-            node.WriteConfig(SharedConfig);
             node.UseStateFolder();
             // Raise the tiered compilation threshold (a hexadecimal number). Recompiling hot code takes a third of the CPU time of a
             // process that lives for a minute.
@@ -60,7 +59,7 @@ internal sealed class ExplorerSite : IDisposable
         }
     }
 
-    public IReadOnlyList<LabNode> Nodes { get; }
+    public IReadOnlyList<LabNode> Nodes => _cluster.Nodes;
 
     /// <inheritdoc cref="Schedule.UsesApply"/>
     public bool UsesApply { get; }
@@ -84,9 +83,7 @@ internal sealed class ExplorerSite : IDisposable
     /// <summary>The processes of the nodes that have finished starting.</summary>
     public IEnumerable<int> ProcessesInService => _inService.Values;
 
-    private static string SharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-
-    public LabNode GetNode(string name) => Nodes.First(node => node.Name == name);
+    public LabNode GetNode(string name) => _cluster.GetNode(name);
 
     public void AddToTimeline(string text) => Timeline.Add(new TimelineEntry(Clock.Now, text));
 
@@ -146,16 +143,17 @@ internal sealed class ExplorerSite : IDisposable
     {
         lock (_config)
         {
-            File.WriteAllText(
-                $"{SharedConfig}.new", BuildConfig(revision) + (UsesApply ? AppliedConfig.BuildNodeLocalConfig(revision) : ""));
-            File.Move($"{SharedConfig}.new", SharedConfig, overwrite: true);
+            var shared = _cluster.SharedConfig;
+            File.WriteAllText($"{shared}.new", BuildSharedFile(revision));
+            File.Move($"{shared}.new", shared, overwrite: true);
         }
     }
 
     public void Dispose()
     {
         Provider?.Dispose();
-        foreach (var node in Nodes)
-            node.Dispose();
+        _cluster.Dispose();
     }
+
+    private string BuildSharedFile(int revision) => BuildConfig(revision) + (UsesApply ? AppliedConfig.BuildNodeLocalConfig(revision) : "");
 }

@@ -1,4 +1,5 @@
 using HaActors.Lab.Explore.Commands;
+using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Explore;
 
@@ -17,9 +18,9 @@ internal static class SiteLayout
     /// <summary>A frontend that the measured clients do not use, so that a command may close it.</summary>
     public static FrontendState SpareFrontend { get; } = new("spare", 81);
 
-    public static List<string> NodeNames(int count) => [.. Enumerable.Range(1, count).Select(number => $"h{number}")];
+    public static List<string> NodeNames(int count) => LabCluster.NodeNames(count);
 
-    public static string AddressOf(string node) => $"10.77.0.{10 + int.Parse(node[1..])}";
+    public static string AddressOf(string node) => LabCluster.AddressOf(node);
 
     /// <summary>Returns one VIP more than there are nodes, so that the VIPs cannot be distributed evenly.</summary>
     public static List<string> VipAddresses(int nodes) => [.. Enumerable.Range(101, nodes + 1).Select(number => $"10.77.0.{number}")];
@@ -43,7 +44,7 @@ internal static class SiteLayout
         return $$"""
             ha {
               node.shutdown-timeout = 2s
-              cluster { name = lab, seeds = [{{string.Join(", ", nodes.Select(node => $"\"{AddressOf(node)}:4053\""))}}] }
+              cluster { name = lab, seeds = {{LabCluster.FormatSeeds(nodes.Select(AddressOf))}} }
               vips { {{string.Join(", ", vips)}} }
               frontends {
                 www { bind = ["*:{{ServicePort}}"], backend = app }

@@ -50,8 +50,7 @@ public sealed class OverloadTrial(string programs, string certificate, Action<st
     private LabNode StartNode()
     {
         var node = new LabNode(Host, Address, programs);
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllText(shared, $$"""
+        new LabCluster(node).Configure($$"""
             ha {
               frontend-defaults {
                 mode = http, maxconn = 100000, timeout-http-request = 10m, timeout-client = 10m, timeout-server = 10m
@@ -66,7 +65,6 @@ public sealed class OverloadTrial(string programs, string certificate, Action<st
             }
 
             """);
-        node.WriteConfig(shared);
         // The limit counts thread stacks even if they are not used.
         node.Start("prlimit", $"--data={512 << 20}", $"--stack={2 << 20}");
         var waited = Stopwatch.StartNew();

@@ -17,17 +17,19 @@ internal sealed class RoutedSite : IDisposable
     /// <summary>A generous timeout for events that must happen eventually. Separate checks test how fast they happen.</summary>
     public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(120);
 
+    private const string ClientAddress = "10.77.0.1";
+
+    private readonly LabCluster _cluster;
     private readonly PageServer _server;
 
     public RoutedSite(string programs, int nodes)
     {
-        Nodes = [.. Enumerable.Range(1, nodes).Select(number => new LabNode($"h{number}", $"10.77.0.{10 + number}", programs))];
-        var hosts = Nodes.Select(node => (node.Name, node.Address)).Append((Name: LabSite.Client, Address: "10.77.0.1")).ToList();
-        LabNetwork.Create(hosts.Select(host => (host.Name, $"{host.Address}/32")).Append((Router, $"{RouterAddress}/24")).ToDictionary());
+        _cluster = LabCluster.Numbered(programs, nodes);
+        _cluster.CreateNetwork(32, (LabSite.Client, $"{ClientAddress}/32"), (Router, $"{RouterAddress}/24"));
         LabNetwork.RunSwitchNft("add table bridge isolation; add chain bridge isolation frames { type filter hook forward priority 0; };"
             + $"add rule bridge isolation frames iifname != {Router} oifname != {Router} drop");
         RunScript(Router, "cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 | tee conf/*/send_redirects conf/*/rp_filter");
-        foreach (var (host, address) in hosts)
+        foreach (var (host, address) in Nodes.Select(node => (node.Name, node.Address)).Append((LabSite.Client, ClientAddress)))
         {
             RunScript(host, $"ip -4 addr flush dev eth0; ip addr add {address} peer {RouterAddress} dev eth0");
             RunScript(host, $"ip route add default via {RouterAddress}");
@@ -35,11 +37,11 @@ internal sealed class RoutedSite : IDisposable
 
         foreach (var node in Nodes)
             AddHandoverLink(node);
-        Shell.Run(Path.Combine(programs, "haactors"), "cluster-key", LabSite.ClusterKey);
+        _cluster.CreateKey();
         _server = PageServer.Start(Router, 8080);
     }
 
-    public IReadOnlyList<LabNode> Nodes { get; }
+    public IReadOnlyList<LabNode> Nodes => _cluster.Nodes;
 
     /// <summary>The node that has the VIP on its interface; null unless there is exactly one.</summary>
     public LabNode? Owner => Nodes.Where(HoldsVip).ToArray() is [var only] ? only : null;
@@ -62,13 +64,11 @@ internal sealed class RoutedSite : IDisposable
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(host), "sh", "-ec", script);
 
     /// <summary>Writes the configuration of all nodes, with additional settings.</summary>
-    public void Configure(string settings)
-    {
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllText(shared, $$"""
+    public void Configure(string settings) =>
+        _cluster.Configure($$"""
             ha {
               node.shutdown-timeout = 25s
-              cluster.seeds = [{{string.Join(", ", Nodes.Select(node => $"\"{node.Address}:4053\""))}}]
+              cluster.seeds = {{_cluster.Seeds}}
               vips.web {
                 id = 51
                 addresses = ["{{Vip}}/32"]
@@ -80,9 +80,6 @@ internal sealed class RoutedSite : IDisposable
             }
             {{settings}}
             """);
-        foreach (var node in Nodes)
-            node.WriteConfig(shared);
-    }
 
     public LabNode NextNodeAfter(LabNode node) => Nodes.Concat(Nodes).SkipWhile(other => other != node).ElementAt(1);
 
@@ -140,8 +137,7 @@ internal sealed class RoutedSite : IDisposable
     public void Dispose()
     {
         _server.Dispose();
-        foreach (var node in Nodes)
-            node.Dispose();
+        _cluster.Dispose();
     }
 
     private void AddHandoverLink(LabNode node)

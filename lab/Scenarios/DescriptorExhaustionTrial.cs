@@ -33,18 +33,17 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
     public TimeSpan Run(int clients, TimeSpan duration)
     {
         using var server = PageServer.Start(Client, ServerPort);
-        using var node = new LabNode(Node, NodeAddress, programs);
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllText(shared, $$"""
+        var node = new LabNode(Node, NodeAddress, programs);
+        using var cluster = new LabCluster(node);
+        cluster.Configure($$"""
             ha {
-              cluster { name = lab, seeds = ["{{NodeAddress}}:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               vips { web { id = 51, addresses = ["{{Vip}}/24"] } }
               frontends { www { bind = ["*:{{Port}}"], backend = app } }
               backends { app { check { type = tcp, inter = 200ms }, servers { s1.address = "{{ClientAddress}}:{{ServerPort}}" } } }
             }
 
             """);
-        node.WriteConfig(shared);
         var hardLimit = descriptors.ToString(CultureInfo.InvariantCulture);
         // Start with a lower soft descriptor limit, which the node must raise to the hard limit.
         node.Start("prlimit", $"--nofile={descriptors / 2}:{hardLimit}");

@@ -7,17 +7,15 @@ namespace HaActors.Lab.Sites;
 internal static class ClusterConfig
 {
     public const int FirstServerPort = 8081;
-    private const int ClusterPort = 4053;
     private const int FirstVrid = 51;
 
     /// <param name="addresses">The addresses of each VIP, with their prefix lengths.</param>
-    public static string Build(IReadOnlyList<LabNode> nodes, IReadOnlyList<IReadOnlyList<string>> addresses)
+    public static string Build(LabCluster cluster, IReadOnlyList<IReadOnlyList<string>> addresses)
     {
+        var nodes = cluster.Nodes;
         var text = new StringBuilder();
         text.AppendLine("ha {");
-        text.AppendLine(
-            $"  cluster {{ name = lab, port = {ClusterPort}, "
-            + $"seeds = [{string.Join(", ", nodes.Select(node => $"\"{node.ClusterAddress}:{ClusterPort}\""))}] }}");
+        text.AppendLine($"  cluster {{ name = lab, port = {LabCluster.Port}, seeds = {cluster.Seeds} }}");
         text.AppendLine("  vips {");
         for (var i = 0; i < addresses.Count; i++)
         {
@@ -31,7 +29,7 @@ internal static class ClusterConfig
         text.AppendLine("  backends { app { balance = roundrobin");
         text.AppendLine("    check { type = http, uri = \"/health\", inter = 1s, timeout = 1s, rise = 2, fall = 3 }");
         text.AppendLine("    servers {");
-        for (var i = 0; i < nodes.Count; i++)
+        for (var i = 0; i < nodes.Length; i++)
         {
             text.AppendLine($"      s{i + 1}a {{ address = \"{nodes[i].Address}:{FirstServerPort}\" }}");
             text.AppendLine($"      s{i + 1}b {{ address = \"{nodes[i].Address}:{FirstServerPort + 1}\" }}");

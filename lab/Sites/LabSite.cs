@@ -22,13 +22,15 @@ public sealed class LabSite : IDisposable
     /// <summary>The pause between connections to an address. Six clients without a pause would starve a starting node of CPU.</summary>
     private static readonly TimeSpan ProbePause = TimeSpan.FromMilliseconds(20);
 
-    private LabSite(IReadOnlyList<LabNode> nodes, IReadOnlyList<string> addresses)
+    private LabSite(LabCluster cluster, IReadOnlyList<string> addresses)
     {
-        Nodes = nodes;
+        Cluster = cluster;
         Addresses = addresses;
     }
 
-    public IReadOnlyList<LabNode> Nodes { get; }
+    internal LabCluster Cluster { get; }
+
+    public IReadOnlyList<LabNode> Nodes => Cluster.Nodes;
 
     /// <summary>The configured virtual addresses.</summary>
     public IReadOnlyList<string> Addresses { get; }
@@ -39,18 +41,14 @@ public sealed class LabSite : IDisposable
     /// <param name="ipv6">True to give every VIP an additional IPv6 address (<see cref="Ipv6Of"/>).</param>
     public static LabSite Create(string programs, int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false)
     {
-        var names = Enumerable.Range(1, nodes).Select(i => $"h{i}").ToList();
-        var hosts = names.ToDictionary(name => name, name => $"{NodeAddress(name)}/24");
-        hosts[Client] = "10.77.0.1/24";
-        hosts[Watcher] = $"{WatcherAddress}/24";
-        LabNetwork.Create(hosts);
+        var cluster = new LabCluster(LabCluster.NodeNames(nodes).Select(name =>
+            new LabNode(name, LabCluster.AddressOf(name), programs, ownClusterNetwork ? LabCluster.AddressOf(name, network: 78) : null)));
+        var hosts = cluster.CreateNetwork(24, (Client, "10.77.0.1/24"), (Watcher, $"{WatcherAddress}/24"));
 
         var virtualAddresses = Enumerable.Range(101, addresses).Select(i => $"10.77.0.{i}").ToList();
-        var site = new LabSite(
-            [.. names.Select(name => new LabNode(name, NodeAddress(name), programs, ownClusterNetwork ? ClusterAddress(name) : null))],
-            virtualAddresses);
-        File.WriteAllText(SharedConfigPath, ClusterConfig.Build(
-            site.Nodes,
+        var site = new LabSite(cluster, virtualAddresses);
+        cluster.Configure(ClusterConfig.Build(
+            cluster,
             [.. virtualAddresses.Select(address => ipv6 ? new[] { $"{address}/24", $"{Ipv6Of(address)}/64" } : [$"{address}/24"])]));
         foreach (var (host, address) in ipv6 ? hosts : [])
         {
@@ -58,13 +56,12 @@ public sealed class LabSite : IDisposable
                 "ip", "-n", LabNetwork.NamespaceOf(host), "addr", "add", $"{Ipv6Of(address.Split('/')[0])}/64", "dev", "eth0", "nodad");
         }
 
-        Shell.Run(Path.Combine(programs, "haactors"), "cluster-key", ClusterKey);
+        cluster.CreateKey();
         if (ownClusterNetwork)
-            LabNetwork.AddSecondNetwork(names.ToDictionary(name => name, name => $"{ClusterAddress(name)}/24"));
+            LabNetwork.AddSecondNetwork(site.Nodes.ToDictionary(node => node.Name, node => $"{node.ClusterAddress}/24"));
 
         foreach (var node in site.Nodes)
         {
-            node.WriteConfig(SharedConfigPath);
             Shell.Start(
                 Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log"),
                 "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,
@@ -90,13 +87,11 @@ public sealed class LabSite : IDisposable
         return site;
     }
 
-    /// <summary>The path of the cluster key, next to the nodes' files. A change takes effect at a node's next start.</summary>
-    public static string ClusterKey => Path.Combine(LabNetwork.StateFolder, "cluster.key");
-
-    private static string SharedConfigPath => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
+    /// <inheritdoc cref="LabCluster.KeyFile"/>
+    public static string ClusterKey => LabCluster.KeyFile;
 
     /// <summary>Appends lines to the file that all nodes share. A node's own file overrides it.</summary>
-    public static void AppendSharedConfig(string lines) => File.AppendAllText(SharedConfigPath, $"{lines}\n");
+    public static void AppendSharedConfig(string lines) => File.AppendAllText(LabCluster.DefaultSharedConfig, $"{lines}\n");
 
     /// <summary>Adds lines to every node's own configuration file. They take effect when the node next starts.</summary>
     public void Configure(string lines)
@@ -118,7 +113,7 @@ public sealed class LabSite : IDisposable
     }
 
     /// <summary>Adds lines to one node's own configuration file. They take effect when the node next starts or reloads.</summary>
-    public static void Configure(string lines, LabNode node) => node.WriteConfig(SharedConfigPath, lines);
+    public static void Configure(string lines, LabNode node) => node.WriteConfig(LabCluster.DefaultSharedConfig, lines);
 
     /// <summary>Returns the IPv6 address paired with an IPv4 address of the lab.</summary>
     public static string Ipv6Of(string address) => $"fd77::{address.Split('.')[^1]}";
@@ -126,7 +121,7 @@ public sealed class LabSite : IDisposable
     /// <summary>Folder with the programs of an earlier version.</summary>
     public string EarlierPrograms { get; set; } = "";
 
-    public LabNode GetNode(string name) => Nodes.First(node => node.Name == name);
+    public LabNode GetNode(string name) => Cluster.GetNode(name);
 
     /// <summary>Returns the virtual addresses that are currently on a node's interface.</summary>
     public IReadOnlyList<string> VipsOn(LabNode node) => Addresses.Where(InterfaceAddresses(node).Contains).ToList();
@@ -266,15 +261,7 @@ public sealed class LabSite : IDisposable
         return new Observation(pings.Stop(), [.. tcp.Select(pair => pair.Connects)], [.. tcp.Select(pair => pair.Requests)], arp.Stop());
     }
 
-    public void Dispose()
-    {
-        foreach (var node in Nodes)
-            node.Dispose();
-    }
-
-    private static string NodeAddress(string name) => $"10.77.0.{10 + int.Parse(name[1..])}";
-
-    private static string ClusterAddress(string name) => $"10.78.0.{10 + int.Parse(name[1..])}";
+    public void Dispose() => Cluster.Dispose();
 
     private static void RunNft(LabNode node, string script) =>
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "nft", script);

@@ -57,6 +57,10 @@ public static class LabFixture
         }
     }
 
+    /// <summary>Creates a host for each node of a cluster, in a /24 network, followed by the other hosts.</summary>
+    public static IDisposable Hosts(LabCluster cluster, params (string Name, string Address)[] others) =>
+        Hosts([.. cluster.ListHosts(24), .. others]);
+
     /// <summary>Polls a condition that depends on other programs, and sleeps between polls to leave them the CPU.</summary>
     public static void Until(Func<bool> condition, TimeSpan timeout, string description)
     {

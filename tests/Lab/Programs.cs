@@ -21,18 +21,10 @@ internal static class Programs
         Shell.Try("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);
 
     /// <summary>The configuration file that all nodes of a test include.</summary>
-    public static string SharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
+    public static string SharedConfig => LabCluster.DefaultSharedConfig;
 
     /// <summary>Starts nodes with the given shared settings. They stop with the lab.</summary>
-    public static void Start(string settings, params IEnumerable<LabNode> nodes)
-    {
-        File.WriteAllText(SharedConfig, settings);
-        foreach (var node in nodes)
-        {
-            node.WriteConfig(SharedConfig);
-            node.Start();
-        }
-    }
+    public static void Start(string settings, params IEnumerable<LabNode> nodes) => new LabCluster(nodes).Start(settings);
 
     /// <summary>Starts the lab's web server on a host. Its responses begin with its name, and it stops with the lab.</summary>
     /// <param name="endpoint">ADDRESS:PORT.</param>

@@ -64,11 +64,10 @@ public sealed class StartFailureTests
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         using var node = new LabNode(Host, "10.77.0.11", Programs.Folder);
-        File.WriteAllText(Programs.SharedConfig, """
+        new LabCluster(node).Configure("""
             ha.frontends.www { bind = "*:8080", backend = app }
             ha.backends.app.servers.s1.address = "10.77.0.11:8081"
             """);
-        node.WriteConfig(Programs.SharedConfig);
         node.Start("setpriv", "--bounding-set=-net_admin,-net_raw", "--inh-caps=-all", "--");
         LabFixture.Until(() => node.ShowTable("node").Count > 0, TimeSpan.FromMinutes(2), "the node runs");
         node.Stop();

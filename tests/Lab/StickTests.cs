@@ -15,16 +15,12 @@ public sealed class StickTests
     [SkippableFact]
     public void Sticky_client_reaches_the_same_server_through_any_node()
     {
-        (string Name, string Address)[] hosts =
-        [
-            ("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"), (Client, "10.77.0.3/24"),
-            (Site, $"{SiteAddress}/24"),
-        ];
-        using var network = LabFixture.Hosts(hosts);
+        using var cluster = LabCluster.Numbered(Programs.Folder, 3);
+        using var network = LabFixture.Hosts(cluster, (Client, "10.77.0.3/24"), (Site, $"{SiteAddress}/24"));
         for (var i = 1; i <= 4; i++)
             Programs.Serve(Site, $"s{i}", $"{SiteAddress}:{8080 + i}");
-        List<LabNode> nodes = [.. hosts[..3].Select(host => new LabNode(host.Name, host.Address[..^3], Programs.Folder))];
-        Programs.Start(Settings(weight: 100), nodes);
+        var nodes = cluster.Nodes;
+        cluster.Start(Settings(cluster, weight: 100));
 
         Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster");
         Until(() => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 4), "all servers up");
@@ -36,7 +32,7 @@ public sealed class StickTests
             $"the entry of {server} on all nodes, which have {string.Join(' ', nodes.Select(Table))}");
         Assert.All(nodes, node => AssertSticksTo(server, node.Address));
 
-        File.WriteAllText(Programs.SharedConfig, Settings(weight: 50));
+        File.WriteAllText(cluster.SharedConfig, Settings(cluster, weight: 50));
         var (status, output, error) = nodes[1].Pbm("config", "reload");
         Assert.True(status == 0, output + error);
         AssertSticksTo(server, nodes[1].Address);
@@ -60,12 +56,13 @@ public sealed class StickTests
         Until(() => Table(owner).Contains("10.77.0.3"), "the entry after a graceful restart");
         AwaitService(owner);
         AssertSticksTo(server, owner.Address);
-        nodes.ForEach(node => node.Kill());
+        foreach (var node in nodes)
+            node.Kill();
     }
 
-    private static string Settings(int weight) => $$"""
+    private static string Settings(LabCluster cluster, int weight) => $$"""
         ha {
-          cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053", "10.77.0.13:4053"] }
+          cluster { name = lab, seeds = {{cluster.Seeds}} }
           vips { web { id = 51, addresses = ["{{Vip}}/24"] } }
           frontends { www { bind = ["*:80"], backend = app } }
           backends { app { stick = "on src", check { inter = 200ms }

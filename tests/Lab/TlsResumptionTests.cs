@@ -12,26 +12,26 @@ public sealed class TlsResumptionTests
     [SkippableFact]
     public void Session_is_resumed_after_a_reload_and_a_failover()
     {
-        using var hosts = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("c", "10.77.0.3/24"));
+        using var cluster = LabCluster.Numbered(Programs.Folder, 2);
+        using var hosts = LabFixture.Hosts(cluster, ("c", "10.77.0.3/24"));
         using var authority = new TestCa();
         var issued = authority.Issue("www.test");
         File.Copy(issued.Key, issued.Certificate + ".key");
-        Shell.Run(Programs.Find("haactors"), "cluster-key", Path.Combine(LabNetwork.StateFolder, "cluster.key"));
-        using var h1 = new LabNode("h1", "10.77.0.11", Programs.Folder);
-        using var h2 = new LabNode("h2", "10.77.0.12", Programs.Folder);
-        Programs.Start($$"""
+        cluster.CreateKey();
+        LabNode h1 = cluster.Nodes[0], h2 = cluster.Nodes[1];
+        cluster.Start($$"""
             ha {
-              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               vips.web { id = 51, addresses = ["{{Vip}}/24"], home = h1 }
               frontends.www { mode = http, bind = ["*:443"], rules = ["return 200"], tls.certificates = ["{{issued.Certificate}}"] }
             }
 
-            """, h1, h2);
+            """);
         var session = Path.Combine(authority.Folder, "session");
         Await(h1.Address, $"-sess_out {session}", "New, TLSv1.3");
         Await(h2.Address, $"-sess_in {session}", "Reused, ");
 
-        File.AppendAllText(Programs.SharedConfig, "ha.frontends.www.maxconn = 500\n");
+        File.AppendAllText(cluster.SharedConfig, "ha.frontends.www.maxconn = 500\n");
         Assert.Equal(0, h2.Pbm("config", "reload").Status);
         h1.Kill();
 

@@ -14,9 +14,8 @@ public sealed class WorkingDirectoryTests
         File.WriteAllText(
             Path.Combine(LabNetwork.StateFolder, "appsettings.json"),
             """{ "Kestrel": { "Endpoints": { "other": { "Url": "http://127.0.0.1:9555" } } } }""");
-        File.WriteAllText(Programs.SharedConfig, "");
         using var node = new LabNode("a", "10.77.0.11", Programs.Folder);
-        node.WriteConfig(Programs.SharedConfig);
+        new LabCluster(node).Configure("");
 
         node.Start("env", "--chdir", LabNetwork.StateFolder);
         LabFixture.Until(() => node.ShowTable("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");

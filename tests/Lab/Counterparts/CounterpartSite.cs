@@ -11,11 +11,16 @@ internal sealed class CounterpartSite : IDisposable
 
     private const string Host = "a";
 
-    private readonly IDisposable _hosts = LabFixture.Hosts((Host, $"{Address}/24"), ("b", $"{SecondAddress}/24"));
+    private readonly LabCluster _cluster =
+        new(new LabNode(Host, Address, Programs.Folder), new LabNode("b", SecondAddress, Programs.Folder));
 
-    public LabNode Node { get; } = new(Host, Address, Programs.Folder);
+    private readonly IDisposable _hosts;
 
-    public LabNode SecondNode { get; } = new("b", SecondAddress, Programs.Folder);
+    public CounterpartSite() => _hosts = LabFixture.Hosts(_cluster);
+
+    public LabNode Node => _cluster.Nodes[0];
+
+    public LabNode SecondNode => _cluster.Nodes[1];
 
     public static string Installed(string program)
     {
@@ -66,7 +71,6 @@ internal sealed class CounterpartSite : IDisposable
     public void Dispose()
     {
         _hosts.Dispose();
-        Node.Dispose();
-        SecondNode.Dispose();
+        _cluster.Dispose();
     }
 }

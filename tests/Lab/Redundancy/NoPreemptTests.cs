@@ -11,17 +11,16 @@ public sealed class NoPreemptTests
     [SkippableFact]
     public void Drained_owner_releases_its_vip_and_does_not_reclaim_it()
     {
-        using var network = LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"));
-        using var first = new LabNode("h1", "10.77.0.11", Programs.Folder);
-        using var second = new LabNode("h2", "10.77.0.12", Programs.Folder);
-        LabNode[] nodes = [first, second];
-        Programs.Start("""
+        using var cluster = LabCluster.Named(Programs.Folder, Hosts);
+        using var network = LabFixture.Hosts(cluster);
+        var nodes = cluster.Nodes;
+        cluster.Start($$"""
             ha {
-              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               vips { web { id = 51, addresses = ["10.77.0.101/24"], preempt = false, advert-interval = 100ms } }
             }
 
-            """, nodes);
+            """);
 
         Await(
             () => nodes.All(node =>
@@ -44,7 +43,7 @@ public sealed class NoPreemptTests
 
         void Drain(string command, string host)
         {
-            var (status, output, error) = first.Pbm("node", command, "-node", host);
+            var (status, output, error) = nodes[0].Pbm("node", command, "-node", host);
             Assert.True(status == 0, $"{command} {host}: {output}{error}");
         }
     }

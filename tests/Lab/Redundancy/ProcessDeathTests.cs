@@ -14,16 +14,16 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
     [SkippableFact]
     public void Vip_of_a_killed_node_is_taken_over_before_the_master_down_interval_expires()
     {
-        using var network =
-            LabFixture.Hosts(("h1", "10.77.0.11/24"), ("h2", "10.77.0.12/24"), ("h3", "10.77.0.13/24"), ("client", "10.77.0.1/24"));
-        var nodes = Hosts.Select((host, i) => new LabNode(host, $"10.77.0.{11 + i}", Programs.Folder)).ToList();
-        Programs.Start("""
+        using var cluster = LabCluster.Named(Programs.Folder, Hosts);
+        using var network = LabFixture.Hosts(cluster, ("client", "10.77.0.1/24"));
+        var nodes = cluster.Nodes;
+        cluster.Start($$"""
             ha {
-              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053", "10.77.0.13:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               vips { web { id = 51, addresses = ["10.77.0.101/24"], home = h1, advert-interval = 2s } }
             }
 
-            """, nodes);
+            """);
 
         Await(
             () =>
@@ -43,6 +43,5 @@ public sealed class ProcessDeathTests(ITestOutputHelper output)
         Await(
             () => nodes.First(node => node.Name == successor).ShowTable("vip")[0]["cause"] == "masterNoResponse: its process ended",
             () => "cause");
-        nodes.ForEach(node => node.Dispose());
     }
 }

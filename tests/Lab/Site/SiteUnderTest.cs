@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 
@@ -7,9 +6,6 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>Nodes h1, h2, … with VIPs, running as real processes in namespaces. Every node is a seed, in name order.</summary>
 internal sealed class SiteUnderTest : IDisposable
 {
-    /// <summary>The timeout for operations that normally take seconds. It is long because the machine may be busy.</summary>
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
-
     private readonly IDisposable _lab;
     private readonly LabSite _site;
 
@@ -49,26 +45,9 @@ internal sealed class SiteUnderTest : IDisposable
     public void AwaitKernelStateRestored() =>
         Await("every rule, route, address and setting is as before", () => KernelState() == InitialKernelState, Difference);
 
-    /// <param name="details">
-    /// Additional failure text. It follows the nodes' logs, so it survives when only the end of the output is kept.
-    /// </param>
-    public TimeSpan Await(string description, Func<bool> condition, Func<string>? details = null)
-    {
-        var start = Stopwatch.GetTimestamp();
-        while (!condition())
-        {
-            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
-            {
-                throw new TimeoutException(
-                    $"not within {WaitTimeout.TotalSeconds:0} s: "
-                    + $"{description}{Environment.NewLine}{Diagnostics()}{Environment.NewLine}{details?.Invoke()}");
-            }
-
-            Thread.Sleep(50);
-        }
-
-        return Stopwatch.GetElapsedTime(start);
-    }
+    /// <inheritdoc cref="LabCluster.Await"/>
+    public TimeSpan Await(string description, Func<bool> condition, Func<string>? details = null) =>
+        _site.Cluster.Await(description, condition, details);
 
     /// <summary>Starts all nodes and waits until the addresses are evenly distributed and the servers are up.</summary>
     /// <param name="wrapper">A command that launches each node.</param>
@@ -104,12 +83,4 @@ internal sealed class SiteUnderTest : IDisposable
         string[] before = InitialKernelState.Split('\n'), now = KernelState().Split('\n');
         return $"left: {string.Join(" | ", now.Except(before))}; missing: {string.Join(" | ", before.Except(now))}";
     }
-
-    private string Diagnostics() => string.Join(Environment.NewLine, _site.Nodes.Where(node => File.Exists(node.Log)).SelectMany(node =>
-        File.ReadLines(node.Log)
-            .TakeLast(25)
-            .Prepend(
-                $"holds {string.Join(' ', _site.VipsOn(node))}, "
-                + $"sees {string.Join(' ', node.ShowTable("node").Select(row => $"{row["name"]}:{row["status"]}"))}")
-            .Select(line => $"{node.Name}: {line}")));
 }

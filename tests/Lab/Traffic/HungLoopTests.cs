@@ -14,17 +14,14 @@ public sealed partial class HungLoopTests
     [SkippableFact]
     public void Node_feeds_the_systemd_watchdog_until_a_loop_hangs_and_then_releases_its_vip_and_exits()
     {
-        using var lab = LabFixture.CreateLab();
-        LabNetwork.Create(new Dictionary<string, string> { ["a"] = "10.77.0.11/24" });
-        var shared = Path.Combine(LabNetwork.StateFolder, "cluster.conf");
-        File.WriteAllText(shared, $$"""ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }""");
+        using var cluster = LabCluster.Named(Programs.Folder, "a");
+        using var hosts = LabFixture.Hosts(cluster);
         var notify = Path.Combine(LabNetwork.StateFolder, "notify");
         using var systemd = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         systemd.Bind(new UnixDomainSocketEndPoint(notify));
-        using var node = new LabNode("a", "10.77.0.11", Programs.Folder);
+        var node = cluster.Nodes[0];
         node.Environment.AddRange([$"NOTIFY_SOCKET={notify}", "WATCHDOG_USEC=60000000"]);
-        node.WriteConfig(shared);
-        node.Start();
+        cluster.Start($$"""ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }""");
         var feeds = 0;
         LabFixture.Until(() => (feeds += TakeFeeds(systemd)) > 0 && OwnsVip(), TimeSpan.FromSeconds(60), "the node runs");
 

@@ -16,11 +16,11 @@ public sealed class DirectRoutingClusterTests
     {
         using var site = new DirectRoutingSite();
         var checks = new[] { OpenCheckListener(site, 1), OpenCheckListener(site, 2) };
-        using var a = new LabNode("a", "10.77.0.11", Programs.Folder);
-        using var b = new LabNode("b", "10.77.0.12", Programs.Folder);
-        Programs.Start($$"""
+        using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
+        LabNode a = cluster.Nodes[0], b = cluster.Nodes[1];
+        cluster.Start($$"""
             ha {
-              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               node.shutdown-timeout = 1s
               vips.web { id = 51, addresses = ["{{site.Vip}}/24"], labels = ["{{site.Vip}} eth0:1"] }
               frontends.www { mode = kernel, direct-routing = true, bind = ["{{site.Bind}}"], backend = app }
@@ -31,7 +31,7 @@ public sealed class DirectRoutingClusterTests
               }
             }
 
-            """, a, b);
+            """);
         AwaitServersUp(a, b);
         Move(a, b);
         var held = Enumerable.Range(0, 8).Select(i => site.ConnectTo($"s{1 + (i % 2)}")).ToArray();

@@ -50,8 +50,8 @@ public sealed class KernelTakeoverTests
     private static void AssertConnectionsSurvive(Action<LabNode, LabNode, Action> scenario)
     {
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
-        using var hosts = LabFixture.Hosts(
-            ("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), (Client, "10.77.0.3/24"), ("s1", "10.79.0.1/24"), ("s2", "10.79.0.2/24"));
+        using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
+        using var hosts = LabFixture.Hosts(cluster, (Client, "10.77.0.3/24"), ("s1", "10.79.0.1/24"), ("s2", "10.79.0.2/24"));
         LabNetwork.AddSecondNetwork(
             new Dictionary<string, string>
             {
@@ -69,11 +69,10 @@ public sealed class KernelTakeoverTests
         using var first = UdpTestClient.Serve("s1", "10.78.0.21", 80);
         using var second = UdpTestClient.Serve("s2", "10.78.0.22", 80);
         using var third = PushFeed.Serve("s1", "10.78.0.21", 81);
-        using var a = new LabNode("a", "10.77.0.11", Programs.Folder);
-        using var b = new LabNode("b", "10.77.0.12", Programs.Folder);
-        Programs.Start($$"""
+        LabNode a = cluster.Nodes[0], b = cluster.Nodes[1];
+        cluster.Start($$"""
             ha {
-              cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
+              cluster { name = lab, seeds = {{cluster.Seeds}} }
               vips {
                 outside { id = 51, addresses = ["{{Address}}/24"], together = gateway }
                 inside { id = 52, addresses = ["{{Gateway}}/24"], interface = eth1, together = gateway }
@@ -90,7 +89,7 @@ public sealed class KernelTakeoverTests
               }
             }
 
-            """, a, b);
+            """);
         Until(() => new[] { a, b }.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
         Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "it is served");
         var server = ConnectProbe.Fetch(Client, Address, 80, LabFixture.ResponseTimeout)!.Split(':')[0];

@@ -6,26 +6,14 @@ namespace HaActors.Lab.Tests.Traffic.Kernel;
 /// <summary>The idle connections of a host that is lost, in both address families and behind a stateful firewall.</summary>
 public sealed class NodeLossTests
 {
-    private const string Settings = """
-        ha {
-          cluster { name = lab, seeds = ["10.77.0.11:4053", "10.77.0.12:4053"] }
-          vips.v4 { id = 51, addresses = ["10.77.0.101/24"], together = both }
-          vips.v6 { id = 52, addresses = ["fd77::101/64"], together = both }
-          frontends.proxied { bind = ["10.77.0.101:80", "[fd77::101]:80"], backend = app, timeout-client = 10m, timeout-server = 10m }
-          frontends.copied { mode = kernel, replicate-connections = true, bind = ["10.77.0.101:81", "[fd77::101]:81"], backend = both }
-          backends.app.servers.s4.address = "10.77.0.21:80"
-          backends.both.servers { s4.address = "10.77.0.21:80", s6.address = "[fd77::21]:80" }
-        }
-
-        """;
-
     private static readonly string[] Vips = ["10.77.0.101", "fd77::101"];
 
     [SkippableFact]
     public void Replicated_connections_continue_and_proxied_ones_are_reset()
     {
         Skip.IfNot(File.Exists("/usr/sbin/conntrack"), "needs conntrack: Debian package conntrack");
-        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("c", "10.77.0.3/24"), ("s", "10.77.0.21/24"));
+        using var cluster = LabCluster.Named(Programs.Folder, "a", "b");
+        using var hosts = LabFixture.Hosts(cluster, ("c", "10.77.0.3/24"), ("s", "10.77.0.21/24"));
         foreach (var (host, number) in new[] { ("a", 11), ("b", 12), ("c", 3), ("s", 21) })
         {
             Run(host, "sysctl", "net.ipv6.conf.all.disable_ipv6=0", "net.ipv6.conf.all.forwarding=1");
@@ -34,9 +22,8 @@ public sealed class NodeLossTests
 
         Run("c", "nft", "table inet firewall { chain input { type filter hook input priority 0; ct state invalid drop; }; }");
         Programs.Serve("s", "s", "[::]:80");
-        using var a = new LabNode("a", "10.77.0.11", Programs.Folder);
-        using var b = new LabNode("b", "10.77.0.12", Programs.Folder);
-        Programs.Start(Settings, a, b);
+        LabNode a = cluster.Nodes[0], b = cluster.Nodes[1];
+        cluster.Start(BuildSettings(cluster));
         Until(() => a.Pbm("vip", "move", "-vip", "v4", "-node", "b").Status == 0, "the cluster accepts a move");
         Until(() => CountVips(b) == 2 && CountVips(a) == 0, "b owns the VIPs");
         Until(() => Vips.All(vip => Fetches(vip, 80) && Fetches(vip, 81)), "the VIPs are served");
@@ -51,6 +38,19 @@ public sealed class NodeLossTests
         Until(() => a.Pbm("lb", "show").Output.Contains("a:1/0", StringComparison.Ordinal), "a counts the connections that it took over");
         Assert.All(replicated, connection => Assert.Equal("s", connection.CompleteRequest()));
     }
+
+    private static string BuildSettings(LabCluster cluster) => $$"""
+        ha {
+          cluster { name = lab, seeds = {{cluster.Seeds}} }
+          vips.v4 { id = 51, addresses = ["10.77.0.101/24"], together = both }
+          vips.v6 { id = 52, addresses = ["fd77::101/64"], together = both }
+          frontends.proxied { bind = ["10.77.0.101:80", "[fd77::101]:80"], backend = app, timeout-client = 10m, timeout-server = 10m }
+          frontends.copied { mode = kernel, replicate-connections = true, bind = ["10.77.0.101:81", "[fd77::101]:81"], backend = both }
+          backends.app.servers.s4.address = "10.77.0.21:80"
+          backends.both.servers { s4.address = "10.77.0.21:80", s6.address = "[fd77::21]:80" }
+        }
+
+        """;
 
     private static LongConnection OpenReplicated(string vip)
     {

@@ -1,0 +1,128 @@
+using System.Diagnostics;
+
+namespace HaActors.Lab.Network;
+
+/// <summary>
+/// Builds a site from its nodes: their network, their key, the file that they share and their processes. Disposing it leaves the processes
+/// running; they end with the lab.
+/// </summary>
+public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
+{
+    /// <summary>The default of <c>ha.cluster.port</c>.</summary>
+    public const int Port = 4053;
+
+    /// <summary>The timeout for operations that normally take seconds. It is long because the machine may be busy.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
+
+    /// <summary>The path of the cluster key, next to the nodes' files. A change takes effect at a node's next start.</summary>
+    public static string KeyFile => Path.Combine(LabNetwork.StateFolder, "cluster.key");
+
+    /// <summary>The path of the file that all nodes of a lab's only cluster include.</summary>
+    public static string DefaultSharedConfig => Path.Combine(LabNetwork.StateFolder, "cluster.conf");
+
+    public LabNode[] Nodes { get; } = [.. nodes];
+
+    /// <summary>Distinguishes the shared files if a lab has several clusters.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The path of the file that all nodes include.</summary>
+    public string SharedConfig => Name is null ? DefaultSharedConfig : Path.Combine(LabNetwork.StateFolder, $"{Name}-cluster.conf");
+
+    /// <summary>The value of <c>ha.cluster.seeds</c> that lists every node, in order.</summary>
+    public string Seeds => FormatSeeds(Nodes.Select(node => node.ClusterAddress));
+
+    /// <summary>Returns the nodes h1, h2, … with the addresses 10.77.0.11, 10.77.0.12, …</summary>
+    /// <param name="programs">The folder that contains haactors and pbm.</param>
+    public static LabCluster Numbered(string programs, int count) =>
+        new(NodeNames(count).Select(name => new LabNode(name, AddressOf(name), programs)));
+
+    /// <summary>Returns nodes with the given names and the addresses 10.77.0.11, 10.77.0.12, …</summary>
+    /// <param name="programs">The folder that contains haactors and pbm.</param>
+    public static LabCluster Named(string programs, params string[] names) =>
+        new(names.Select((name, index) => new LabNode(name, $"10.77.0.{11 + index}", programs)));
+
+    /// <summary>Returns h1, h2, …</summary>
+    public static List<string> NodeNames(int count) => [.. Enumerable.Range(1, count).Select(number => $"h{number}")];
+
+    /// <summary>Returns the address of one of the <see cref="NodeNames"/> in 10.NETWORK.0.0.</summary>
+    public static string AddressOf(string name, int network = 77) => $"10.{network}.0.{10 + int.Parse(name[1..])}";
+
+    public static string FormatSeeds(IEnumerable<string> addresses) =>
+        $"[{string.Join(", ", addresses.Select(address => $"\"{address}:{Port}\""))}]";
+
+    public LabNode GetNode(string name) => Nodes.First(node => node.Name == name);
+
+    /// <summary>Returns the name and the address with a prefix length of each node.</summary>
+    public IEnumerable<(string Name, string Address)> ListHosts(int prefixLength) =>
+        Nodes.Select(node => (node.Name, $"{node.Address}/{prefixLength}"));
+
+    /// <summary>Creates a switch with a host for each node, followed by the other hosts.</summary>
+    /// <param name="others">Their addresses include a prefix length.</param>
+    /// <returns>The address and prefix length of every host.</returns>
+    public Dictionary<string, string> CreateNetwork(int prefixLength, params IEnumerable<(string Name, string Address)> others)
+    {
+        var hosts = ListHosts(prefixLength).Concat(others).ToDictionary();
+        LabNetwork.Create(hosts);
+        return hosts;
+    }
+
+    /// <summary>Creates <see cref="KeyFile"/>, with which the nodes authenticate each other.</summary>
+    public void CreateKey() => Shell.Run(Path.Combine(Nodes[0].Programs, "haactors"), "cluster-key", KeyFile);
+
+    /// <summary>Writes the shared file and the file of each node.</summary>
+    public void Configure(string settings)
+    {
+        File.WriteAllText(SharedConfig, settings);
+        foreach (var node in Nodes)
+            node.WriteConfig(SharedConfig);
+    }
+
+    /// <summary>Like <see cref="Configure"/>, and starts the nodes in order without waiting for them.</summary>
+    /// <param name="own">Returns more lines for a node's own file.</param>
+    public void Start(string settings, Func<LabNode, string>? own = null)
+    {
+        File.WriteAllText(SharedConfig, settings);
+        foreach (var node in Nodes)
+        {
+            node.WriteConfig(SharedConfig, own?.Invoke(node) ?? "");
+            node.Start();
+        }
+    }
+
+    /// <summary>Polls a condition and returns the time waited.</summary>
+    /// <param name="details">
+    /// Additional failure text. It follows the nodes' logs, so it survives when only the end of the output is kept.
+    /// </param>
+    /// <exception cref="TimeoutException">The message has each node's addresses, members and last log lines.</exception>
+    public TimeSpan Await(string description, Func<bool> condition, Func<string>? details = null)
+    {
+        var start = Stopwatch.GetTimestamp();
+        while (!condition())
+        {
+            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
+            {
+                var states = string.Join('\n', Nodes.Where(node => File.Exists(node.Log)).SelectMany(Describe));
+                throw new TimeoutException($"not within {WaitTimeout.TotalSeconds:0} s: {description}\n{states}\n{details?.Invoke()}");
+            }
+
+            Thread.Sleep(50);
+        }
+
+        return Stopwatch.GetElapsedTime(start);
+    }
+
+    public void Dispose()
+    {
+        foreach (var node in Nodes)
+            node.Dispose();
+    }
+
+    private static IEnumerable<string> Describe(LabNode node)
+    {
+        var members = node.ShowTable("node").Select(row => $"{row["name"]}:{row["status"]}");
+        return File.ReadLines(node.Log)
+            .TakeLast(25)
+            .Prepend($"holds {string.Join(' ', LabNetwork.ReadAddresses(node.Name))}, sees {string.Join(' ', members)}")
+            .Select(line => $"{node.Name}: {line}");
+    }
+}
