@@ -13,7 +13,7 @@ using HaActors.Tests.Fakes;
 namespace HaActors.Actors.Tests;
 
 /// <summary>Verifies that a node's work scales with the number of changes, not with the size of the site.</summary>
-public sealed class LargeSiteTests : ActorTest
+public sealed class LargeSiteTests : VirtualTimeTest
 {
     [Fact]
     public void Stick_table_and_rate_limit_timers_slow_down_when_those_features_are_unused()

@@ -1,4 +1,7 @@
 using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Cluster;
+using Akka.Configuration;
 using Akka.TestKit;
 using Akka.TestKit.Xunit2;
 using HaActors.Actors.Cluster;
@@ -24,7 +27,7 @@ public abstract class VirtualTimeTest : TestKit
     private readonly CheckScheduler _checks = new();
 
     protected VirtualTimeTest()
-        : base("""
+        : base(CreateSetup("""
             akka.loglevel = ERROR
             akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
             akka.actor {
@@ -34,8 +37,9 @@ public abstract class VirtualTimeTest : TestKit
               serialization-bindings { "HaActors.Actors.Model.IClusterMessage, HaActors.Actors" = ha-cluster }
             }
             akka.test.testkit.startup-timeout = 60s
-            """)
+            """))
     {
+        Lan = new FakeLan { Time = Clock };
         Services = new NodeServices(Lan.Join("h1"), DataPlane, Handover, Probes, _checks, Names, new RetainedClusterState(), Clock);
     }
 
@@ -44,7 +48,7 @@ public abstract class VirtualTimeTest : TestKit
 
     protected ManualClock Clock { get; } = new();
 
-    protected FakeLan Lan { get; } = new();
+    protected FakeLan Lan { get; }
 
     protected FakeDataPlane DataPlane { get; } = new();
 
@@ -108,4 +112,13 @@ public abstract class VirtualTimeTest : TestKit
         Services.Notify.Dispose();
         base.AfterAll();
     }
+
+    /// <summary>Gives the node an identity without the cluster extension. Messages to other nodes become dead letters.</summary>
+    private static ActorSystemSetup CreateSetup(string config) =>
+        BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(config)).And(new ClusterAccess.Replacement
+        {
+            Self = new UniqueAddress(Snapshots.Of(1).View.Self, 1),
+            Replicator = ActorRefs.Nobody,
+            Select = (_, _) => null!,
+        });
 }

@@ -10,7 +10,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Admin;
 
-public sealed class CountersTests : ActorTest
+public sealed class CountersTests : VirtualTimeTest
 {
     private Props CountersProps => CountersActor.Props(Services.Tally, Services.Redundancy, DataPlane);
 
@@ -18,7 +18,7 @@ public sealed class CountersTests : ActorTest
     private static readonly Address RemoteAddress = new("akka.tcp", "ha", "10.77.0.12", 4053);
 
     [Fact]
-    public async Task Advert_counters_are_shown_with_drop_reasons()
+    public void Advert_counters_are_shown_with_drop_reasons()
     {
         ((FakeRedundancyEngine)Services.Redundancy).Counters = new RedundancyCounters(
             7, 5, ImmutableSortedDictionary<string, long>.Empty.Add("BadChecksum", 2), TimeSpan.FromMilliseconds(3), 1)
@@ -27,7 +27,7 @@ public sealed class CountersTests : ActorTest
             FramesLost = 3,
         };
 
-        var rows = await RowsAsync(System.ActorOf(CountersProps), _ => true);
+        var rows = RowsOf(Start(CountersProps));
 
         Assert.Equal(
             [
@@ -40,11 +40,11 @@ public sealed class CountersTests : ActorTest
     }
 
     [Fact]
-    public async Task Number_of_lost_session_log_lines_is_shown()
+    public void Number_of_lost_session_log_lines_is_shown()
     {
         DataPlane.LostLogLines = 3;
 
-        Assert.Contains(new("log", "dropped", "lines of sessions", 3), await RowsAsync(System.ActorOf(CountersProps), _ => true));
+        Assert.Contains(new("log", "dropped", "lines of sessions", 3), RowsOf(Start(CountersProps)));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class CountersTests : ActorTest
         // Uses a system without the serialization check: exceptions cannot be serialized, and these events never leave their node.
         var system = ActorSystem.Create("plain", ConfigurationFactory.ParseString("akka { loglevel = ERROR, stdout-loglevel = ERROR }"));
         var counters = system.ActorOf(CountersProps);
-        await RowsAsync(counters, _ => true);
+        await ReadAsync();
 
         foreach (var cause in new[] { "no greeting within 15 s: 10.77.0.66", "no greeting within 15 s: 10.77.0.67" })
         {
@@ -65,50 +65,51 @@ public sealed class CountersTests : ActorTest
             new AssociationErrorEvent(
                 new InvalidOperationException("Connection refused"), LocalAddress, RemoteAddress, false, LogLevel.WarningLevel));
 
-        await RowsAsync(counters, rows => rows.Contains(new("connections", "refused", "no greeting within 15 s", 2)));
-        await RowsAsync(counters, rows => rows.Contains(new("connections", "failed", "Connection refused", 1)));
+        // The events are in the actor's mailbox before the query.
+        var rows = await ReadAsync();
         await system.Terminate();
+        Assert.Contains(new("connections", "refused", "no greeting within 15 s", 2), rows);
+        Assert.Contains(new("connections", "failed", "Connection refused", 1), rows);
+
+        async Task<ImmutableArray<AdminMessages.CounterRow>> ReadAsync() =>
+            (await counters.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance, TestTimeout)).Rows;
     }
 
     [Fact]
-    public async Task Unreadable_messages_are_counted_by_manifest()
+    public void Unreadable_messages_are_counted_by_manifest()
     {
-        var counters = System.ActorOf(CountersProps);
-        await RowsAsync(counters, _ => true);
+        var counters = Start(CountersProps);
         var serializer =
-            (Akka.Serialization.SerializerWithStringManifest)System.Serialization.FindSerializerForType(typeof(ClusterMessages.NodeReport));
+            (Akka.Serialization.SerializerWithStringManifest)Sys.Serialization.FindSerializerForType(typeof(ClusterMessages.NodeReport));
 
         serializer.FromBinary([1, 2, 3], "XX9");
         serializer.FromBinary([1, 2, 3], "NR1");
         serializer.FromBinary([1, 2, 3], "XX9");
 
-        await RowsAsync(
-            counters,
-            rows => rows.Contains(new("messages", "unreadable", "XX9", 2)) && rows.Contains(new("messages", "unreadable", "NR1", 1)));
+        Assert.Contains(new("messages", "unreadable", "XX9", 2), RowsOf(counters));
+        Assert.Contains(new("messages", "unreadable", "NR1", 1), RowsOf(counters));
     }
 
     [Fact]
-    public async Task Dead_letters_are_counted_by_type()
+    public void Dead_letters_are_counted_by_type()
     {
-        var counters = System.ActorOf(CountersProps);
-        await RowsAsync(counters, _ => true);
+        var counters = Start(CountersProps);
 
-        System.DeadLetters.Tell("lost", ActorRefs.NoSender);
+        Sys.DeadLetters.Tell("lost", ActorRefs.NoSender);
 
-        await RowsAsync(counters, rows => rows.Any(row => row is { Area: "messages", Kind: "undelivered", Reason: "String", Count: 1 }));
+        Assert.Contains(new("messages", "undelivered", "String", 1), RowsOf(counters));
     }
 
     [Fact]
-    public async Task Akka_errors_are_counted_but_application_warnings_are_not()
+    public void Akka_errors_are_counted_but_application_warnings_are_not()
     {
-        var counters = System.ActorOf(CountersProps);
-        await RowsAsync(counters, _ => true);
+        var counters = Start(CountersProps);
 
-        System.EventStream.Publish(new Warning("elsewhere", typeof(CountersTests), "ours"));
-        System.EventStream.Publish(new Error(new IOException("x"), "remoting", typeof(AssociationErrorEvent), "the engine's"));
+        Sys.EventStream.Publish(new Warning("elsewhere", typeof(CountersTests), "ours"));
+        Sys.EventStream.Publish(new Error(new IOException("x"), "remoting", typeof(AssociationErrorEvent), "the engine's"));
 
-        var rows =
-            await RowsAsync(counters, rows => rows.Any(row => row.Area == "log" && row.Reason == "AssociationErrorEvent IOException"));
+        var rows = RowsOf(counters);
+        Assert.Contains(rows, row => row.Area == "log" && row.Reason == "AssociationErrorEvent IOException");
         Assert.DoesNotContain(rows, row => row.Reason == nameof(CountersTests));
     }
 
@@ -133,18 +134,9 @@ public sealed class CountersTests : ActorTest
         Assert.Contains(("messages", "unreadable", "X0", 2L), tally.Read());
     }
 
-    /// <summary>Polls until the condition holds, because published events pass through a mailbox.</summary>
-    private static async Task<ImmutableArray<AdminMessages.CounterRow>> RowsAsync(
-        IActorRef counters, Func<ImmutableArray<AdminMessages.CounterRow>, bool> condition)
+    private ImmutableArray<AdminMessages.CounterRow> RowsOf(IActorRef counters)
     {
-        using var limit = new CancellationTokenSource(TestTimeout);
-        while (true)
-        {
-            var rows = (await counters.Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance, TestTimeout)).Rows;
-            if (condition(rows))
-                return rows;
-
-            await Task.Delay(10, limit.Token);
-        }
+        counters.Tell(AdminMessages.GetCounters.Instance);
+        return Expect<AdminMessages.CounterTable>().Rows;
     }
 }

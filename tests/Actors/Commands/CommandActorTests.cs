@@ -14,7 +14,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Commands;
 
-public sealed class CommandActorTests : ActorTest
+public sealed class CommandActorTests : VirtualTimeTest
 {
     private static readonly Plan First = PlacementPlanner.CreatePlan(PlannerInputs.Of(2, 2));
     private static readonly Plan Draining = First with { Epoch = 2, Drains = ["h2"] };
@@ -22,10 +22,10 @@ public sealed class CommandActorTests : ActorTest
     [Fact]
     public void Drain_command_is_acknowledged_once_it_is_stored_and_included_in_a_placement_plan()
     {
-        var commands = StartWith(CreateSnapshot(2, First));
+        var commands = StartWith(Snapshots.Of(2, First));
 
         commands.Tell(new AdminMessages.DrainNode("h2", true));
-        commands.Tell(CreateSnapshot(2, Draining));
+        commands.Tell(Snapshots.Of(2, Draining));
         Acknowledge(commands, "The disk is full.");
 
         Assert.Equal(
@@ -35,7 +35,7 @@ public sealed class CommandActorTests : ActorTest
     [Fact]
     public void Stored_drain_command_succeeds_even_if_no_leader_makes_a_plan_in_time()
     {
-        var commands = StartWith(CreateSnapshot(2, First), Timings with { MoveTimeout = TimeSpan.FromSeconds(1) });
+        var commands = StartWith(Snapshots.Of(2, First), Timings with { MoveTimeout = TimeSpan.FromSeconds(1) });
         Services.Intent.Current = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained);
 
         commands.Tell(new AdminMessages.DrainNode("h2", true));
@@ -51,7 +51,7 @@ public sealed class CommandActorTests : ActorTest
     [Fact]
     public void Reply_names_the_nodes_that_are_unreachable_or_did_not_confirm()
     {
-        var commands = StartWith(CreateSnapshot(4, First).With("h3", node => node with { Reachable = false }));
+        var commands = StartWith(Snapshots.Of(4, First).With("h3", node => node with { Reachable = false }));
 
         commands.Tell(new AdminMessages.SetFrontend("www", AdminState.Drain));
         commands.Tell(new IntentMessages.Written(Expect<IntentMessages.Write>().Id, "") { Unconfirmed = ["h4"] });
@@ -68,7 +68,7 @@ public sealed class CommandActorTests : ActorTest
             .With(IntentKey.Pin, "v1", "h2", node: node).With(IntentKey.DrillPin, "v1", "h1", node: node)
             .With(IntentKey.Pin, "v2", "h2", node: "h2").With(IntentKey.DrillPin, "v2", "h1", node: "h2");
 
-        StartWith(CreateSnapshot(2, First));
+        StartWith(Snapshots.Of(2, First));
 
         Assert.Equal(["h1", "h2"], intent.Merge(Expect<IntentMessages.CleanUp>().Entries).Pins.Values);
     }
@@ -80,7 +80,7 @@ public sealed class CommandActorTests : ActorTest
             Enumerable.Range(0, OperatorIntent.MaxEntries)
                 .Select(i => IntentEntry.CreateNext(null, new IntentKey(IntentKey.Pin, $"{i}"), "", 1, "h1")));
 
-        var commands = StartWith(CreateSnapshot(2, First));
+        var commands = StartWith(Snapshots.Of(2, First));
         commands.Tell(new AdminMessages.DrainNode("h2", true));
         commands.Tell(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
         commands.Tell(new ServerMessages.AddServer("app", ServerEntry.Create("s3", "192.0.2.1:80")));

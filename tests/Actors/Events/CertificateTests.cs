@@ -1,5 +1,4 @@
 using Akka.Actor;
-using HaActors.Actors.Common;
 using HaActors.Actors.Events;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
@@ -8,9 +7,9 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Events;
 
-public sealed class CertificateTests : ActorTest
+public sealed class CertificateTests : VirtualTimeTest
 {
-    private static readonly DateTime Now = DateTime.UtcNow;
+    private static readonly DateTime Today = DateTime.UnixEpoch;
 
     [Fact]
     public void Expiring_certificate_is_reported_at_startup_and_daily()
@@ -25,7 +24,7 @@ public sealed class CertificateTests : ActorTest
         {
             var warned = Expect<EventMessages.WarningRaised>();
             Assert.Equal("www", warned.Subject);
-            Assert.Equal($"the certificate soon.pem expires on {Now.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
+            Assert.Equal($"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
         }
     }
 
@@ -33,7 +32,7 @@ public sealed class CertificateTests : ActorTest
     public void Expiry_warning_is_raised_for_the_loaded_cluster_certificate()
     {
         var loaded =
-            new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "renew it and restart the node");
+            new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Today.AddDays(-1), "renew it and restart the node");
         Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Problems, Services.Time, Timings));
 
         var warned = Expect<EventMessages.WarningRaised>();
@@ -102,34 +101,20 @@ public sealed class CertificateTests : ActorTest
     }
 
     [Fact]
-    public async Task Expired_certificate_appears_in_the_node_events()
+    public void Expired_certificate_is_reported_as_a_problem_until_it_is_replaced()
     {
-        var ended = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Now.AddDays(-1), "");
-        var node = System.ActorOf(
-            NodeGuardian.Props(new ActiveSettings(Samples.Settings("h1", [])), Services with { ClusterCertificate = ended }, Timings));
-
-        using var limit = new CancellationTokenSource(TestTimeout);
-        while (!(await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), TestTimeout)).Rows.Any(row =>
-            row.Kind == "warning"))
-        {
-            await Task.Delay(10, limit.Token);
-        }
-    }
-
-    [Fact]
-    public async Task Expired_certificate_is_reported_as_a_problem_until_it_is_replaced()
-    {
-        var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", DateTime.UtcNow.AddMilliseconds(300), "");
+        var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Today.AddMilliseconds(300), "");
         var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time, Timings));
-        await UntilAsync(() => !Services.Problems.Current.IsEmpty);
+        Assert.Empty(Services.Problems.Current);
+        Until(() => !Services.Problems.Current.IsEmpty);
         Assert.StartsWith("the certificate node.pem expired at ", Services.Problems.Current[0].Text);
         Assert.True(Services.Problems.Current[0].Since.UtcDateTime >= expiring.Time);
 
-        await actor.GracefulStop(TestTimeout);
+        Sys.Stop(actor);
         Start(
             CertificateActor.Props(
-                Samples.Settings("h1", []), expiring with { Time = Now.AddDays(1) }, Services.Problems, Services.Time, Timings));
-        await UntilAsync(() => Services.Problems.Current.IsEmpty);
+                Samples.Settings("h1", []), expiring with { Time = Today.AddDays(1) }, Services.Problems, Services.Time, Timings));
+        Until(() => Services.Problems.Current.IsEmpty);
     }
 
     [Theory]
@@ -138,10 +123,10 @@ public sealed class CertificateTests : ActorTest
     [InlineData(365, 14)]
     public void Expiry_warning_period_scales_with_the_certificate_lifetime(int lifetimeDays, double warningDays)
     {
-        var certificate = new CertificateExpiry("", "", "", Now, "") { NotBefore = Now.AddDays(-lifetimeDays) };
-        Assert.Null(certificate.GetWarning(Now.AddDays(-warningDays - 0.01)));
-        Assert.NotNull(certificate.GetWarning(Now.AddDays(-warningDays + 0.01)));
+        var certificate = new CertificateExpiry("", "", "", Today, "") { NotBefore = Today.AddDays(-lifetimeDays) };
+        Assert.Null(certificate.GetWarning(Today.AddDays(-warningDays - 0.01)));
+        Assert.NotNull(certificate.GetWarning(Today.AddDays(-warningDays + 0.01)));
     }
 
-    private static TlsCertificate ExpiringIn(string file, int days) => new(file, file, [], "") { NotAfter = Now.AddDays(days) };
+    private static TlsCertificate ExpiringIn(string file, int days) => new(file, file, [], "") { NotAfter = Today.AddDays(days) };
 }

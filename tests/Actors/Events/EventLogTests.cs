@@ -11,7 +11,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Tests.Events;
 
-public sealed class EventLogTests : ActorTest
+public sealed class EventLogTests : VirtualTimeTest
 {
     [Fact]
     public void Master_transitions_are_logged_with_cause_and_gap()

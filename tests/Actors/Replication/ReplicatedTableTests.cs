@@ -16,15 +16,18 @@ using HaActors.Net.Proxy.Stick;
 namespace HaActors.Actors.Tests.Replication;
 
 /// <summary>Pages on the wire, and what the tables report when they reach their bounds.</summary>
-public sealed class ReplicatedTableTests : ActorTest
+public sealed class ReplicatedTableTests : VirtualTimeTest
 {
+    // A ban that was set at time 0 is invalid.
+    public ReplicatedTableTests() => Clock.Advance(TimeSpan.FromSeconds(1));
+
     [Fact]
     public void Largest_replication_page_fits_in_one_message_frame()
     {
         var outbox = new Outbox(() => [new byte[Outbox.PageBytes - 2], Enumerable.Repeat((byte)0xfb, Outbox.MaxEntryBytes).ToArray()], 1);
         var page = outbox.NextPage(long.MaxValue, long.MaxValue)!;
 
-        Assert.InRange(new ClusterMessageSerializer((ExtendedActorSystem)System).ToBinary(page).Length, 120_000, 121_000);
+        Assert.InRange(new ClusterMessageSerializer((ExtendedActorSystem)Sys).ToBinary(page).Length, 120_000, 121_000);
     }
 
     [Fact]
@@ -94,7 +97,7 @@ public sealed class ReplicatedTableTests : ActorTest
     {
         var context = Replication with { Settings = new ReplicationSettings { MaxBacklogBytes = 1 } };
         var bans = Start(BanActor.Props(context, Services.Bans, DataPlane.Guard.Bans, null));
-        bans.Tell(CreateSnapshot(2, Plan.None));
+        bans.Tell(Snapshots.Of(2, Plan.None));
 
         Ban(bans, "192.0.2.1/32");
 
@@ -128,9 +131,9 @@ public sealed class ReplicatedTableTests : ActorTest
 
     private static ReplicationMessages.Page Page(params string[] lines) => new(1, 5, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
 
-    private static string BanLine(string network)
+    private string BanLine(string network)
     {
-        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var now = Clock.GetUtcNow().ToUnixTimeMilliseconds();
         return $$"""{"network":"{{network}}","setUnixMs":{{now}},"endUnixMs":{{now + 600_000}},"keptUnixMs":{{now + 600_000}},"""
             + """ "isLifted":false,"node":"h2","cause":""}""";
     }

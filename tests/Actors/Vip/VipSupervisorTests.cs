@@ -10,7 +10,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Vip;
 
-public sealed class VipSupervisorTests : ActorTest
+public sealed class VipSupervisorTests : VirtualTimeTest
 {
     private FakeRedundancyEngine Engine => (FakeRedundancyEngine)Services.Redundancy;
 
@@ -44,7 +44,7 @@ public sealed class VipSupervisorTests : ActorTest
 
         // Another node owns the VIP, because h1 is not the first to start.
         Lan.Join("h9").Open(Samples.Vip("v1"), 254);
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", ranking.Split(' '))));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", ranking.Split(' '))));
 
         Expect<VipMessages.VipStateChanged>(state => state.Priority == priority);
     }
@@ -53,49 +53,49 @@ public sealed class VipSupervisorTests : ActorTest
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, int.MaxValue)]
-    public async Task Heartbeats_are_expected_from_every_cluster_member_and_from_known_nodes_outside_the_cluster(
+    public void Heartbeats_are_expected_from_every_cluster_member_and_from_known_nodes_outside_the_cluster(
         bool areOutside, int others)
     {
         Services.Outside.ArePresent = areOutside;
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
 
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1")));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h1")));
 
-        await UntilAsync(() => Engine.Others == others);
+        Until(() => Engine.Others == others);
     }
 
     /// <summary>An inbound connection comes from an arbitrary port, so only the peer's host is known.</summary>
     [Theory]
     [InlineData("127.77.0.12", "v1 v2")]
     [InlineData("127.77.0.13", "v2")]
-    public async Task Lost_connection_marks_a_node_as_suspect_only_if_no_other_node_shares_its_host(string second, string suspected)
+    public void Lost_connection_marks_a_node_as_suspect_only_if_no_other_node_shares_its_host(string second, string suspected)
     {
         var vips = Samples.Vips(2);
         var plan = PlanFor("v1", "h2", "h1");
-        var snapshot = CreateSnapshot(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) })
+        var snapshot = Snapshots.Of(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) })
             .Owning("h2", "v1")
             .Owning("h4", "v2")
             .With("h2", node => node with { Address = node.Address.WithHost(second) });
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", vips), Services.Vips, Timings));
         supervisor.Tell(snapshot);
-        await UntilAsync(() => Engine.Others == 3);
+        Until(() => Engine.Others == 3);
 
-        System.EventStream.Publish(new GossipMessages.ConnectionLost(second));
-        System.EventStream.Publish(new GossipMessages.ConnectionLost("127.77.0.14"));
+        Sys.EventStream.Publish(new GossipMessages.ConnectionLost(second));
+        Sys.EventStream.Publish(new GossipMessages.ConnectionLost("127.77.0.14"));
 
-        await UntilAsync(() => Engine.Suspected.Contains("v2"));
+        Until(() => Engine.Suspected.Contains("v2"));
         Assert.Equal(suspected, string.Join(' ', Engine.Suspected.Distinct()));
     }
 
     [Fact]
-    public async Task Node_does_not_preempt_a_vip_until_its_required_backend_has_a_healthy_server()
+    public void Node_does_not_preempt_a_vip_until_its_required_backend_has_a_healthy_server()
     {
         var (requiresBackend, other) = (Samples.Vip("v1") with { Requires = ["app"] }, Samples.Vip("v2", 2));
         var owner = Lan.Join("h2");
         owner.Open(requiresBackend, RankPriority.ForPlannedRank(1, 2));
         owner.Open(other, RankPriority.ForPlannedRank(1, 2));
         var plan = PlanFor("v1", "h1", "h2");
-        var snapshot = CreateSnapshot(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) })
+        var snapshot = Snapshots.Of(2, plan with { Rankings = plan.Rankings.Add("v2", plan.Rankings["v1"]) })
             .Owning("h1")
             .Owning("h2", "v1", "v2")
             .With(HealthReportOf("h2", "up"));
@@ -105,18 +105,18 @@ public sealed class VipSupervisorTests : ActorTest
             Timings with { FallbackAfter = TestTimeout, HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
 
         supervisor.Tell(snapshot.With(HealthReportOf("h1", "going-down")));
-        await UntilAsync(() => Lan.Owners["v2"] == "h1");
+        Until(() => Lan.Owners["v2"] == "h1");
         Assert.Equal(RankPriority.ForPlannedRank(1, 2), Engine.Priorities["v1"]);
 
         supervisor.Tell(snapshot.With(HealthReportOf("h1", "up")));
-        await UntilAsync(() => Lan.Owners["v1"] == "h1");
+        Until(() => Lan.Owners["v1"] == "h1");
 
         static ClusterMessages.HealthReport HealthReportOf(string node, string state) =>
             new(node, 1, 1, "app", [new ClusterMessages.ServerHealth("s1", state, "", "", 0, 0)]);
     }
 
     [Fact]
-    public async Task Node_does_not_preempt_a_vip_owned_by_a_node_outside_the_cluster()
+    public void Node_does_not_preempt_a_vip_owned_by_a_node_outside_the_cluster()
     {
         Services.Outside.ArePresent = true;
         // h9 is in the middle of a move within its own cluster.
@@ -124,7 +124,7 @@ public sealed class VipSupervisorTests : ActorTest
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
 
-        supervisor.Tell(CreateSnapshot(2, PlanFor("v1", "h1", "h2")).Owning("h1"));
+        supervisor.Tell(Snapshots.Of(2, PlanFor("v1", "h1", "h2")).Owning("h1"));
 
         var state = Expect<VipMessages.VipStateChanged>();
         Assert.Equal((VipState.Backup, RankPriority.HighestFallback), (state.State, state.Priority));
@@ -132,7 +132,7 @@ public sealed class VipSupervisorTests : ActorTest
 
         // The new owner must switch to its planned priority before another member learns of the takeover and preempts it under the plan.
         Lan.Crash("h9");
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
+        Until(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class VipSupervisorTests : ActorTest
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         var plan = PlanFor("v1", "h1", "h2");
-        var snapshot = CreateSnapshot(2, plan);
+        var snapshot = Snapshots.Of(2, plan);
         var newer = snapshot.Reports["h2"] with { Version = 2, Epoch = plan.Epoch + 1 };
 
         supervisor.Tell(snapshot.With(newer));
@@ -162,20 +162,20 @@ public sealed class VipSupervisorTests : ActorTest
     }
 
     [Fact]
-    public async Task Sole_cluster_member_does_not_preempt_a_peer_and_uses_the_planned_priority_once_it_is_master()
+    public void Sole_cluster_member_does_not_preempt_a_peer_and_uses_the_planned_priority_once_it_is_master()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         // h2 took over as second in rank and is now cut off on the cluster port only.
         Lan.Join("h2").Open(Samples.Vip("v1"), RankPriority.ForPlannedRank(1, 2));
 
-        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1", "h2")));
+        supervisor.Tell(Snapshots.Of(1, PlanFor("v1", "h1", "h2")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Backup, Priority: RankPriority.HighestFallback });
         Lan.Crash("h2");
         Expect<VipMessages.VipStateChanged>(state => state.State == VipState.Master);
-        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1", "h2")));
+        supervisor.Tell(Snapshots.Of(1, PlanFor("v1", "h1", "h2")));
 
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
+        Until(() => Engine.Priorities["v1"] == RankPriority.HighestPlanned);
     }
 
     [Fact]
@@ -186,70 +186,70 @@ public sealed class VipSupervisorTests : ActorTest
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         Expect<VipMessages.VipStatesReported>();
 
-        supervisor.Tell(CreateSnapshot(1, Plan.None));
-        supervisor.Tell(CreateSnapshot(2, PlanFor("v1", "h2", "h1")));
+        supervisor.Tell(Snapshots.Of(1, Plan.None));
+        supervisor.Tell(Snapshots.Of(2, PlanFor("v1", "h2", "h1")));
 
         Assert.Equal(RankPriority.ForPlannedRank(1, 2), Expect<VipMessages.VipStateChanged>().Priority);
     }
 
     [Fact]
-    public async Task Sole_cluster_member_preempts_an_external_router_if_the_plan_assigns_it_the_vip()
+    public void Sole_cluster_member_preempts_an_external_router_if_the_plan_assigns_it_the_vip()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { FallbackAfter = TestTimeout }));
         Lan.Join("keepalived").Open(Samples.Vip("v1"), 150);
 
-        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1")).Owning("h1").WithExternalMaster("h1", "v1", "10.77.0.9"));
+        supervisor.Tell(Snapshots.Of(1, PlanFor("v1", "h1")).Owning("h1").WithExternalMaster("h1", "v1", "10.77.0.9"));
 
-        await UntilAsync(() => Lan.Owners["v1"] == "h1");
+        Until(() => Lan.Owners["v1"] == "h1");
     }
 
     [Fact]
-    public async Task Demoted_master_keeps_the_vip_until_the_top_ranked_node_takes_over()
+    public void Demoted_master_keeps_the_vip_until_the_top_ranked_node_takes_over()
     {
         var supervisor = Start(
             VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { HandoverTimeout = TestTimeout }));
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
         var second = Lan.Join("h3");
         second.Open(Samples.Vip("v1"), RankPriority.ForPlannedRank(1, 3));
 
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 }));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master } && state.Priority == OwnerPriority.Holding);
         Lan.Join("h2").Open(Samples.Vip("v1"), 254);
 
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
+        Until(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
         Assert.Equal(["h1", "h2"], Lan.Takeovers.Select(takeover => takeover.Node));
     }
 
     [Fact]
-    public async Task Unhealthy_owner_drops_to_the_priority_of_its_rank_when_the_handover_times_out()
+    public void Unhealthy_owner_drops_to_the_priority_of_its_rank_when_the_handover_times_out()
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", [Samples.Vip("v1") with { Requires = ["app"] }]),
             Services.Vips,
             Timings with { HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: 254 });
 
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h2", "h3", "h1") with { Epoch = 2 })
             .Reporting("h1", report => report with { FailedBackends = ["app"] }));
 
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
+        Until(() => Engine.Priorities["v1"] == RankPriority.ForPlannedRank(2, 3));
     }
 
     [Fact]
-    public async Task Master_cut_off_from_the_majority_lowers_its_priority_until_its_peers_return()
+    public void Master_cut_off_from_the_majority_lowers_its_priority_until_its_peers_return()
     {
         var supervisor = Start(VipSupervisor.Props(
             Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings with { CutOffAfter = TimeSpan.FromMilliseconds(20) }));
-        supervisor.Tell(CreateSnapshot(3, PlanFor("v1", "h1", "h2", "h3")));
+        supervisor.Tell(Snapshots.Of(3, PlanFor("v1", "h1", "h2", "h3")));
         Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: OwnerPriority.Planned });
 
         SetPeers(PeerPhase.Dead);
-        await UntilAsync(() => Engine.Priorities["v1"] == RankPriority.DeafOwner);
+        Until(() => Engine.Priorities["v1"] == RankPriority.DeafOwner);
         SetPeers(PeerPhase.Alive);
-        await UntilAsync(() => Engine.Priorities["v1"] == OwnerPriority.Planned);
+        Until(() => Engine.Priorities["v1"] == OwnerPriority.Planned);
 
         void SetPeers(PeerPhase phase)
         {
@@ -266,7 +266,7 @@ public sealed class VipSupervisorTests : ActorTest
 
         supervisor.Tell(new VipMessages.ReleaseVips("shutdown"));
         Assert.Equal(3, Expect<VipMessages.VipsReleased>().Count);
-        supervisor.Tell(CreateSnapshot(1, PlanFor("v1", "h1")));
+        supervisor.Tell(Snapshots.Of(1, PlanFor("v1", "h1")));
         supervisor.Tell(new VipMessages.ReleaseVips("again"));
 
         Assert.Equal(0, Expect<VipMessages.VipsReleased>().Count);
@@ -303,7 +303,7 @@ public sealed class VipSupervisorTests : ActorTest
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(2)), Services.Vips, Timings));
         ExpectOwnerOf(2);
 
-        await System.Terminate();
+        await Sys.Terminate();
 
         Assert.Equal(2, Engine.Priorities.Count);
     }

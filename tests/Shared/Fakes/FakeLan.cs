@@ -16,6 +16,9 @@ public sealed class FakeLan
     private readonly Dictionary<string, string> _owners = [];
     private readonly List<(string Vip, string Node)> _takeovers = [];
 
+    /// <summary>The clock that stamps transitions. The actors must use the same one.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>The actual owner of each VIP.</summary>
     public ImmutableSortedDictionary<string, string> Owners
     {
@@ -182,7 +185,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
             Report(before?.To == state
                 ? before with { From = state, Priority = priority }
                 : new VipTransition(
-                    vip, before?.To ?? VipState.Initialize, state, priority, null, cause, TimeProvider.System.GetTimestamp())
+                    vip, before?.To ?? VipState.Initialize, state, priority, null, cause, lan.Time.GetTimestamp())
                 {
                     Trigger = trigger,
                     IsReturn = state == VipState.Backup && before?.To != VipState.Master,
@@ -205,7 +208,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
         {
             Report(
                 new VipTransition(
-                    vip, _machines[vip].To, VipState.Initialize, priority, null, $"closed: {cause}", TimeProvider.System.GetTimestamp())
+                    vip, _machines[vip].To, VipState.Initialize, priority, null, $"closed: {cause}", lan.Time.GetTimestamp())
                 {
                     Trigger = TransitionCause.Shutdown,
                 });

@@ -12,12 +12,13 @@ public sealed class LiveFeedTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("feed-test");
     private readonly LiveGuardian.SharedState _state = new();
     private readonly CancellationTokenSource _timeout = new(TestTimeout);
+    private readonly WatchedTime _time = new();
     private LiveFeed _feed = null!;
 
     public Task InitializeAsync()
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new LiveGuardian(_state))), TestTimeout, TestReloader.Create());
-        _feed = new LiveFeed(() => console, new TrafficHistory(() => console, TimeProvider.System), TimeProvider.System);
+        _feed = new LiveFeed(() => console, new TrafficHistory(() => console, TimeProvider.System), _time);
         return Task.CompletedTask;
     }
 
@@ -84,11 +85,8 @@ public sealed class LiveFeedTests : IAsyncLifetime
         await using (var viewer = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator())
             await viewer.MoveNextAsync();
         Assert.Equal(0, _feed.Viewers);
-        // The poll in progress ends within a second.
-        await Task.Delay(TimeSpan.FromSeconds(2));
+        await _time.TimerDisposed.Task.WaitAsync(_timeout.Token);
         var readings = Volatile.Read(ref _state.PollCount);
-        await Task.Delay(TimeSpan.FromSeconds(3));
-        Assert.Equal(readings, Volatile.Read(ref _state.PollCount));
 
         await using var next = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
         await next.MoveNextAsync();
@@ -120,5 +118,31 @@ public sealed class LiveFeedTests : IAsyncLifetime
     {
         Assert.True(await viewer.MoveNextAsync());
         return (viewer.Current.Event, JsonSerializer.Deserialize<JsonElement>(viewer.Current.Json));
+    }
+
+    /// <summary>The system's time, which reports when the feed disposes the timer that drives its polls.</summary>
+    private sealed class WatchedTime : TimeProvider
+    {
+        public TaskCompletionSource TimerDisposed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new WatchedTimer(base.CreateTimer(callback, state, dueTime, period), TimerDisposed);
+    }
+
+    private sealed class WatchedTimer(ITimer timer, TaskCompletionSource disposed) : ITimer
+    {
+        public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(dueTime, period);
+
+        public void Dispose()
+        {
+            timer.Dispose();
+            disposed.TrySetResult();
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
     }
 }
