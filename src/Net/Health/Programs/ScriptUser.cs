@@ -13,9 +13,13 @@ public static class ScriptUser
     // The path of setpriv. It is part of util-linux, which every distribution includes.
     private static readonly string? SetprivPath = new[] { "/usr/bin/setpriv", "/bin/setpriv" }.FirstOrDefault(File.Exists);
 
+    // A node without root has its capabilities as ambient ones. The kernel also removes those when the inheritable set is cleared. This
+    // is done per program, because the node's own helpers, such as the crash guard, need them.
+    private static readonly string[] DropCapabilities = Capabilities.Ambient == 0 ? [] : ["--inh-caps=-all"];
+
     // Looked up once, because with a directory service each lookup of a missing account goes over the network.
     private static readonly Lazy<string> DefaultAccount = new(() =>
-        Environment.IsPrivilegedProcess && SetprivPath is not null && CanSwitchUser && Accounts.Find(Default) is not null ? Default : "");
+        SetprivPath is not null && CanSwitchUser && Accounts.Find(Default) is not null ? Default : "");
 
     /// <summary>Whether this process may start programs as another user.</summary>
     public static bool CanSwitchUser { get; } = (Capabilities.Effective & SetUserAndGroup) == SetUserAndGroup;
@@ -28,9 +32,9 @@ public static class ScriptUser
     public static bool IsRoot(string user) =>
         user.Length == 0 ? IsRootByDefault : user.Split(':')[0] == "root" && Environment.IsPrivilegedProcess;
 
-    /// <summary>The command prefix that runs a program as another user; empty to run it as this process's user.</summary>
+    /// <summary>The command prefix that runs a program as its user and without ambient capabilities; empty if none is needed.</summary>
     /// <param name="user">ACCOUNT or ACCOUNT:GROUP; empty if not configured.</param>
-    /// <param name="fault">Why the user cannot be switched; null on success.</param>
+    /// <param name="fault">Why the program cannot be started that way; null on success.</param>
     internal static string[] BuildArguments(string user, out string? fault)
     {
         fault = null;
@@ -39,17 +43,26 @@ public static class ScriptUser
             [var one] => (one, ""),
             var both => (both[0], both[1]),
         };
-        if (name.Length == 0 || (group.Length == 0 && name == Environment.UserName))
+        var isOwnUser = name.Length == 0 || (group.Length == 0 && name == Environment.UserName);
+        if (isOwnUser && DropCapabilities.Length == 0)
             return [];
+
+        if (SetprivPath is null)
+        {
+            fault = "setpriv (util-linux) is not installed";
+            return [];
+        }
+
+        string[] setpriv = [SetprivPath, .. DropCapabilities];
+        if (isOwnUser)
+            return [.. setpriv, "--"];
 
         if (Accounts.Find(name) is not { } account)
             fault = $"there is no account {name}";
-        else if (SetprivPath is null)
-            fault = "setpriv (util-linux) is not installed";
         else if (!CanSwitchUser)
             fault = $"this process cannot switch to user {name} (needs CAP_SETUID, CAP_SETGID)";
         else
-            return [SetprivPath, $"--reuid={name}", $"--regid={(group.Length > 0 ? group : account.Group)}", "--init-groups", "--"];
+            return [.. setpriv, $"--reuid={name}", $"--regid={(group.Length > 0 ? group : account.Group)}", "--init-groups", "--"];
         return [];
     }
 }

@@ -11,10 +11,14 @@ public static class Capabilities
     /// <summary>The effective capabilities of the calling thread.</summary>
     public static ulong Effective => ParseEffective(File.ReadLines("/proc/thread-self/status"));
 
+    /// <summary>The capabilities that a program would inherit from the calling thread, whichever user runs it.</summary>
+    public static ulong Ambient => Parse(File.ReadLines("/proc/thread-self/status"), "CapAmb:");
+
     /// <param name="status">Lines of a /proc status file, proc_pid_status(5).</param>
-    public static ulong ParseEffective(IEnumerable<string> status)
+    public static ulong ParseEffective(IEnumerable<string> status) => Parse(status, "CapEff:");
+
+    private static ulong Parse(IEnumerable<string> status, string field)
     {
-        const string field = "CapEff:";
         var line = status.First(line => line.StartsWith(field, StringComparison.Ordinal));
         return ulong.Parse(line.AsSpan(field.Length).Trim(), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
