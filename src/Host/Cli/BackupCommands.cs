@@ -63,6 +63,10 @@ internal sealed class BackupCommands(Func<Interfaces> interfaces, TextWriter out
 
     private int Restore(BackupArchive archive, string state, bool isForced)
     {
+        if (FolderLock.IsHeld(state))
+            throw new IOException($"{state} is in use. Stop the node, which would overwrite the restored state");
+
+        // Earlier releases do not lock the folder, but always open their cluster port.
         var port = archive.Origin.ClusterPort;
         if (IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == port))
             throw new IOException($"the cluster port {port} is in use. Stop the node, which would overwrite the restored state");

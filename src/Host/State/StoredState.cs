@@ -2,6 +2,7 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Net.Discovery;
 using HaActors.Net.Names;
+using HaActors.Net.Native;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,9 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 
     private readonly Stack<Action> _onDispose = [];
+
+    // Keeps `haactors restore` from writing to the folder of a running node.
+    private IDisposable? _folderLock;
 
     public IntentHolder OpenIntent(string cluster)
     {
@@ -51,6 +55,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     {
         while (_onDispose.TryPop(out var action))
             action();
+        _folderLock?.Dispose();
     }
 
     private StateFile<T>? Open<T>(string name, StateFormat<T> format)
@@ -59,6 +64,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         if (folder is null)
             return null;
         var file = new StateFile<T>(Path.Combine(folder, name), format, problems, logger);
+        _folderLock ??= FolderLock.Hold(folder);
         _onDispose.Push(() => file.Flush());
         return file;
     }

@@ -4,8 +4,11 @@ using System.Net.Sockets;
 using HaActors.Host.Backup;
 using HaActors.Host.Cli;
 using HaActors.Host.Common;
+using HaActors.Host.State;
 using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Net.Status;
 using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Cli;
 
@@ -137,6 +140,17 @@ public sealed class BackupTests : CommandTest
 
         Restore(ExitStatus.OutputFailed, "--force");
         Assert.Contains("Stop the node", Errors.ToString());
+    }
+
+    [Fact]
+    public void Restore_is_refused_while_a_node_with_a_closed_cluster_port_uses_the_state_folder()
+    {
+        Backup(_archive);
+        using var state = new StoredState(_state, new NodeProblems(TimeProvider.System), NullLogger.Instance);
+        state.OpenBans();
+
+        Restore(ExitStatus.OutputFailed, "--force");
+        Assert.Contains($"{_state} is in use", Errors.ToString());
     }
 
     [Theory]
