@@ -229,7 +229,8 @@ internal static class NodeActors
 
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
 
-        yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, services.Moves, timings))
+        var shutdown = new ShutdownServices(services.Moves, services.Handover, services.Wire, services.Problems, services.Time);
+        yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, shutdown, timings))
             .AsCritical()
             .Handles<GuardianMessages.StopGracefully>()
             .Receives<ClusterSnapshot>()

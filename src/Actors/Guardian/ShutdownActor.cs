@@ -4,80 +4,160 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Status;
+using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Guardian;
 
 /// <summary>
-/// Runs a graceful stop: releases the addresses, closes the listeners, then drains. The addresses go first because a client is refused
-/// if an address still points to a node without listeners. One per node, created by the guardian.
+/// Runs a graceful stop. With a successor, it releases the addresses, closes the listeners, then drains: a client is refused if an address
+/// still points to a node without listeners. Without a successor it releases the addresses last, because nothing would deliver the packets
+/// of open connections. One per node, created by the guardian.
 /// </summary>
 internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 {
+    private static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveSettings _settings;
+    private readonly ShutdownServices _services;
     private readonly NodeTimings _timings;
-    private readonly PlannedMoves _moves;
+    private Phase _phase;
     private ClusterSnapshot? _snapshot;
+    private bool _hasSeenOtherRouter;
     private IActorRef? _requester;
     private TimeSpan _drainTimeout;
-    private int? _vipsReleased;
+    private long? _drainStartedAt;
+    private int _vipsReleased;
     private long? _sessionsKilled;
     private bool _keptConnectionsEnded;
 
-    public ShutdownActor(ActiveSettings settings, PlannedMoves moves, NodeTimings timings)
+    public ShutdownActor(ActiveSettings settings, ShutdownServices services, NodeTimings timings)
     {
-        (_settings, _moves, _timings) = (settings, moves, timings);
+        (_settings, _services, _timings) = (settings, services, timings);
 
-        Receive<GuardianMessages.StopGracefully>(ReleaseVips);
+        Receive<GuardianMessages.StopGracefully>(Stop);
         Receive<VipMessages.VipsReleased>(released => OnReleased(released.Count));
         Receive<ReleaseTimedOut>(_ => OnReleased(0));
-        Receive<ClusterSnapshot>(snapshot => _snapshot = snapshot);
+        Receive<ClusterSnapshot>(OnSnapshot);
         Receive<CloseListeners>(_ => DrainAfterProviders());
-        Receive<TrafficMessages.SessionsDrained>(drained => OnDrained(drained.Killed, _keptConnectionsEnded));
-        Receive<HandoverMessages.KeptConnectionsDrained>(_ => OnDrained(_sessionsKilled, keptConnectionsEnded: true));
+        Receive<TrafficMessages.SessionsDrained>(OnSessionsDrained);
+        Receive<CountDue>(_ => CountConnections());
+        Receive<ConnectionsCounted>(OnCounted);
+        Receive<HandoverMessages.KeptConnectionsDrained>(_ => OnKeptConnectionsEnded());
+    }
+
+    private enum Phase
+    {
+        Serving,
+
+        /// <summary>The listeners are closed, and the VIPs stay because there is no successor.</summary>
+        KeepingVips,
+        Releasing,
+        Released,
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ActiveSettings settings, PlannedMoves moves, NodeTimings timings) =>
-        Akka.Actor.Props.Create(() => new ShutdownActor(settings, moves, timings));
-
-    private void ReleaseVips(GuardianMessages.StopGracefully stop)
+    private TimeSpan DrainTimeLeft
     {
-        if (_requester is not null)
+        get
+        {
+            var left = _drainTimeout - _services.Time.GetElapsedTime(_drainStartedAt!.Value);
+            return left > TimeSpan.Zero ? left : TimeSpan.Zero;
+        }
+    }
+
+    public static Props Props(ActiveSettings settings, ShutdownServices services, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new ShutdownActor(settings, services, timings));
+
+    private void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        // The first snapshots after a reload are empty, which does not mean that the node has left.
+        if (!snapshot.View.Nodes.ContainsKey(_settings.Current.Node.Name))
             return;
 
-        _log.Info("Stopping: releasing addresses, then draining for at most {0}", stop.DrainLimit);
+        _snapshot = snapshot;
+        _hasSeenOtherRouter = _hasSeenOtherRouter || !snapshot.ExternalMasters().IsEmpty;
+        if (_phase == Phase.KeepingVips && MayHaveSuccessor())
+            ReleaseVips();
+    }
+
+    private bool MayHaveSuccessor()
+    {
+        // A router outside the cluster is silent as a Backup, so it is assumed to be still there.
+        if (_snapshot is null || _hasSeenOtherRouter || PlannedMoves.HasSuccessor(_snapshot))
+            return true;
+
+        // A node that cannot reach this one's cluster port still takes part in the elections.
+        return !_snapshot.View.ReachablePeers.Any() && _services.Wire.Current.Peers.Any(peer => !peer.IsSilent);
+    }
+
+    private void Stop(GuardianMessages.StopGracefully stop)
+    {
+        if (_phase != Phase.Serving)
+            return;
+
         (_requester, _drainTimeout) = (Sender, stop.DrainLimit);
         Context.Parent.Tell(GossipMessages.NodeStopping.Instance);
+        if (_settings.Current.Vips.IsEmpty || MayHaveSuccessor())
+        {
+            _log.Info("Stopping: releasing addresses, then draining for at most {0}", stop.DrainLimit);
+            ReleaseVips();
+            return;
+        }
+
+        _log.Info("Stopping without a successor: draining for at most {0}, then releasing addresses", stop.DrainLimit);
+        _phase = Phase.KeepingVips;
+        _services.Problems.Raise(ServiceProblems.Stopping, "", "is stopping, and no other node can take over", ProblemSeverity.Bad);
+        DrainSessions();
+    }
+
+    private void ReleaseVips()
+    {
+        _phase = Phase.Releasing;
+        _services.Problems.Clear(ServiceProblems.Stopping, "");
+        Timers.Cancel(nameof(CountDue));
         Context.Parent.Tell(new VipMessages.ReleaseVips("shutdown"));
         Timers.StartSingleTimer(nameof(ReleaseTimedOut), ReleaseTimedOut.Instance, _timings.ReleaseTimeout);
     }
 
     private void OnReleased(int vips)
     {
-        if (_vipsReleased is not null)
+        if (_phase != Phase.Releasing)
             return;
 
+        _phase = Phase.Released;
         _vipsReleased = vips;
         Timers.Cancel(nameof(ReleaseTimedOut));
-        var grace = _settings.Current.Vips.Any(vip => vip.Spread != VipSpread.None) ? _timings.SpreadGrace
-            : vips == 0 ? TimeSpan.Zero
-            : _timings.AcceptGrace;
-        Timers.StartSingleTimer(nameof(CloseListeners), CloseListeners.Instance, grace);
+        if (_drainStartedAt is null)
+            Timers.StartSingleTimer(nameof(CloseListeners), CloseListeners.Instance, GraceAfterRelease());
+        else if (MayHaveSuccessor())
+            DrainKeptConnections();
+        else
+            OnKeptConnectionsEnded();
+    }
+
+    private TimeSpan GraceAfterRelease()
+    {
+        if (_settings.Current.Vips.Any(vip => vip.Spread != VipSpread.None))
+            return _timings.SpreadGrace;
+        return _vipsReleased == 0 ? TimeSpan.Zero : _timings.AcceptGrace;
     }
 
     /// <summary>New clients arrive here until the providers have switched. The wait counts against the drain timeout.</summary>
     private void DrainAfterProviders()
     {
         var settings = _settings.Current;
-        var isSwitching = settings.Vips.Where(vip => vip.Provider is not null && _moves.Kept.Contains(vip.Name))
+        var isSwitching = settings.Vips.Where(vip => vip.Provider is not null && _services.Moves.Kept.Contains(vip.Name))
             .Any(vip => _snapshot is null || PlannedMoves.IsSwitching(_snapshot, vip.Name, settings.Node.Name));
         if (!isSwitching || _drainTimeout <= _timings.AcceptGrace)
         {
-            Drain();
+            DrainSessions();
+            DrainKeptConnections();
             return;
         }
 
@@ -85,22 +165,56 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(CloseListeners), CloseListeners.Instance, _timings.AcceptGrace);
     }
 
-    private void Drain()
+    private void DrainSessions()
     {
+        _drainStartedAt = _services.Time.GetTimestamp();
         Context.Parent.Tell(TrafficMessages.StopAccepting.Instance);
         Context.Parent.Tell(new TrafficMessages.DrainSessions(_drainTimeout));
-        Context.Parent.Tell(new HandoverMessages.DrainKeptConnections(_drainTimeout));
     }
 
-    private void OnDrained(long? sessionsKilled, bool keptConnectionsEnded)
+    private void DrainKeptConnections() => Context.Parent.Tell(new HandoverMessages.DrainKeptConnections(DrainTimeLeft));
+
+    private void OnSessionsDrained(TrafficMessages.SessionsDrained drained)
     {
-        (_sessionsKilled, _keptConnectionsEnded) = (sessionsKilled, keptConnectionsEnded);
-        if (sessionsKilled is not { } killed || !keptConnectionsEnded)
+        _sessionsKilled = drained.Killed;
+        if (_phase == Phase.KeepingVips)
+            CountConnections();
+        ReplyIfDrained();
+    }
+
+    /// <summary>The kernel also knows the connections that it forwards, and closed sockets that still have a response to deliver.</summary>
+    private void CountConnections() => Task.WhenAll(_settings.Current.Vips.Select(_services.Handover.CountConnectionsAsync))
+        .PipeTo(Self, success: counts => new ConnectionsCounted(counts.Sum()));
+
+    private void OnCounted(ConnectionsCounted counted)
+    {
+        if (_phase != Phase.KeepingVips)
+            return;
+
+        if (counted.Connections == 0 || DrainTimeLeft == TimeSpan.Zero)
+            ReleaseVips();
+        else
+            Timers.StartSingleTimer(nameof(CountDue), new CountDue(), CountInterval);
+    }
+
+    private void OnKeptConnectionsEnded()
+    {
+        _keptConnectionsEnded = true;
+        ReplyIfDrained();
+    }
+
+    private void ReplyIfDrained()
+    {
+        if (_sessionsKilled is not { } killed || !_keptConnectionsEnded)
             return;
 
         _log.Info("Stopped: {0} VIPs released, {1} sessions ended", _vipsReleased, killed);
-        _requester?.Tell(new GuardianMessages.StoppedGracefully(_vipsReleased ?? 0, killed));
+        _requester?.Tell(new GuardianMessages.StoppedGracefully(_vipsReleased, killed));
     }
+
+    private sealed record CountDue : INodeMessage;
+
+    private sealed record ConnectionsCounted(int Connections) : INodeMessage;
 
     private sealed class CloseListeners : INodeMessage
     {
@@ -112,3 +226,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         public static readonly ReleaseTimedOut Instance = new();
     }
 }
+
+/// <summary>The services that a graceful stop uses.</summary>
+internal sealed record ShutdownServices(
+    PlannedMoves Moves, IHandoverNetwork Handover, SegmentMonitor Wire, NodeProblems Problems, TimeProvider Time);

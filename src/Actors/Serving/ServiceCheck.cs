@@ -83,6 +83,7 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
         {
             ServiceProblems.Listen or ServiceProblems.Forwarding =>
                 ForFrontends(Fault(FaultKind.Listener, $"cannot accept clients of frontend {subject}"), each => each.Name == subject),
+            ServiceProblems.Stopping => ForFrontends(Fault(FaultKind.Listener, "accepts no new clients"), _ => true),
             ServiceProblems.Certificate => ForFrontends(
                 Fault(FaultKind.Certificate, "has an expired certificate"),
                 each => subject.StartsWith($"ha.frontends.{each.Name}.tls.", StringComparison.Ordinal)

@@ -15,6 +15,9 @@ public static class ServiceProblems
     /// <summary>Subject: the ID of the certificate.</summary>
     public const string Acme = "acme";
 
+    /// <summary>The node has closed its listeners, and keeps its VIPs only for the open connections.</summary>
+    public const string Stopping = "stopping";
+
     public const string OutdatedRevision = "revision-outdated";
 
     /// <summary>The node knows of a revision that conflicts with its own.</summary>

@@ -1,0 +1,113 @@
+using Akka.Actor;
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
+using HaActors.Actors.Guardian;
+using HaActors.Actors.Messages;
+using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Guardian;
+
+public sealed class ShutdownActorTests : VirtualTimeTest
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+
+    private readonly IActorRef _shutdown;
+
+    public ShutdownActorTests() => _shutdown = Start(ShutdownActor.Props(
+        new ActiveSettings(Samples.Settings("h1", Samples.Vips(1))),
+        new ShutdownServices(Services.Moves, Handover, Services.Wire, Services.Problems, Clock),
+        Timings));
+
+    [Fact]
+    public void Node_without_a_successor_releases_its_vips_only_after_its_connections_have_ended()
+    {
+        Handover.Connections = 1;
+        var sent = Stop(Snapshots.Of(1));
+        Assert.Contains(new TrafficMessages.DrainSessions(Limit), sent);
+        Assert.Empty(sent.OfType<VipMessages.ReleaseVips>());
+        Assert.Equal(ProblemSeverity.Bad, Assert.Single(Services.Problems.Current).Severity);
+
+        _shutdown.Tell(new TrafficMessages.SessionsDrained(0));
+        Advance(Limit / 2);
+        Assert.Empty(Received<VipMessages.ReleaseVips>());
+
+        Handover.Connections = 0;
+        Advance(Limit / 10);
+        Assert.Single(Received<VipMessages.ReleaseVips>());
+        _shutdown.Tell(new VipMessages.VipsReleased(1));
+        Assert.Equal([new GuardianMessages.StoppedGracefully(1, 0)], Received<GuardianMessages.StoppedGracefully>());
+    }
+
+    [Fact]
+    public void Node_without_a_successor_releases_its_vips_at_the_timeout()
+    {
+        Handover.Connections = 1;
+        Stop(Snapshots.Of(1));
+        _shutdown.Tell(new TrafficMessages.SessionsDrained(0));
+
+        Advance(Limit - Tick);
+        Assert.Empty(Received<VipMessages.ReleaseVips>());
+        Advance(Limit / 10);
+        Assert.Single(Received<VipMessages.ReleaseVips>());
+    }
+
+    [Fact]
+    public void Node_with_a_successor_releases_its_vips_before_it_closes_its_listeners()
+    {
+        var sent = Stop(Snapshots.Of(2));
+        Assert.Single(sent.OfType<VipMessages.ReleaseVips>());
+        Assert.Empty(sent.OfType<TrafficMessages.StopAccepting>());
+
+        _shutdown.Tell(new VipMessages.VipsReleased(1));
+        Assert.Equal(Limit, Expect<TrafficMessages.DrainSessions>().Limit);
+        Assert.Empty(Services.Problems.Current);
+    }
+
+    [Fact]
+    public void Stopping_peer_is_not_a_successor()
+    {
+        HearPeer(HeartbeatReception.Good);
+        Assert.Empty(Stop(Snapshots.Of(2).Reporting("h2", report => report with { Drained = true })).OfType<VipMessages.ReleaseVips>());
+    }
+
+    [Theory]
+    [InlineData(HeartbeatReception.Good, true)]
+    [InlineData(HeartbeatReception.Silent, false)]
+    public void Node_outside_the_cluster_is_a_successor_while_its_heartbeats_arrive(HeartbeatReception reception, bool releases)
+    {
+        HearPeer(reception);
+        Assert.Equal(releases, Stop(Snapshots.Of(1)).OfType<VipMessages.ReleaseVips>().Any());
+    }
+
+    [Fact]
+    public void Router_that_owned_a_vip_earlier_is_a_successor()
+    {
+        _shutdown.Tell(Snapshots.Of(1).WithExternalMaster("h1", "v1", "10.77.0.9"));
+        Assert.Single(Stop(Snapshots.Of(1)).OfType<VipMessages.ReleaseVips>());
+    }
+
+    [Fact]
+    public void Node_that_joins_during_the_drain_gets_the_vips_immediately()
+    {
+        Stop(Snapshots.Of(1));
+        Advance(TimeSpan.FromSeconds(4));
+
+        _shutdown.Tell(Snapshots.Of(2));
+        Assert.Single(Received<VipMessages.ReleaseVips>());
+        Assert.Empty(Services.Problems.Current);
+
+        _shutdown.Tell(new VipMessages.VipsReleased(1));
+        Assert.Equal(TimeSpan.FromSeconds(6), Assert.Single(Received<HandoverMessages.DrainKeptConnections>()).Limit);
+    }
+
+    private void HearPeer(HeartbeatReception reception) =>
+        Services.Wire.Publish(SegmentSnapshot.Empty with { Peers = [new HeartbeatPeer(["10.77.0.12"], reception)] });
+
+    private List<object> Stop(ClusterSnapshot snapshot)
+    {
+        _shutdown.Tell(snapshot);
+        _shutdown.Tell(new GuardianMessages.StopGracefully(Limit), TestActor);
+        return Received<object>();
+    }
+}
