@@ -67,6 +67,7 @@ if [ $kind = image ]; then . "$root/packaging/image.sh"; exit; fi
 place() { install -D -m "$1" "$2" "$work/deb/$3"; }
 sed 's#/usr/local/bin/#/usr/bin/#g' systemd/haactors.service >"$work/unit"
 place 644 "$work/unit" lib/systemd/system/haactors.service
+place 644 systemd/strict.conf usr/share/haactors/strict.conf
 place 644 packaging/logrotate etc/logrotate.d/haactors
 place 644 packaging/example.conf etc/haactors/example.conf
 place 644 packaging/completion usr/share/bash-completion/completions/haactors

@@ -43,7 +43,7 @@ internal static class SiteLayout
         var servers = new[] { "s1", "s2", "s3", $"r{revision}" }.Select(name => $"{name}.address = \"{ServerAddress}:{ServerPort}\"");
         return $$"""
             ha {
-              node.shutdown-timeout = 2s
+              node.shutdown-timeout = 1s
               cluster { name = lab, seeds = {{LabCluster.FormatSeeds(nodes.Select(AddressOf))}} }
               vips { {{string.Join(", ", vips)}} }
               frontends {

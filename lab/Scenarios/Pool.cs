@@ -22,7 +22,7 @@ internal static class Pool
     private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    // A stopping node waits six seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
+    // A stopping node waits ten seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
     // even slow clients close in time.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 

@@ -11,7 +11,7 @@ internal static class RollingRestart
 {
     private const int Rounds = 2;
 
-    // A stopping node waits six seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
+    // A stopping node waits ten seconds for its connections with the default shutdown-timeout. This lifetime is well below that, so that
     // even slow clients close in time.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromSeconds(2);
 

@@ -13,7 +13,7 @@ namespace HaActors.Sim.Model;
 /// <summary>One run of <c>haactors node</c>. It follows <see cref="NodeRunner"/>, which cannot run here because it opens sockets.</summary>
 internal sealed class NodeProcess
 {
-    private static readonly TimeSpan DrainLimit = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan LeaveReserve = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReloadRetryInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan EngineStopTime = TimeSpan.FromMilliseconds(110);
 
@@ -92,13 +92,13 @@ internal sealed class NodeProcess
     public void Stop()
     {
         IsStopping = true;
-        Actors.Ask<object>(new GuardianMessages.StopGracefully(DrainLimit), _ =>
+        Actors.Ask<object>(new GuardianMessages.StopGracefully(Settings.ShutdownTimeout), _ =>
         {
             // The drain has ended all sessions.
             Machine.Site.Clients.Connections.RemoveAll(connection => connection.Process == this);
             Actors.Member.Leave();
         });
-        Scope.After(Settings.ShutdownTimeout, StopEngine);
+        Scope.After(Settings.ShutdownTimeout + LeaveReserve, StopEngine);
     }
 
     /// <summary>Ends the process, as SIGKILL does.</summary>

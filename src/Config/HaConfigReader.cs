@@ -154,7 +154,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var settings = new HostSettings(
             services,
-            ClusterReader.Read(ha.GetSection("cluster")),
+            ClusterReader.Read(ha.GetSection("cluster"), root),
             AdminReader.Read(ha.GetSection("admin")),
             log.Level,
             shutdownTimeout,

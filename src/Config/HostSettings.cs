@@ -11,7 +11,7 @@ namespace HaActors.Config;
 /// <summary>A complete, validated, immutable configuration.</summary>
 /// <param name="Services">The settings for the actors and the network layers.</param>
 /// <param name="Akka">The top-level <c>akka</c> block as HOCON text; empty if there is none.</param>
-/// <param name="ShutdownTimeout">Timeout for a graceful stop, 1 s-1 h.</param>
+/// <param name="ShutdownTimeout">How long open connections may take to finish at a stop, 1 s-1 h.</param>
 public sealed record HostSettings(
     ServiceSettings Services,
     ClusterSettings Cluster,
@@ -26,8 +26,9 @@ public sealed record HostSettings(
     /// <summary>The session log, or null if it is off.</summary>
     public SessionLogSettings? SessionLog { get; init; }
 
-    /// <summary>True if any remote machine that can reach the cluster port can join.</summary>
-    public bool AllowsUnauthenticatedPeers => Cluster.IsUnauthenticated && !IPAddress.IsLoopback(Services.Node.Address);
+    /// <summary>True if the node opens its cluster port, and any remote machine that can reach it can join.</summary>
+    public bool AllowsUnauthenticatedPeers =>
+        Cluster is { IsUnauthenticated: true, IsStandalone: false } && !IPAddress.IsLoopback(Services.Node.Address);
 }
 
 /// <summary>The <c>ha.log.sessions</c> block.</summary>
@@ -56,6 +57,9 @@ public sealed record ClusterSettings(
 {
     /// <summary>The shared secret. Null if the nodes use certificates or no authentication.</summary>
     public ClusterKey? Key { get; init; }
+
+    /// <summary>True if the file has no cluster settings and there is no key, so the node starts with its cluster port closed.</summary>
+    public bool IsStandalone { get; init; }
 
     /// <summary>True if any machine that can reach the cluster port can join the cluster.</summary>
     public bool IsUnauthenticated => Tls is null && Key is null;

@@ -51,7 +51,8 @@ public sealed class CommandLineTests : CommandTest
     [Fact]
     public void Check_warns_about_an_unauthenticated_cluster()
     {
-        Assert.Equal(ExitStatus.Success, CheckCommand.Run(Files.Write("node.conf", TestConfig.Node), TestConfig.Machine, Output, Errors));
+        var file = Files.Write("node.conf", TestConfig.Node + "ha.cluster.seeds = [\"10.77.0.11:4053\"]");
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
         Assert.StartsWith("note: any host that can reach 10.77.0.11:4053 can join this cluster", Errors.ToString());
     }
 

@@ -25,8 +25,8 @@ public sealed class SystemdNotifierTests
         Assert.Equal("READY=1", Receive());
         manager.NotifyReloading();
         Assert.Equal("RELOADING=1", Receive());
-        manager.NotifyStopping();
-        Assert.Equal("STOPPING=1", Receive());
+        manager.NotifyStopping(TimeSpan.FromHours(1));
+        Assert.Equal("STOPPING=1\nEXTEND_TIMEOUT_USEC=3600000000", Receive());
 
         string Receive()
         {
@@ -40,13 +40,16 @@ public sealed class SystemdNotifierTests
     [InlineData("/there/is/no/such/socket")]
     public void Missing_notify_socket_is_ignored(string name) => new SystemdNotifier(name).NotifyReady();
 
-    [SkippableFact]
-    public void Unit_file_passes_systemd_analyze_verify()
+    [SkippableTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Unit_file_passes_systemd_analyze_verify(bool isStrict)
     {
         const string Analyze = "/usr/bin/systemd-analyze";
         Skip.IfNot(File.Exists(Analyze), "systemd-analyze is not installed");
         using var files = new TempFiles();
-        var unit = files.Write("haactors.service", File.ReadAllText(Unit()).Replace("/usr/local/bin/haactors", "/bin/true"));
+        var text = File.ReadAllText(Unit()) + (isStrict ? File.ReadAllText(Unit().Replace("haactors.service", "strict.conf")) : "");
+        var unit = files.Write("haactors.service", text.Replace("/usr/local/bin/haactors", "/bin/true"));
 
         using var verify = Process.Start(new ProcessStartInfo(Analyze, ["verify", unit]) { RedirectStandardError = true })!;
         var faults = verify.StandardError.ReadToEnd();

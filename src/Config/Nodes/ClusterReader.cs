@@ -1,3 +1,4 @@
+using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 
 namespace HaActors.Config.Nodes;
@@ -5,7 +6,10 @@ namespace HaActors.Config.Nodes;
 /// <summary>Reads <c>ha.cluster</c>.</summary>
 internal static class ClusterReader
 {
-    public static ClusterSettings Read(Section section)
+    private static readonly string[][] ClusterBlocks = [["ha", "cluster"], ["akka", "cluster"], ["akka", "remote"]];
+
+    /// <param name="root">The whole configuration, without defaults.</param>
+    public static ClusterSettings Read(Section section, ConfigObject root)
     {
         var name = section.GetScalar("name");
         if (name is not null && !Names.IsClusterName(name.Text))
@@ -29,6 +33,10 @@ internal static class ClusterReader
             Key = ClusterKeyReader.Read(section, tls is not null),
         };
         section.RejectUnknownKeys();
-        return settings;
+        var hasSettings = ClusterBlocks.Any(path => root.Find(path) is ConfigObject block && WrittenValue.FromTree(block).Any(IsSet));
+        return settings with { IsStandalone = settings.IsUnauthenticated && !hasSettings };
     }
+
+    // An empty value, such as seeds = [], only repeats that the node runs alone.
+    private static bool IsSet(WrittenValue value) => value.Value is not ("" or "[ ]" or "{ }");
 }

@@ -68,7 +68,8 @@ internal sealed class ActorSystemHost
 
     /// <summary>Starts an actor system, which does not join a cluster yet.</summary>
     public static ActorSystemHost Start(
-        Reloader reloader, NodeServices services, GuardianLink link, RejectedPeerLog rejectedPeers, RolloutService rollouts)
+        Reloader reloader, NodeServices services, GuardianLink link, ClusterPort port, RejectedPeerLog rejectedPeers,
+        RolloutService rollouts)
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.CreateIdentity();
@@ -77,11 +78,11 @@ internal sealed class ActorSystemHost
             services = services with { ClusterCertificate = tls.ExpiryOf(identity.Certificate, settings.Services.Node.Name) };
 
         var system = CreateSystem(
-            settings, identity, services.Logs, "{}", new PeerLossNotifier(services.Redundancy.SuspectNode), rejectedPeers);
+            settings, identity, services.Logs, "{}", new PeerLossNotifier(services.Redundancy.SuspectNode), port, rejectedPeers);
         rollouts.Attach(system);
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.Active, services, new NodeTimings()), GuardianName);
         link.Attach(guardian, Task.WhenAny(guardian.WatchAsync(), system.WhenTerminated));
-        var console = new NodeConsole(link, CommandTimeout, reloader);
+        var console = new NodeConsole(link, CommandTimeout, reloader) { ClusterPort = port };
         var incarnation = new ActorSystemHost(system, guardian, console, reloader.Active)
         {
             Managed = new ManagedNode(console, system) { Rollouts = rollouts.Coordinator },
@@ -197,8 +198,8 @@ internal sealed class ActorSystemHost
     }
 
     /// <summary>
-    /// Releases the VIPs, stops accepting and drains. Returns false if that takes longer than <paramref name="drainTimeout"/> plus the
-    /// extra time that the guardian allows itself for stopping.
+    /// Releases the VIPs, stops accepting and drains for at most <paramref name="drainTimeout"/>. Returns false if all that takes longer
+    /// than <paramref name="timeout"/>.
     /// </summary>
     public async Task<bool> StopServingAsync(TimeSpan drainTimeout, TimeSpan timeout)
     {

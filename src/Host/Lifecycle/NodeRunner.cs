@@ -18,10 +18,14 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     /// <summary>Timeout for opening all listeners.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>The part of the shutdown timeout reserved for releasing the VIPs and leaving the cluster.</summary>
+    /// <summary>The time for releasing the VIPs and closing the listeners, in addition to the shutdown timeout.</summary>
+    private static readonly TimeSpan ReleaseReserve = TimeSpan.FromSeconds(7);
+
+    /// <summary>The time for leaving the cluster, even if the connections have used up the shutdown timeout.</summary>
     private static readonly TimeSpan LeaveReserve = TimeSpan.FromSeconds(4);
 
-    private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromMilliseconds(500);
+    /// <summary>How much longer than the shutdown timeout systemd is asked to wait: both reserves, and the disposal of services.</summary>
+    private static readonly TimeSpan ExitReserve = TimeSpan.FromSeconds(45);
 
     /// <summary>How long an operator's request waits for the actor system to be restarted.</summary>
     private static readonly TimeSpan RejoinWait = TimeSpan.FromSeconds(2);
@@ -30,6 +34,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private readonly GuardianLink _link = new(RejoinWait);
     private readonly Backoff _backoff = new();
     private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
+    private readonly ClusterPort _port = new(reloader.Current, services.Logs.CreateLogger("cluster"));
 
     private volatile ActorSystemHost? _incarnation;
     private Task _joinDelay = Task.CompletedTask;
@@ -54,10 +59,12 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         }
 
         reloader.ConfigureAdmin = admin.Configure;
+        reloader.Problems = services.Problems;
+        _port.OpenForPeersOn(services.Wire);
         ActorSystemHost incarnation;
         try
         {
-            incarnation = ActorSystemHost.Start(reloader, services, _link, rejectedPeers, Rollouts);
+            incarnation = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts);
         }
         catch (Exception e) when (Settings.Akka.Length > 0)
         {
@@ -91,8 +98,8 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         {
             if (await RestartAsync() is not { } next)
             {
-                _systemd.NotifyStopping();
-                await new ActorlessShutdown(Settings, services, _logger).RunAsync(DrainTimeout, signals.ForceStopRequested);
+                _systemd.NotifyStopping(Settings.ShutdownTimeout + ExitReserve);
+                await new ActorlessShutdown(Settings, services, _logger).RunAsync(Settings.ShutdownTimeout, signals.ForceStopRequested);
                 return ExitStatus.Success;
             }
 
@@ -138,7 +145,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
                 _joinDelay = BackOffAsync();
             try
             {
-                var next = ActorSystemHost.Start(reloader, services, _link, rejectedPeers, Rollouts);
+                var next = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts);
                 _ = DiscoverClusterAsync(next, wasRemoved: !isSwitchingCluster);
                 return next;
             }
@@ -165,21 +172,20 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
             _isSwitchingCluster = true;
     }
 
-    private TimeSpan DrainTimeout =>
-        Settings.ShutdownTimeout - LeaveReserve is var drain && drain > MinDrainTimeout ? drain : MinDrainTimeout;
-
     private async Task StopAsync(ActorSystemHost incarnation)
     {
-        _systemd.NotifyStopping();
-        LogStopping(_logger, Durations.Format(Settings.ShutdownTimeout));
-        var deadline = Task.WhenAny(Task.Delay(Settings.ShutdownTimeout), signals.ForceStopRequested);
-        var stopped = incarnation.StopServingAsync(DrainTimeout, Settings.ShutdownTimeout);
-        await Task.WhenAny(stopped, deadline);
-        await Task.WhenAny(incarnation.LeaveAsync(), deadline);
-        if (deadline.IsCompleted)
-            LogStoppedEarly(_logger);
-        else
+        var timeout = Settings.ShutdownTimeout;
+        _systemd.NotifyStopping(timeout + ExitReserve);
+        LogStopping(_logger, Durations.Format(timeout));
+        var timedOut = Task.Delay(timeout);
+        var drained = incarnation.StopServingAsync(timeout, timeout + ReleaseReserve);
+        await Task.WhenAny(drained, signals.ForceStopRequested);
+        var left = incarnation.LeaveAsync();
+        await Task.WhenAny(left, Task.WhenAll(timedOut, Task.Delay(LeaveReserve)), signals.ForceStopRequested);
+        if (drained.IsCompletedSuccessfully && await drained && left.IsCompleted)
             LogStopped(_logger);
+        else
+            LogStoppedEarly(_logger);
     }
 
     [LoggerMessage(LogLevel.Information, "node {Node} serves {Vips} VIPs and {Frontends} frontends")]
@@ -194,7 +200,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     [LoggerMessage(LogLevel.Warning, "this node is out of the cluster and will rejoin in {Seconds:0} s; it keeps its VIPs and connections")]
     private static partial void LogRejoining(ILogger logger, double seconds);
 
-    [LoggerMessage(LogLevel.Information, "stopping, for at most {Timeout}; send a second signal to stop immediately")]
+    [LoggerMessage(LogLevel.Information, "stopping; connections have {Timeout} to finish; send a second signal to stop immediately")]
     private static partial void LogStopping(ILogger logger, string timeout);
 
     [LoggerMessage(LogLevel.Information, "stopped before the graceful shutdown finished (timeout or second signal)")]

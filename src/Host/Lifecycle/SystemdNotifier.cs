@@ -19,7 +19,8 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
 
     public void NotifyReloading() => Send("RELOADING=1");
 
-    public void NotifyStopping() => Send("STOPPING=1");
+    /// <param name="timeout">How long the stop may take. systemd waits that long, even if TimeoutStopSec is shorter.</param>
+    public void NotifyStopping(TimeSpan timeout) => Send($"STOPPING=1\nEXTEND_TIMEOUT_USEC={(long)timeout.TotalMicroseconds}");
 
     /// <summary>Restarts the timer of WatchdogSec.</summary>
     public void NotifyAlive() => Send("WATCHDOG=1");
@@ -37,7 +38,7 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
         }
         catch (SocketException e)
         {
-            LogSendFailed(_logger, state, e.Message);
+            LogSendFailed(_logger, state.ReplaceLineEndings(" "), e.Message);
         }
     }
 

@@ -49,6 +49,7 @@ public sealed class PeerTransport : Transport
     private readonly PeerLossNotifier? _lossNotifier;
     private readonly RejectedPeerLog? _rejectedPeers;
     private readonly HangUpMonitor? _hangUps;
+    private readonly ClusterPort? _port;
     private Address _own = Address.AllSystems;
 
     public PeerTransport(ActorSystem system, AkkaConfig config)
@@ -60,6 +61,7 @@ public sealed class PeerTransport : Transport
         _lossNotifier = lost.HasValue ? lost.Value : null;
         _hangUps = lost.HasValue ? new HangUpMonitor() : null;
         _rejectedPeers = system.Settings.Setup.Get<RejectedPeerLog>() is { HasValue: true } rejected ? rejected.Value : null;
+        _port = system.Settings.Setup.Get<ClusterPort>() is { HasValue: true } port ? port.Value : null;
         SchemeIdentifier = _identity is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size")!.Value;
         _endpoint = new IPEndPoint(IPAddress.Parse(config.GetString("hostname")), config.GetInt("port"));
@@ -68,10 +70,17 @@ public sealed class PeerTransport : Transport
 
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
+        var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (_port is { Needed.IsCompleted: false })
+        {
+            _own = AddressOf(_endpoint);
+            _ = ListenWhenNeededAsync(_port, listener.Task);
+            return Task.FromResult((_own, listener));
+        }
+
         try
         {
-            _listener.Bind(_endpoint);
-            _listener.Listen(Backlog);
+            Bind();
         }
         catch (SocketException e)
         {
@@ -82,7 +91,6 @@ public sealed class PeerTransport : Transport
         }
 
         _own = AddressOf((IPEndPoint)_listener.LocalEndPoint!);
-        var listener = new TaskCompletionSource<IAssociationEventListener>(TaskCreationOptions.RunContinuationsAsynchronously);
         _ = AcceptAsync(listener.Task);
         return Task.FromResult((_own, listener));
     }
@@ -127,6 +135,31 @@ public sealed class PeerTransport : Transport
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _hangUps?.Dispose();
         return true;
+    }
+
+    private void Bind()
+    {
+        _listener.Bind(_endpoint);
+        _listener.Listen(Backlog);
+        _port?.OnOpened();
+    }
+
+    private async Task ListenWhenNeededAsync(ClusterPort port, Task<IAssociationEventListener> listener)
+    {
+        try
+        {
+            await port.Needed.WaitAsync(_end.Token);
+            Bind();
+            await AcceptAsync(listener);
+        }
+        catch (SocketException e)
+        {
+            port.OnOpenFailed(e.Message);
+        }
+        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
+        {
+            // The actor system has ended. The next one has its own transport.
+        }
     }
 
     private async Task AcceptAsync(Task<IAssociationEventListener> listener)

@@ -10,15 +10,12 @@ namespace HaActors.Host.Preflight;
 /// </summary>
 internal static class ProviderWarnings
 {
-    // The part of the shutdown timeout that is reserved for leaving the cluster.
-    private static readonly TimeSpan StopOverhead = TimeSpan.FromSeconds(4);
-
     public static IEnumerable<string> Find(HostSettings settings)
     {
         foreach (var provider in settings.Services.Vips.Select(vip => vip.Provider).OfType<ProviderSettings>().Distinct())
         {
             var path = $"ha.providers.{provider.Name}";
-            if (settings.ShutdownTimeout - StopOverhead <= provider.Timings.ClaimDelay + provider.Timings.SwitchTime)
+            if (settings.ShutdownTimeout <= provider.Timings.ClaimDelay + provider.Timings.SwitchTime)
             {
                 yield return $"{path}.switch-time: a node that shuts down would exit before the provider has moved the address to "
                     + $"another node. Raise ha.node.shutdown-timeout.";

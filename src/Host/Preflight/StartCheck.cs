@@ -21,6 +21,7 @@ internal static class StartCheck
         foreach (var message in privileges.FindMissing(settings))
             yield return message;
         if (interfaces.Has(node.Interface)
+            && !settings.Cluster.IsStandalone
             && FindBindError(new IPEndPoint(node.Address, settings.Cluster.Port), "ha.cluster.port") is { } cluster)
         {
             yield return cluster;

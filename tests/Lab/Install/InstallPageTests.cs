@@ -45,6 +45,8 @@ public sealed class InstallPageTests
         Assert.DoesNotContain(Vip, LabNetwork.ReadAddresses("h1"));
         Assert.Contains(Vip, h1.Run(page.TakeCommands("First node")));
         WaitUntilVipIsServed("the first node");
+        h1.Run(File.ReadAllText(DebianMachine.Script("unit.sh")));
+        WaitUntilVipIsServed("the node in the strict sandbox");
 
         h2.Copy(deb, "/root");
         h2.Run(install[0]);

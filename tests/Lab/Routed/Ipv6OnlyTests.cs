@@ -65,7 +65,8 @@ public sealed class Ipv6OnlyTests
 
     private static bool Holds(LabNode node) => LabSite.InterfaceAddresses(node).Contains(Vip);
 
-    private static bool IsGood(LabNode node) => node.ShowTable("status").Any(row => row["level"] == "good");
+    private static bool IsGood(LabNode node) =>
+        node.ShowTable("status").Any(row => row["level"] == "good" && row["text"].EndsWith(" served", StringComparison.Ordinal));
 
     private static bool IsServed() =>
         Programs.RunIn(LabSite.Client, "curl", "-sf", "-m", "5", "--noproxy", "*", $"http://[{Vip}]/").Status == 0;

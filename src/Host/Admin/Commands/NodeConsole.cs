@@ -6,6 +6,7 @@ using HaActors.Actors.Model;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands.Metrics;
+using HaActors.Host.Peers;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Stats;
@@ -44,8 +45,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
     }
 
+    /// <summary>Null if the node has no cluster transport.</summary>
+    public ClusterPort? ClusterPort { get; init; }
+
     /// <summary>Returns a console that attributes commands to another issuer.</summary>
-    public NodeConsole WithIssuer(string newIssuer) => new(guardian, limit, reloader, newIssuer);
+    public NodeConsole WithIssuer(string newIssuer) => new(guardian, limit, reloader, newIssuer) { ClusterPort = ClusterPort };
 
     /// <summary>Shows a table.</summary>
     /// <param name="subject">One of <see cref="Subjects"/>.</param>
@@ -91,13 +95,17 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         try
         {
-            return [.. await GetObservedFindingsAsync(), .. StatusSummary.CheckSources(await GetSourcesAsync())];
+            return [.. await GetObservedFindingsAsync(), .. StatusSummary.CheckSources(await GetSourcesAsync()), .. GetNotices()];
         }
         catch (RejoiningException e)
         {
             return [new Finding(StatusLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
         }
     }
+
+    // The level is good because a site may rely on its firewall, and monitoring must not alert on a permanent choice.
+    private Finding[] GetNotices() =>
+        ClusterPort?.Notice is { } text ? [new Finding(StatusLevel.Good, "node", text, "", reloader.Current.Services.Node.Name)] : [];
 
     private async Task<IReadOnlyList<Finding>> GetObservedFindingsAsync() => StatusSummary.CollectFindings(
         (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,

@@ -6,6 +6,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,6 +21,8 @@ internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSetti
 /// </summary>
 internal sealed partial class Reloader
 {
+    private const string ProblemKind = "reload";
+
     private static readonly CommandResult Rejoining = CreateRejection([RejoiningException.Unavailable]) with { IsTransient = true };
 
     private readonly ILogger _logger;
@@ -77,6 +80,9 @@ internal sealed partial class Reloader
     /// <summary>Reconfigures the admin listeners. Returns null on success, otherwise an error message.</summary>
     public Func<AdminSettings, string?> ConfigureAdmin { private get; set; } = _ => null;
 
+    /// <summary>Receives a problem while the last reload by an operator stands rejected.</summary>
+    public NodeProblems? Problems { private get; set; }
+
     /// <summary>
     /// Clears the callback that sends settings to a terminated actor system, unless a newer actor system has already replaced that
     /// callback.
@@ -109,7 +115,13 @@ internal sealed partial class Reloader
         await _reloadLock.WaitAsync();
         try
         {
+            var before = _current;
             var result = await ReloadCoreAsync(source ?? Source);
+            if (result.Ok || !ReferenceEquals(_current, before))
+                Problems?.Clear(ProblemKind, "");
+            else if (source is null && !result.IsTransient)
+                ReportRejection();
+
             // Only an operator's reload is expected to apply edits. A reload that is part of a rollout uses the stored copies.
             if (source is null && result.Ok && Loader.FindIgnoredEdits(_loaded).Message is { } refusal)
                 result = new CommandResult(false, result.Changed == false ? refusal : $"{result.Text}\n{refusal}");
@@ -120,6 +132,8 @@ internal sealed partial class Reloader
         catch (Exception e)
         {
             LogFailed(_logger, e);
+            if (source is null)
+                ReportRejection();
             return new CommandResult(false, $"reload failed: {e.GetBaseException().Message}");
         }
         finally
@@ -140,6 +154,10 @@ internal sealed partial class Reloader
             : read.Errors.Select(error => error.ToString());
         return (read, [.. errors]);
     }
+
+    // The reasons are left out because they quote the file, which not every reader of the status may see.
+    private void ReportRejection() => Problems?.Raise(
+        ProblemKind, "", "the last reload was rejected, so the previous configuration is active. See the log, then reload or restart.");
 
     private ConfigChanges ChangesTo(ConfigResult read) =>
         ConfigChanges.Between(_loaded.Written, read.Written).WithReorderedBlocks(_current.Services, read.Settings!.Services);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Peers;
 
 namespace HaActors.Host.Admin.Management;
 
@@ -17,7 +18,7 @@ internal static class ClusterPalette
             run => Task.FromResult(Show(Cluster.Get(run.Node.System), run.Output))),
         new("cluster", "join", PbmLevel.Admin, "Makes this node join the cluster of another node.",
             [Member with { IsRequired = true }],
-            WithAddress(Join)),
+            run => WithAddress((cluster, address) => Join(cluster, address, run.Console.ClusterPort))(run)),
         new("cluster", "leave", PbmLevel.Admin, "Makes a member leave gracefully; this node when no address is given.",
             [Member],
             WithAddress((cluster, address) => Remove(cluster, address, "leave", cluster.Leave))),
@@ -34,8 +35,9 @@ internal static class ClusterPalette
         _ => new CommandResult(false, $"-o {output}: must be table or json"),
     };
 
-    private static CommandResult Join(Cluster cluster, Address address)
+    private static CommandResult Join(Cluster cluster, Address address, ClusterPort? port)
     {
+        port?.Open("an operator ran cluster join");
         cluster.Join(address);
         return new CommandResult(true, $"{cluster.SelfAddress} joins {address}");
     }

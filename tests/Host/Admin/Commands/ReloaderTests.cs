@@ -2,6 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging;
 
@@ -143,6 +144,40 @@ public sealed class ReloaderTests : IDisposable
         Assert.False((await _reloader.ReloadAsync()).Ok);
         _reloader.Apply = Applied;
         Assert.True((await _reloader.ReloadAsync()).Ok);
+    }
+
+    [Theory]
+    [InlineData("ha.cluster.port = 4054")]
+    [InlineData("ha.backends.app.servers.s1.weight = 4054")]
+    public async Task Rejected_reload_is_a_problem_until_a_reload_succeeds(string edit)
+    {
+        var problems = new NodeProblems(TimeProvider.System);
+        _reloader.Problems = problems;
+        Write(edit);
+        await _reloader.ReloadAsync();
+
+        var problem = Assert.Single(problems.Current);
+        Assert.Equal(("reload", ProblemSeverity.Warning), (problem.Kind, problem.Severity));
+        Assert.DoesNotContain("4054", problem.Text);
+
+        Write("");
+        await _reloader.ReloadAsync();
+        Assert.Empty(problems.Current);
+    }
+
+    [Fact]
+    public async Task Rejected_trial_of_a_rollout_and_a_deferred_reload_are_not_problems()
+    {
+        var problems = new NodeProblems(TimeProvider.System);
+        _reloader.Problems = problems;
+        Write("ha.cluster.port = 4054");
+        Assert.False((await _reloader.ReloadAsync(ConfigSource.FromFile(_file))).Ok);
+
+        _reloader.Apply = null;
+        Write("ha.backends.app.servers.s1.weight = 60");
+        Assert.False((await _reloader.ReloadAsync()).Ok);
+
+        Assert.Empty(problems.Current);
     }
 
     [Fact]
