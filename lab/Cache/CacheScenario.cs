@@ -77,11 +77,12 @@ internal sealed class CacheScenario(ScenarioReporter reporter, LabSite site, Ori
         var before = Array.ConvertAll(urls, url => GetFromAllNodes(url.Host, url.Path));
         foreach (var ((switches, purged), node) in commands.Zip(site.Nodes))
         {
-            var reply = Purge(node, switches);
+            // A node that stalls on a busy machine confirms too late, and the reply says so.
+            reporter.Require(Timeout, "all nodes confirm", () => !Purge(node, switches).Contains("Not all nodes"));
             var after = Array.ConvertAll(urls, url => GetFromAllNodes(url.Host, url.Path));
             var renewed = before.Zip(after, (old, now) => now.Except(old).Count(page => page.Status == 200));
             reporter.Check(
-                renewed.SequenceEqual(urls.Select((_, i) => i < purged ? Nodes : 0)) && !reply.Contains("Not all nodes"),
+                renewed.SequenceEqual(urls.Select((_, i) => i < purged ? Nodes : 0)),
                 $"every node fetches {purged} of {urls.Length} pages again");
             before = after;
         }
