@@ -16,9 +16,7 @@ public sealed class ReferencePageTests
     public void Configuration_reference_page_is_up_to_date() => AssertCurrent(
         "configuration.md",
         "Configuration reference",
-        from entry in KeyReference.All
-        let level = entry.Path.Count('.') < 2 ? "##" : "###"
-        select $"{level} {entry.Path}\n\n{Escape(entry.Description)}{(entry.IsBlock ? "" : $"\n\n{entry.Properties}")}".TrimEnd());
+        KeyReference.All.Select(Describe).Prepend("A reload applies a change of any key, unless its entry says otherwise."));
 
     [Fact]
     public void Pbm_command_reference_page_is_up_to_date() => AssertCurrent(
@@ -54,6 +52,13 @@ public sealed class ReferencePageTests
 
     private static string PathOf(string page, [CallerFilePath] string here = "") =>
         Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/reference", page);
+
+    private static string Describe(KeyEntry entry)
+    {
+        var level = entry.Path.Count('.') < 2 ? "##" : "###";
+        var properties = entry.IsBlock ? "" : entry.Properties.Replace("A reload applies a change.", "");
+        return $"{level} {entry.Path}\n\n{Escape(entry.Description)}\n\n{properties}".TrimEnd();
+    }
 
     private static string Describe(Argument argument) =>
         $"- `{argument.Switches[0]}`{(argument.IsRequired ? " (required)" : "")}: {Escape(argument.Description)}"
