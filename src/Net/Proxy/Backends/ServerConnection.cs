@@ -46,7 +46,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
 
     public ServerConnection(EventLoop loop)
-        : base(loop) => Handler = this;
+        : base(loop) => Target = new EventTarget(this);
 
     /// <summary>The number of requests carried before the current one.</summary>
     public int Uses { get; private set; }

@@ -32,7 +32,7 @@ internal class Connection(EventLoop loop)
     public EventLoop Loop => loop;
 
     /// <summary>Receives the events of the socket. Set once, by the object that owns the connection.</summary>
-    public IEventHandler Handler { get; set; } = null!;
+    public EventTarget Target { get; init; }
 
     /// <summary>
     /// The socket descriptor, or -1. For a stream, it is the socket of the underlying connection and is used for address lookups.
@@ -134,7 +134,7 @@ internal class Connection(EventLoop loop)
     {
         IsRegistered = true;
         _watchesWritable = !Writable;
-        _token = loop.Handlers.Add(Handler);
+        _token = loop.Handlers.Add(Target);
         return loop.Epoll.TryAdd(Fd, _watchesWritable ? ReadEvents | EpollEvents.Out : ReadEvents, _token);
     }
 

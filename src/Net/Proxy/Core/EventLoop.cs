@@ -187,14 +187,15 @@ internal sealed class EventLoop
             return;
         }
 
-        var handler = Handlers.Find(token);
+        if (!Handlers.TryFind(token, out var target))
+            return;
         try
         {
-            handler?.OnEvent(events);
+            target.OnEvent(events);
         }
         catch (Exception error)
         {
-            Contain(error, handler);
+            Contain(error, target.Handler);
         }
 
         FinishStep();

@@ -10,36 +10,37 @@ internal sealed class HandlerTable
     private Slot[] _slots = new Slot[256];
     private int _count;
 
-    public ulong Add(IEventHandler handler)
+    public ulong Add(EventTarget target)
     {
         if (!_free.TryPop(out var index))
             index = _count++;
         if (index >= _slots.Length)
             Array.Resize(ref _slots, 2 * index);
-        _slots[index].Handler = handler;
+        _slots[index].Target = target;
         return ((ulong)_slots[index].Generation << 32) | (uint)index;
     }
 
     public void Remove(ulong token)
     {
-        if (Find(token) is null)
+        if (!TryFind(token, out _))
             return;
         ref var slot = ref _slots[(int)token];
-        slot.Handler = null;
+        slot.Target = default;
         slot.Generation++;
         _free.Push((int)token);
     }
 
-    /// <summary>Returns null if the token has been removed.</summary>
-    public IEventHandler? Find(ulong token)
+    /// <summary>Returns false if the token has been removed.</summary>
+    public bool TryFind(ulong token, out EventTarget target)
     {
         ref var slot = ref _slots[(int)token];
-        return slot.Generation == token >> 32 ? slot.Handler : null;
+        target = slot.Target;
+        return slot.Generation == token >> 32 && target.Handler is not null;
     }
 
     private struct Slot
     {
-        public IEventHandler? Handler;
+        public EventTarget Target;
         public uint Generation;
     }
 }

@@ -10,8 +10,8 @@ internal sealed class LoopPool<T>(EventLoop loop, int size, Func<T> create) : IR
     where T : class
 {
     private readonly HashSet<T> _all = [];
-    private readonly Stack<T> _free = new();
-    private readonly List<T> _ended = [];
+    private readonly Stack<Entry> _free = new();
+    private readonly List<Entry> _ended = [];
 
     // Free objects are not charged, so the pool keeps only a small fraction of the budget.
     private readonly long _maxFree = loop.Memory.Budget.Memory / loop.Memory.Budget.Loops / 8 / size;
@@ -21,14 +21,14 @@ internal sealed class LoopPool<T>(EventLoop loop, int size, Func<T> create) : IR
 
     public T Rent()
     {
-        if (!_free.TryPop(out var each))
+        if (!_free.TryPop(out var entry))
         {
-            each = create();
-            _all.Add(each);
+            entry = new Entry(create());
+            _all.Add(entry.Value);
         }
 
         loop.Memory.Charge(size);
-        return each;
+        return entry.Value;
     }
 
     public void Return(T each)
@@ -36,21 +36,24 @@ internal sealed class LoopPool<T>(EventLoop loop, int size, Func<T> create) : IR
         loop.Memory.Release(size);
         if (_ended.Count == 0)
             loop.ScheduleRecycle(this);
-        _ended.Add(each);
+        _ended.Add(new Entry(each));
     }
 
     public void Recycle(bool discard)
     {
-        foreach (var each in _ended)
+        foreach (var entry in _ended)
         {
             if (discard || _free.Count >= _maxFree)
-                _all.Remove(each);
+                _all.Remove(entry.Value);
             else
-                _free.Push(each);
+                _free.Push(entry);
         }
 
         _ended.Clear();
     }
+
+    // Storing a reference in an array checks its type each time; storing a struct does not.
+    private readonly record struct Entry(T Value);
 }
 
 /// <summary>A pool that takes its objects back at the end of a loop iteration.</summary>

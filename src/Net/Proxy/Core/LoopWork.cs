@@ -15,6 +15,18 @@ internal interface IEventHandler : IFaultScope
     void OnEvent(EpollEvents events);
 }
 
+/// <summary>
+/// An <see cref="IEventHandler"/> as the loop calls it. Clients and servers alternate in the loop, and at such a call site an interface
+/// call costs about 1% of a request more than a delegate. Creating a target allocates, so each handler does it once.
+/// </summary>
+internal readonly record struct EventTarget(IEventHandler Handler, Action<EpollEvents> OnEvent)
+{
+    public EventTarget(IEventHandler handler)
+        : this(handler, handler.OnEvent)
+    {
+    }
+}
+
 /// <summary>Work that yields to other sessions and continues later.</summary>
 internal interface IResumable : IFaultScope
 {

@@ -35,7 +35,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
     /// <summary>Starts accepting connections. Retries later if epoll cannot register the socket (fs.epoll.max_user_watches).</summary>
     public void Start()
     {
-        _token = loop.Handlers.Add(this);
+        _token = loop.Handlers.Add(new EventTarget(this));
         Register();
     }
 

@@ -23,7 +23,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     private uint _entered;
     private bool _yielded;
 
-    protected Session(EventLoop loop) => Client = new Connection(loop) { Handler = this };
+    protected Session(EventLoop loop) => Client = new Connection(loop) { Target = new EventTarget(this) };
 
     ref ClientEndpoints IExchangeClient.Endpoints => ref Endpoints;
 

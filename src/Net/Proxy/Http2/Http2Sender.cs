@@ -109,7 +109,7 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     /// <summary>Notifies the owner that frames can be read again or that the connection has failed.</summary>
     protected abstract void WakeOwner();
 
-    public void OnFault() => Socket.Handler.OnFault();
+    public void OnFault() => Socket.Target.Handler.OnFault();
 
     /// <summary>Writes the initial SETTINGS and WINDOW_UPDATE frames.</summary>
     protected void WriteSettings(int window, params ReadOnlySpan<(Http2Setting Name, uint Value)> settings)
