@@ -41,7 +41,7 @@ internal static class StatusSummary
         var causes = new ServerFindings(servers, sites ?? []);
         return
         [
-            .. CheckVips(vips, problems)
+            .. CheckVips(vips, problems, hasSeveralSites: sites?.Count() > 1)
                 .Concat(problems.Where(problem => !causes.Explains(problem)).Select(ToFinding).DistinctBy(finding => finding.Text))
                 .Concat(nodes.Select(CheckNode).OfType<Finding>())
                 .Concat(causes.Find()).Concat(CheckServers(servers)).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
@@ -75,14 +75,16 @@ internal static class StatusSummary
     public static string ToDisplayName(this StatusLevel level) => level.ToString().ToLowerInvariant();
 
     private static IEnumerable<Finding> CheckVips(
-        IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems)
+        IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems, bool hasSeveralSites)
     {
         if (vips.Count == 0)
             yield break;
         var faults = problems.SelectMany(problem => problem.Vips, (problem, vip) => (Vip: vip, Level: LevelOf(problem)))
             .Concat(vips.Where(vip => vip.Owner.Length == 0).Select(vip => (Vip: vip.Name, Level: StatusLevel.Bad))).ToList();
         var unserved = vips.Select(vip => vip.Name).Intersect(faults.Select(fault => fault.Vip)).ToArray();
-        var text = $"{vips.Count - unserved.Length} of {FormatCount(vips.Count, "address", "addresses")} served";
+        // One site without servers does not keep an address from serving the other sites.
+        var served = hasSeveralSites && problems.Any(problem => problem.EmptyBackend.Length > 0) ? "fully served" : "served";
+        var text = $"{vips.Count - unserved.Length} of {FormatCount(vips.Count, "address", "addresses")} {served}";
         yield return new Finding(
             faults.Select(fault => fault.Level).DefaultIfEmpty(StatusLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }

@@ -30,7 +30,7 @@ public sealed class SiteStatusTests
             Sites);
 
         Assert.Equal(
-            ["a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)", "0 of 1 address served"],
+            ["a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)", "0 of 1 address fully served"],
             findings.Select(finding => finding.Text));
         Assert.All(findings, finding => Assert.Equal(StatusLevel.Bad, finding.Level));
     }
