@@ -30,9 +30,9 @@ internal sealed class HttpRequest(HttpSession session)
     public Pump Body { get; } = new();
 
     /// <summary>Sends to the current server. The client's body stays unread during a subrequest.</summary>
-    public Pump Upstream => IsSubrequest ? _subrequest ??= new Pump() : Body;
+    public Pump Upstream => IsSubrequest ? _subrequest! : Body;
 
-    public bool IsSubrequest => Context?.SubrequestBackend is not null;
+    public bool IsSubrequest { get; private set; }
 
     public bool IsHead => Context?.Head.Method == RequestMethod.Head;
 
@@ -114,6 +114,19 @@ internal sealed class HttpRequest(HttpSession session)
         return writer.Overflowed ? 431 : StatusOf(Body.State);
     }
 
+    /// <summary>Makes <see cref="Upstream"/> send the subrequest of a stage instead of the client's request.</summary>
+    public void BeginSubrequest()
+    {
+        _subrequest ??= new Pump();
+        IsSubrequest = true;
+    }
+
+    public void EndSubrequest()
+    {
+        _subrequest?.Release();
+        IsSubrequest = false;
+    }
+
     /// <summary>Returns the status for a body that the proxy rejects, or 0.</summary>
     public static int StatusOf(PumpState state) => state switch
     {
@@ -169,7 +182,7 @@ internal sealed class HttpRequest(HttpSession session)
     public void Release()
     {
         Body.Release();
-        _subrequest?.Release();
+        EndSubrequest();
         _replay?.Clear();
         _earlyBody.Return();
         ReleaseContext();

@@ -263,7 +263,7 @@ internal sealed class HttpTransaction : IExchangeOwner
             SendToBackend();
         else if (result == StageResult.Respond)
             Respond(Context.Response);
-        else if (Request.IsSubrequest)
+        else if (Context.SubrequestBackend is not null)
             SendSubrequest();
         else
             _phase = TransactionPhase.Suspended;
@@ -333,6 +333,7 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     private void SendSubrequest()
     {
+        Request.BeginSubrequest();
         Exchange.FindStickyServer(Context.Head, Context.Bytes);
         AcquireServer(isRepeatable: true);
     }
@@ -372,7 +373,7 @@ internal sealed class HttpTransaction : IExchangeOwner
             case ResponseState.Consumed:
                 ReleaseServer(keepsClient: true);
                 Exchange.Reset();
-                Request.Upstream.Release();
+                Request.EndSubrequest();
                 _phase = TransactionPhase.Suspended;
                 Context.Resume();
                 break;
