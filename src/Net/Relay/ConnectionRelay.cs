@@ -69,6 +69,9 @@ public sealed partial class ConnectionRelay(
     /// <summary>When the unheard nodes leave the list. A process that neither a peer nor a client has reached may be cut off.</summary>
     private TimeSpan? UnheardUntil => _listeningSince + (_grace * (_peers.IsEmpty && !_hasHadClients ? NodeList.MinorityFactor : 1));
 
+    /// <summary>Also true before this node listens, so that the rules are in place when it takes its first VIP.</summary>
+    private bool IsAwaitingUnheard => _listeningSince is null ? _grace > TimeSpan.Zero : Now < UnheardUntil;
+
     /// <summary>Applies a configuration. Called by one actor at a time.</summary>
     /// <param name="grace">How long a silent node stays in the list.</param>
     /// <param name="expectedPeers">The number of other nodes according to the configuration.</param>
@@ -194,16 +197,28 @@ public sealed partial class ConnectionRelay(
                 return;
             if (isOwner)
                 _drains.Cancel(step.Vip);
-            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip && NeedsHolding(vip, step.To == VipState.Backup))
-                _drains.Begin(vip, Now);
+            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip)
+                OnReleased(vip, hasYielded: step.To == VipState.Backup);
             Apply();
         }
     }
 
+    private void OnReleased(VipSettings vip, bool hasYielded)
+    {
+        if (NeedsHolding(vip, hasYielded))
+            _drains.Begin(vip, Now);
+
+        // These sockets would still recognize their segments without being able to reply, so the clients would hang.
+        if (vip is { AddressOwner: true, IsAddressOwner: false })
+            _ = network.AbortConnectionsAsync(vip);
+    }
+
     // Every node accepts a spread VIP anyway.
+    // An address owner never removes its address, and a peer that kept that address could not reach the owner.
     // The advert of a new peer can arrive before its first heartbeat.
     private bool NeedsHolding(VipSettings vip, bool hasYielded = false) =>
-        vip.MovesConnections && (!_peers.IsEmpty || (hasYielded && _expectedPeers > 0)) && _result.IsSupported;
+        vip is { MovesConnections: true, AddressOwner: false } && (!_peers.IsEmpty || (hasYielded && _expectedPeers > 0))
+        && _result.IsSupported;
 
     private void OnTimer() => Update(() =>
     {
@@ -290,7 +305,7 @@ public sealed partial class ConnectionRelay(
             _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
         }
 
-        var awaitsUnheard = Now < UnheardUntil && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
+        var awaitsUnheard = IsAwaitingUnheard && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
         return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? link.Nodes.Peers.Add(RelayPeer.Unheard) : link.Nodes.Peers);
     }
 

@@ -68,8 +68,13 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     public Task AbortConnectionsAsync(VipSettings vip) => InvokeAsync(
         () =>
         {
-            foreach (var flow in vip.MovableAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
-                TcpSockets.Abort(flow);
+            foreach (var flow in vip.RelayedAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
+            {
+                // Another interface may have the same link-local address.
+                if (!flow.Local.IsIPv6LinkLocal || flow.InterfaceIndex == InterfaceInfo.Find(vip.Interface)?.Index)
+                    TcpSockets.Abort(flow);
+            }
+
             return true;
         },
         false);
@@ -77,7 +82,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     public Task<int> CountConnectionsAsync(VipSettings vip)
     {
         var requestedAt = Stopwatch.GetTimestamp();
-        return InvokeAsync(() => _connections.CountFor(vip.MovableAddresses(), requestedAt), 0);
+        return InvokeAsync(() => _connections.CountFor(vip.RelayedAddresses(), requestedAt), 0);
     }
 
     public Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing) => InvokeAsync(() => Spread(vip, routing),

@@ -100,12 +100,12 @@ internal sealed class KernelRelay(
         if (!_interfaces.TryGetValue(vip.Interface, out var info))
             return null;
         var error = arp.Require(vip, info.Index);
-        foreach (var address in AddressesOf(vip).Where(address => !_routes.Addresses.Contains(address)))
-            error ??= _routes.Add(address, addressesOn(info).Address);
+        foreach (var address in AddressesOf(vip).Where(address => !_routes.Contains(address, info.Index)))
+            error ??= _routes.Add(address, new LocalRoutes.Route(addressesOn(info).Address, info.Index));
         return error;
     }
 
-    private static IEnumerable<IPAddress> AddressesOf(VipSettings vip) => vip.MovableAddresses().Select(prefix => prefix.Address);
+    private static IEnumerable<IPAddress> AddressesOf(VipSettings vip) => vip.RelayedAddresses().Select(prefix => prefix.Address);
 
     // Connecting a UDP socket only looks up the route.
     private static bool IsBehindRouter(RelayPeer peer)

@@ -27,39 +27,40 @@ internal sealed class LocalRoutes : IDisposable
 
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _buffer = new byte[32 * 1024];
-    private readonly Dictionary<IPAddress, IPAddress?> _sources = [];
+    private readonly Dictionary<IPAddress, Route> _routes = [];
 
-    public IReadOnlyCollection<IPAddress> Addresses => _sources.Keys;
+    public IReadOnlyCollection<IPAddress> Addresses => _routes.Keys;
 
     /// <summary>The state to monitor while there are routes.</summary>
     public KernelState State => new("local routes that preserve the connections of VIPs", () => !FindMissing().Any(), AddMissing);
 
-    /// <param name="source">The source address for local clients, or null to let the kernel choose.</param>
+    public bool Contains(IPAddress address, int interfaceIndex) => _routes.GetValueOrDefault(address)?.Interface == interfaceIndex;
+
     /// <returns>Null on success, otherwise the error.</returns>
-    public string? Add(IPAddress address, IPAddress? source)
+    public string? Add(IPAddress address, Route route)
     {
         const int flags = NetlinkMessage.Create | NetlinkMessage.Replace;
-        var errno = Send(NewRoute, flags, address, source);
+        var errno = Send(NewRoute, flags, address, route);
         // The node has lost its own address.
         if (errno == Errno.Invalid)
-            errno = Send(NewRoute, flags, address, null);
+            errno = Send(NewRoute, flags, address, route with { Source = null });
         if (errno != 0)
             return new LinuxException($"RTM_NEWROUTE for {address}", errno).Message;
 
         // The IPv6 socket of a local client keeps its cached route to the previous owner until the table of that route changes.
-        if (address.AddressFamily == AddressFamily.InterNetworkV6
+        if (address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false }
             && Send(NewRoute, NetlinkMessage.Create | NetlinkMessage.Exclusive, address, null, MainTable) == 0)
         {
             _ = Send(DeleteRoute, 0, address, null, MainTable);
         }
 
-        _sources[address] = source;
+        _routes[address] = route;
         return null;
     }
 
     public void Remove(IPAddress address)
     {
-        _sources.Remove(address);
+        _routes.Remove(address);
         _ = Send(DeleteRoute, 0, address, null);
     }
 
@@ -68,13 +69,13 @@ internal sealed class LocalRoutes : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private IEnumerable<IPAddress> FindMissing() => _sources.Keys.Except(ListOwnRoutes());
+    private IEnumerable<IPAddress> FindMissing() => _routes.Keys.Except(ListOwnRoutes());
 
     private string? AddMissing()
     {
         string? error = null;
         foreach (var address in FindMissing().ToArray())
-            error = Add(address, _sources[address]) ?? error;
+            error = Add(address, _routes[address]) ?? error;
         return error;
     }
 
@@ -103,7 +104,7 @@ internal sealed class LocalRoutes : IDisposable
         return end;
     }
 
-    private int Send(ushort type, int flags, IPAddress address, IPAddress? source, byte table = LocalTable)
+    private int Send(ushort type, int flags, IPAddress address, Route? route, byte table = LocalTable)
     {
         var bytes = address.GetAddressBytes();
         var end = Begin(type, NetlinkMessage.Acknowledge | flags, bytes.Length == 4 ? NetlinkMessage.Inet : NetlinkMessage.Inet6);
@@ -111,9 +112,11 @@ internal sealed class LocalRoutes : IDisposable
         _buffer[NetlinkMessage.HeaderSize + 4] = table;
         _buffer[NetlinkMessage.HeaderSize + 6] = NetlinkMessage.HostScope;
         end = NetlinkMessage.Append(_buffer, end, Destination, bytes);
-        end = NetlinkMessage.Append(_buffer, end, OutputInterface, BitConverter.GetBytes(Loopback));
+        // A link-local address is looked up together with its interface. For a removal, 0 matches any interface.
+        var device = address.IsIPv6LinkLocal ? route?.Interface ?? 0 : Loopback;
+        end = NetlinkMessage.Append(_buffer, end, OutputInterface, BitConverter.GetBytes(device));
         end = NetlinkMessage.Append(_buffer, end, Priority, BitConverter.GetBytes(Metric));
-        if (source?.AddressFamily == address.AddressFamily)
+        if (route?.Source is { } source && source.AddressFamily == address.AddressFamily)
             end = NetlinkMessage.Append(_buffer, end, PreferredSource, source.GetAddressBytes());
         NetlinkMessage.End(_buffer, end);
         var errno = _socket.Send(_buffer.AsSpan(0, end));
@@ -122,4 +125,8 @@ internal sealed class LocalRoutes : IDisposable
         ReadOnlySpan<byte> reply = _buffer.AsSpan(0, Math.Max(0, _socket.Receive(_buffer)));
         return NetlinkMessage.TryReadNext(ref reply, out _, out var body) ? NetlinkMessage.ReadErrno(body) : 0;
     }
+
+    /// <param name="Source">The source address for local clients, or null to let the kernel choose.</param>
+    /// <param name="Interface">The index of the VIP's interface.</param>
+    public sealed record Route(IPAddress? Source, int Interface);
 }

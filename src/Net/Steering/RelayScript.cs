@@ -122,6 +122,10 @@ internal sealed class RelayScript
             AddRule("in", $"{Ip} daddr {address} goto link{n}");
         AddRule("links", $"{Ip} daddr @link{n} goto link{n}");
 
+        // tproxy does not find a local client's link-local connection, which is bound to another interface than lo.
+        if (!IsV4 && link.Vips.SelectMany(vip => vip.RelayedAddresses()).Any(prefix => prefix.Address.IsIPv6LinkLocal))
+            AddRule($"link{n}", "iif lo ip6 daddr fe80::/10 accept");
+
         // The first rule is a shortcut for nearly all packets. A node that merely routes a segment to the owner leaves it alone.
         AddChain(
             $"link{n}",
@@ -228,7 +232,7 @@ internal sealed class RelayScript
 
     private IEnumerable<string> AddressesOf(IEnumerable<VipSettings> vips) =>
         from vip in vips
-        from prefix in vip.MovableAddresses()
+        from prefix in vip.RelayedAddresses()
         where prefix.Address.AddressFamily == (IsV4 ? AddressFamily.InterNetwork : AddressFamily.InterNetworkV6)
         select prefix.Address.ToString();
 

@@ -168,7 +168,10 @@ internal static class TcpSockets
             BinaryPrimitives.ReadUInt16BigEndian(id[2..]),
             local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local,
             BinaryPrimitives.ReadUInt16BigEndian(id),
-            id.ToArray());
+            id.ToArray())
+        {
+            InterfaceIndex = MemoryMarshal.Read<int>(id[36..]),
+        };
     }
 }
 
@@ -177,6 +180,9 @@ internal static class TcpSockets
 /// <param name="Id">struct inet_diag_sockid, or the conntrack ID.</param>
 internal sealed record TcpFlow(byte Family, IPAddress Client, int ClientPort, IPAddress Local, int LocalPort, byte[] Id)
 {
+    /// <summary>The interface to which the socket is bound, or 0.</summary>
+    public int InterfaceIndex { get; init; }
+
     /// <summary>True if the kernel forwards the connection to a server, so it has no socket.</summary>
     public bool IsTranslated { get; init; }
 

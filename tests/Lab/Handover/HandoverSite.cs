@@ -148,7 +148,10 @@ internal sealed class HandoverSite : IDisposable
             socket.Bind(
                 new IPEndPoint(
                     Vip.Addresses[0].Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
-            socket.Connect(Vip.Addresses[0].Address, serverPort);
+            var address = Vip.Addresses[0].Address;
+            if (address.IsIPv6LinkLocal)
+                address = new IPAddress(address.GetAddressBytes(), Net.Link.InterfaceInfo.Find("eth0")!.Index);
+            socket.Connect(address, serverPort);
         }).Join();
         QueryServerName(socket!);
         return socket!;

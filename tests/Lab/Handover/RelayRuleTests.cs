@@ -100,6 +100,26 @@ public sealed class RelayRuleTests
     }
 
     [SkippableFact]
+    public void Link_local_address_keeps_its_connections_and_leaves_nothing_behind()
+    {
+        using var site = new HandoverSite("fe80::101/64");
+        using var first = site.Connect();
+        site.Move("h1", "h2");
+        using var second = site.Connect();
+        site.Move("h2", "h3");
+        using var local = site.Connect(host: "h3");
+
+        Assert.Equal(["h1", "h2", "h3"], new[] { first, second, local }.Select(site.QueryServerName));
+        Assert.Equal(1, site.On("h1").CountConnectionsAsync(site.Vip).Result);
+        site.On("h1").AbortConnectionsAsync(site.Vip).Wait();
+        AssertReset(site, first);
+
+        site.On("h1").RelayAsync(RelayPlan.Empty).Wait();
+        site.On("h2").SimulateCrash();
+        Assert.All(["h1", "h2"], host => Assert.Empty(Run(host, "ip", "-6", "route", "show", "table", "local", "proto", "112").Trim()));
+    }
+
+    [SkippableFact]
     public void Clients_may_arrive_on_another_interface_than_that_of_the_vip()
     {
         using var site = new HandoverSite(V4);

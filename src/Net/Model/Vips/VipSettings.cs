@@ -176,16 +176,24 @@ public sealed record VipSettings(
     public bool MovesConnections => DrainTimeout > TimeSpan.Zero && Spread == VipSpread.None;
 
     /// <summary>Whether a node asks its peers before it resets a TCP segment for this VIP.</summary>
-    public bool IsRelayed => DrainTimeout > TimeSpan.Zero && Accept && !AddressOwner;
+    public bool IsRelayed => DrainTimeout > TimeSpan.Zero && Accept;
 
     /// <summary>The interface on which the nodes pass segments to each other. Null at a provider, whose network drops them.</summary>
     public string? RelayInterface => HandoverInterface ?? (Provider is null ? Interface : null);
 
     /// <summary>
-    /// The addresses whose connections can survive a move. Link-local addresses are excluded, because packets for them cannot be received
-    /// through another interface. The addresses of an address owner are excluded, because its peers must be able to reach it.
+    /// The addresses that a node can keep on lo. Link-local addresses are excluded, because packets for them cannot be received through
+    /// another interface. The addresses of an address owner are excluded, because its peers must be able to reach it.
     /// </summary>
     public ImmutableArray<IpPrefix> MovableAddresses() => AddressOwner ? [] : Addresses.RemoveAll(prefix => prefix.Address.IsIPv6LinkLocal);
+
+    /// <summary>
+    /// The addresses whose segments the nodes pass to each other. A connection to a link-local address is bound to that address's
+    /// interface, so the segments must arrive there.
+    /// </summary>
+    public ImmutableArray<IpPrefix> RelayedAddresses() => RelayInterface == Interface && VirtualMac is null && Spread == VipSpread.None
+        ? Addresses
+        : Addresses.RemoveAll(prefix => prefix.Address.IsIPv6LinkLocal);
 
     /// <summary>The label of one of the addresses, or null.</summary>
     public string? LabelOf(IPAddress address) => Labels.FirstOrDefault(entry => entry.Address.Equals(address)).Label;

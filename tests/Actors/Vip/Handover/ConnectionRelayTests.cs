@@ -169,6 +169,24 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.False(_kernel.Holds("v1"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Address_of_an_address_owner_is_relayed_but_not_held_and_only_a_backup_resets_its_connections(bool isAddressOwner)
+    {
+        var vip = Vip with { AddressOwner = true, IsAddressOwner = isAddressOwner };
+        _relay.Configure([vip], Grace);
+        Report(Member);
+        _engine.Open(vip, 100);
+        Assert.Equal([vip], _kernel.Plan.Links[0].Vips);
+        Assert.False(_kernel.Holds("v1"));
+
+        _engine.Close("v1", "test");
+
+        Assert.False(_kernel.Holds("v1"));
+        Assert.Equal(!isAddressOwner, _kernel.Calls.Contains("abort v1"));
+    }
+
     [Fact]
     public void Vip_that_cannot_be_held_is_reported_and_its_connections_are_reset()
     {
