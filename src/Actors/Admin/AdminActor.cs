@@ -39,7 +39,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     public AdminActor(ServiceSettings settings, LocalStatus status, TimeProvider time)
     {
         (_settings, _status, _time) = (settings, status, time);
-        _stalls = new StallDetector(time);
+        _stalls = new StallDetector(status.Wire, time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<StatusMessages.GetConfigKeys>(request => ReplyIfAny(ConfigComparison.GetKeyPage(_settings.Fingerprint, request)));

@@ -30,8 +30,8 @@ internal sealed record PeerLiveness(ImmutableDictionary<string, PeerPhase> Phase
         };
     }
 
-    /// <summary>True if the change shows that a path has opened: the peer is new, or its machine did not respond before.</summary>
-    public bool IsReconnectedBy(NodeLiveness life) => life.Phase == PeerPhase.Unproven
+    /// <summary>True if the change shows that a path has opened: the peer is new, or one of the nodes did not hear the other.</summary>
+    public bool IsReconnectedBy(NodeLiveness life) => life.Phase == PeerPhase.Unproven || life.HearsThisNodeAgain
         || (life.Phase != PeerPhase.Dead && Phases.GetValueOrDefault(life.Addresses[0].ToString()) == PeerPhase.Dead);
 
     public bool IsAlive(string? address) => address is not null && Phases.ContainsKey(address) && !IsGoneOrDead(address);

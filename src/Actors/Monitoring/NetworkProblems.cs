@@ -23,6 +23,7 @@ internal static class NetworkProblems
         .. FindBlockedPorts(observation, timeOutside),
         .. FindJoiningOwners(observation),
         .. FindNotAMember(observation, timeOutside),
+        .. FindIsolation(observation),
         .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
             $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
         .. BuildHeartbeatRows("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
@@ -54,6 +55,11 @@ internal static class NetworkProblems
                    + $"Check that TCP port {view.Self.Port} is not blocked between the nodes, "
                    + "and that they have the same cluster key.");
     }
+
+    // Missing heartbeats do not show this fault if the other nodes have been stopped.
+    private static IEnumerable<StatusMessages.ProblemRow> FindIsolation(ClusterObservation observation) =>
+        from name in observation.Wire.IsolatedInterfaces
+        select BuildRow("isolated", observation.Self, $"no host on {name} replies to {observation.Self}. Check its network connection.");
 
     private static IEnumerable<StatusMessages.ProblemRow> FindJoiningOwners(ClusterObservation observation) =>
         from report in observation.CurrentReports

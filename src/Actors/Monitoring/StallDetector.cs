@@ -7,7 +7,8 @@ namespace HaActors.Actors.Monitoring;
 /// Warns briefly after this process has stalled, because the reports and heartbeats that queued up meanwhile look fresh although their
 /// senders may have failed since. Owned by one actor.
 /// </summary>
-internal sealed class StallDetector(TimeProvider time)
+/// <param name="wire">Shows shorter stalls than the snapshots do, but only while this node takes part in an election.</param>
+internal sealed class StallDetector(SegmentMonitor wire, TimeProvider time)
 {
     // Twice the interval of snapshots. Also the duration of the warning.
     private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(2);
@@ -26,7 +27,7 @@ internal sealed class StallDetector(TimeProvider time)
 
     public IEnumerable<StatusMessages.ProblemRow> FindProblems(string self)
     {
-        if (IsOverdue || (_resumedAt is { } resumedAt && time.GetElapsedTime(resumedAt) < MaxGap))
+        if (wire.HasJustStalled || IsOverdue || (_resumedAt is { } resumedAt && time.GetElapsedTime(resumedAt) < MaxGap))
             yield return new("stalled", ProblemSeverity.Warning, $"{self} has just stalled, so its status may be outdated.", "");
     }
 }

@@ -5,12 +5,32 @@ namespace HaActors.Net.Status;
 /// <summary>Holds the latest <see cref="SegmentSnapshot"/>. One per process; the redundancy engine writes, any thread reads.</summary>
 public sealed class SegmentMonitor(TimeProvider time)
 {
+    private const long Never = long.MinValue;
+
+    // The engine polls at least four times a second while a VIP is open.
+    private static readonly TimeSpan MaxGap = TimeSpan.FromSeconds(0.75);
+
     private volatile SegmentSnapshot _current = SegmentSnapshot.Empty;
+    private long _polledAt = Never;
+    private long _resumedAt = Never;
 
     /// <summary>Raised on the publisher's thread after each new snapshot.</summary>
     public event Action? Changed;
 
     public SegmentSnapshot Current => _current;
+
+    /// <summary>True during a stall of the engine and briefly afterwards, until its observations have reached the reports.</summary>
+    public bool HasJustStalled => AgeOf(ref _polledAt) > MaxGap || AgeOf(ref _resumedAt) < MaxGap;
+
+    /// <summary>Records that the engine is running. Does not allocate or wait.</summary>
+    /// <param name="isIdle">True if no VIP is open, so that no further poll is due.</param>
+    public void OnPolled(bool isIdle)
+    {
+        var now = time.GetTimestamp();
+        if (AgeOf(ref _polledAt) > MaxGap)
+            Volatile.Write(ref _resumedAt, now);
+        Volatile.Write(ref _polledAt, isIdle ? Never : now);
+    }
 
     /// <summary>Replaces the snapshot, and records the time at which each peer and owner entered its current state.</summary>
     public void Publish(SegmentSnapshot view)
@@ -30,4 +50,6 @@ public sealed class SegmentMonitor(TimeProvider time)
 
         static bool IsSame(HeartbeatPeer old, HeartbeatPeer peer) => old.Addresses[0] == peer.Addresses[0] && old.IsSilent == peer.IsSilent;
     }
+
+    private TimeSpan? AgeOf(ref long timestamp) => Volatile.Read(ref timestamp) is not Never and var at ? time.GetElapsedTime(at) : null;
 }

@@ -20,6 +20,9 @@ public sealed record SegmentSnapshot(
 
     /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>
     public ImmutableDictionary<string, long> RivalAdverts { get; init; } = [];
+
+    /// <summary>The interfaces on which neither the peers nor a gateway or other host reply.</summary>
+    public ImmutableArray<string> IsolatedInterfaces { get; init; } = [];
 }
 
 /// <summary>How a peer's heartbeats arrive.</summary>

@@ -132,6 +132,9 @@ internal sealed class EngineLink
     /// <summary>The nodes that send heartbeats on this interface.</summary>
     public List<Peer> Peers { get; } = [];
 
+    /// <summary>The peers that have not been heard since the link went down. Only the status uses them.</summary>
+    public List<Peer> FormerPeers { get; } = [];
+
     public LinkIsolation Isolation { get; } = new();
 
     /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
@@ -198,7 +201,19 @@ internal sealed class EngineLink
     {
         foreach (var peer in Peers)
         {
-            if (peer.HasAddress(address) && peer.HeardSince <= since / Ticks.PerMicrosecond && !peer.IsSilent(Now / Ticks.PerMicrosecond))
+            if (peer.HasAddress(address) && peer.IsHeard(since / Ticks.PerMicrosecond, Now / Ticks.PerMicrosecond))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc cref="HasHeardPeerSince(WireAddress, long)"/>
+    public bool HasHeardPeerSince(MacAddress mac, long since)
+    {
+        foreach (var peer in Peers)
+        {
+            if (peer.Mac == mac && peer.IsHeard(since / Ticks.PerMicrosecond, Now / Ticks.PerMicrosecond))
                 return true;
         }
 

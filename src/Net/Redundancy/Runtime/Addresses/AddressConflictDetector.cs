@@ -84,6 +84,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
                 continue;
             machine.QuietUntil = now + DefendInterval;
             machine.Conflict = claim;
+            AnnouncementDelay.OnClaim(machine, claim.Mac, now);
             vips.Timers.Start(machine.Slot, RedundancyTimer.Claim, now + Grace * Ticks.PerMicrosecond);
         }
     }

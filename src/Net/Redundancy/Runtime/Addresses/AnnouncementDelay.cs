@@ -43,4 +43,11 @@ internal static class AnnouncementDelay
             machine.AnnounceAfter = now + Delay;
         }
     }
+
+    /// <summary>The announcement of a returning node may arrive before its first advert and its first heartbeat.</summary>
+    public static void OnClaim(VipMachine machine, MacAddress claimant, long now)
+    {
+        if (machine.Link.Peers.Count > 0 && !machine.Link.HasHeardPeerSince(claimant, now - Delay))
+            machine.AnnounceAfter = now + Delay;
+    }
 }

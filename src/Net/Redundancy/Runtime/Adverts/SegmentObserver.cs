@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Status;
 using HaActors.Net.Wire;
@@ -23,6 +24,7 @@ internal sealed class SegmentObserver
 
     private readonly VipTable _vips;
     private readonly Notifier _notifier;
+    private readonly SegmentMonitor _monitor;
     private readonly Action _publish;
     private readonly Action _publishEmpty;
     private List<SampleEntry> _sample = [];
@@ -34,6 +36,7 @@ internal sealed class SegmentObserver
     public SegmentObserver(VipTable vips, Notifier notifier, SegmentMonitor monitor)
     {
         (_vips, _notifier) = (vips, notifier);
+        _monitor = monitor;
         _publishEmpty = () => monitor.Publish(SegmentSnapshot.Empty);
         _publish = () =>
         {
@@ -46,6 +49,7 @@ internal sealed class SegmentObserver
     private enum SampleEntryKind
     {
         OwnAddress,
+        IsolatedLink,
         Peer,
         Owner,
         ConflictingHost,
@@ -55,6 +59,7 @@ internal sealed class SegmentObserver
     /// <summary>Takes a sample if one is due. Heartbeats wake the thread often enough as long as a VIP is open.</summary>
     public void Poll(long now)
     {
+        _monitor.OnPolled(isIdle: _vips.Count == 0);
         if (_vips.Count == 0)
         {
             if (!_isIdle)
@@ -91,6 +96,7 @@ internal sealed class SegmentObserver
     {
         RivalAdverts =
             facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingAdvert).ToImmutableDictionary(fact => fact.Vip, fact => fact.At),
+        IsolatedInterfaces = [.. facts.Where(fact => fact.Kind == SampleEntryKind.IsolatedLink).Select(fact => fact.Interface!)],
     };
 
     private void SampleLinks(long nowMicroseconds)
@@ -100,6 +106,14 @@ internal sealed class SegmentObserver
             var own = link.SelectSource(v6: link.SelectSource(v6: false).IsNone);
             if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
                 _sample.Add(new SampleEntry(SampleEntryKind.OwnAddress, "", own));
+            if (link.IsUp && link.Isolation.IsIsolated)
+                _sample.Add(new SampleEntry(SampleEntryKind.IsolatedLink, "", default) { Interface = link.Name });
+
+            foreach (var peer in link.FormerPeers)
+            {
+                if (link.IsUp && peer.IsSilent(nowMicroseconds))
+                    SamplePeer(peer, HeartbeatReception.Silent);
+            }
 
             foreach (var peer in link.Peers)
             {
@@ -107,10 +121,13 @@ internal sealed class SegmentObserver
                     : peer.MissesThisNode ? HeartbeatReception.OneWay
                     : peer.IsLossy(nowMicroseconds) ? HeartbeatReception.Lossy
                     : HeartbeatReception.Good;
-                _sample.Add(new SampleEntry(SampleEntryKind.Peer, "", default, Addresses: peer.Addresses, Reception: reception));
+                SamplePeer(peer, reception);
             }
         }
     }
+
+    private void SamplePeer(Peer peer, HeartbeatReception reception) =>
+        _sample.Add(new SampleEntry(SampleEntryKind.Peer, "", default, Addresses: peer.Addresses, Reception: reception));
 
     private void SampleVips(long now)
     {
@@ -191,5 +208,7 @@ internal sealed class SegmentObserver
         HeartbeatReception Reception = default)
     {
         public long At { get; init; }
+
+        public string? Interface { get; init; }
     }
 }

@@ -40,6 +40,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     private readonly ExternalMasterMonitor _externalMasters = new(vips, notifier);
     private uint _sequence;
     private long _nextHeartbeat = TimerTable.Never;
+    private long _resumedAt;        // when the last pause of this thread ended, in microseconds
 
     /// <summary>Publishes peer liveness changes.</summary>
     public PeerEvents Events { get; } = new(notifier, environment.NodeEnded);
@@ -79,6 +80,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         if (isHeartbeatDue)
         {
             stalls.RecordLateness(now - _nextHeartbeat, now);
+            if (now - _nextHeartbeat > Interval / 2)
+                _resumedAt = now / Ticks.PerMicrosecond;
             _nextHeartbeat = Math.Max(_nextHeartbeat + Interval, now + Interval / 2);
             _sequence++;
         }
@@ -88,7 +91,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         {
             if (link.Heartbeats is null || !link.IsUp)
             {
-                ClearPeers(link);
+                ClearPeers(link, now);
                 continue;
             }
 
@@ -215,9 +218,12 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         {
             if (peer.Incarnation != heartbeat.Incarnation || peer.Mac != mac)
                 continue;
+            var missedThisNode = peer.MissesThisNode;
             peer.MissesThisNode = heartbeat.ReportsSilent(_incarnation);
             peer.CountGap(heartbeat.Sequence, at);
             Step(link, peer, new PeerEvent(PeerEventKind.Heartbeat, at, heartbeat.Sequence));
+            if (missedThisNode && !peer.MissesThisNode)
+                Events.PublishHearsAgain(peer);
             var hasMoved = !peer.HasSameAddresses(heartbeat);
             if (hasMoved)
                 peer.UpdateAddresses(heartbeat);
@@ -245,12 +251,18 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     }
 
     /// <summary>Removes the old entry of a node that has restarted or changed its NIC.</summary>
-    private static void RemoveReplacedPeer(EngineLink link, Peer peer) =>
+    private static void RemoveReplacedPeer(EngineLink link, Peer peer)
+    {
         link.Peers.RemoveAll(other => other != peer && other.Addresses[0] == peer.Addresses[0]);
+        link.FormerPeers.RemoveAll(other => other.Mac == peer.Mac || other.Addresses[0] == peer.Addresses[0]);
+    }
 
     /// <summary>Clears the peers of a link that is down, because their liveness is unknown.</summary>
-    private void ClearPeers(EngineLink link)
+    private void ClearPeers(EngineLink link, long now)
     {
+        if (link.FormerPeers.Count < MaxPeers)
+            link.FormerPeers.AddRange(link.Peers);
+
         foreach (var peer in link.Peers)
         {
             (peer.State, peer.IsLinkIsolated) = (peer.State with { Phase = PeerPhase.Unproven }, false);
@@ -258,6 +270,10 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         }
 
         link.Peers.Clear();
+
+        // Their silence counts from the return of the link.
+        foreach (var peer in link.FormerPeers)
+            peer.State = peer.State with { LastHeartbeatAt = now / Ticks.PerMicrosecond };
     }
 
     private void OnProbeReply(EngineLink link, WireAddress sender, long at)
@@ -295,6 +311,9 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                     RequestAdverts(link);
                 break;
         }
+
+        if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && before.LastHeartbeatAt < _resumedAt)
+            peer.OnLostDuringPause(e.At);
 
         if (effect is not (PeerEffect.None or PeerEffect.Probe)
             || (before.Phase == PeerPhase.Unproven && peer.State.Phase != PeerPhase.Unproven))

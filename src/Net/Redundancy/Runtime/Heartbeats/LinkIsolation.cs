@@ -12,7 +12,8 @@ internal sealed class LinkIsolation
     /// </summary>
     public const int RoundsUntilIsolated = 5;
 
-    private static readonly long ProbeInterval = Ticks.PerSecond;
+    // The status of a node whose peers have stopped must show its isolation within a second.
+    private static readonly long ProbeInterval = Ticks.PerSecond * 400 / 1000;
 
     // The loop wakes for each heartbeat and reads the replies then, so it sends a round on every second wake-up.
     private static readonly long RetryInterval = Ticks.PerSecond * 40 / 1000;

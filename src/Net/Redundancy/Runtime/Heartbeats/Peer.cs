@@ -66,6 +66,9 @@ internal sealed class Peer
     /// <param name="now">Microseconds.</param>
     public bool IsSilent(long now) => now - State.LastHeartbeatAt > SilentAfter;
 
+    /// <summary>Whether the peer has not been silent between two times, in microseconds.</summary>
+    public bool IsHeard(long since, long now) => HeardSince <= since && !IsSilent(now);
+
     public bool HasAddress(WireAddress address) => Addresses.AsSpan().Contains(address);
 
     /// <summary>Counts a gap if heartbeats are missing before this one. Call it before <see cref="State"/> is updated.</summary>
@@ -81,7 +84,11 @@ internal sealed class Peer
             _settledAt = at + SettleTime;
     }
 
-    /// <summary>Returns true once per heartbeat outage, shortly after the peer's heartbeats have resumed.</summary>
+    /// <summary>Counts an outage, because the peer may have taken an address and then failed while this node was paused.</summary>
+    /// <param name="now">Microseconds.</param>
+    public void OnLostDuringPause(long now) => _settledAt = now + SettleTime;
+
+    /// <summary>Returns true once per heartbeat outage, shortly after its end.</summary>
     /// <param name="now">Microseconds.</param>
     public bool TryCompleteOutage(long now)
     {

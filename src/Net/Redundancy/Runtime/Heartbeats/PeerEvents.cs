@@ -45,6 +45,13 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
             Publish(observer, LivenessOf(peer));
     }
 
+    /// <summary>Publishes that the peer receives this node's heartbeats again.</summary>
+    public void PublishHearsAgain(Peer peer)
+    {
+        foreach (var observer in _observers)
+            Publish(observer, LivenessOf(peer) with { HearsThisNodeAgain = true });
+    }
+
     private void Publish(Observer observer, NodeLiveness liveness) => notifier.Post(() => observer.Notify(liveness));
 
     private static NodeLiveness LivenessOf(Peer peer)
