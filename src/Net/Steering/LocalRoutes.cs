@@ -126,6 +126,7 @@ internal sealed class LocalRoutes : IDisposable
         return NetlinkMessage.TryReadNext(ref reply, out _, out var body) ? NetlinkMessage.ReadErrno(body) : 0;
     }
 
+    /// <summary>The parameters of the route for one address.</summary>
     /// <param name="Source">The source address for local clients, or null to let the kernel choose.</param>
     /// <param name="Interface">The index of the VIP's interface.</param>
     public sealed record Route(IPAddress? Source, int Interface);

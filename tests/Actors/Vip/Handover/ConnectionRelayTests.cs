@@ -178,7 +178,7 @@ public sealed class ConnectionRelayTests : IDisposable
         _relay.Configure([vip], Grace);
         Report(Member);
         _engine.Open(vip, 100);
-        Assert.Equal([vip], _kernel.Plan.Links[0].Vips);
+        Assert.Equal(vip, Assert.Single(_kernel.Plan.Links[0].Vips));
         Assert.False(_kernel.Holds("v1"));
 
         _engine.Close("v1", "test");
