@@ -39,6 +39,7 @@ internal sealed class ServerCheck(
     private long _generation;
     private long _failedBefore;
     private bool _isIsolated;
+    private bool _hasDiscardedFailures;     // Since the last success. A flapping peer must not keep a dead server up.
     private bool _isAssumed;    // True while the server's state is assumed from init-state and no check has confirmed it.
 
     public ServerSettings Server => server;
@@ -84,6 +85,7 @@ internal sealed class ServerCheck(
 
         StartRetries = 0;
         _own = message.Report;
+        _hasDiscardedFailures &= !_own.Last.Ok;
         _isAssumed &= _own.State is HealthState.GoingUp or HealthState.GoingDown;
         StopIfUnassigned();
         PublishEffectiveResult();
@@ -136,9 +138,16 @@ internal sealed class ServerCheck(
             OnNetworkRestored();
     }
 
-    /// <summary>Probes a server now if it is not usable because it did not reply.</summary>
+    /// <summary>Probes a server now if it is going down or is not usable because it did not reply.</summary>
     public void OnNetworkRestored()
     {
+        // The probe that is still waiting would time out too, and could mark the server down after the fault has ended.
+        if (_own.State == HealthState.GoingDown && !ProvesReply(_own.Last) && !_hasDiscardedFailures)
+        {
+            _hasDiscardedFailures = true;
+            Restart();
+        }
+
         if (_state.IsUsable() || services.HealthStates.Get(backend.Name, server) is not { Last.Ok: false } known || ProvesReply(known.Last))
             return;
 

@@ -67,6 +67,23 @@ public sealed class IsolatedCheckTests : VirtualTimeTest
         Assert.Equal(startedFrom, _checks.Counter.State);
     }
 
+    [Fact]
+    public void Returning_peer_discards_the_failures_of_a_server_that_is_going_down_only_once()
+    {
+        var check = StartWithHealthyServer();
+        var timeout = new ProbeResult(ProbeCode.L4TOUT, "", default);
+
+        foreach (var isSecondReturn in new[] { false, true })
+        {
+            var reportWaitingProbe = _checks.Report;
+            reportWaitingProbe(new CheckReport(HealthState.GoingDown, timeout));
+            check.Tell(HealthMessages.NetworkRestored.Instance);
+            reportWaitingProbe(new CheckReport(HealthState.Down, timeout));
+
+            Assert.Equal(isSecondReturn, IsReportedDown());
+        }
+    }
+
     private bool IsReportedDown() => Received<HealthMessages.ServerChecked>().Any(result => result.State == HealthState.Down);
 
     private IActorRef StartWithHealthyServer()

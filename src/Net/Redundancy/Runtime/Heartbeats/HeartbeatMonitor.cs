@@ -91,7 +91,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         {
             if (link.Heartbeats is null || !link.IsUp)
             {
-                ClearPeers(link, now);
+                ClearPeers(link);
                 continue;
             }
 
@@ -258,7 +258,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     }
 
     /// <summary>Clears the peers of a link that is down, because their liveness is unknown.</summary>
-    private void ClearPeers(EngineLink link, long now)
+    private void ClearPeers(EngineLink link)
     {
         if (link.FormerPeers.Count < MaxPeers)
             link.FormerPeers.AddRange(link.Peers);
@@ -270,10 +270,6 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         }
 
         link.Peers.Clear();
-
-        // Their silence counts from the return of the link.
-        foreach (var peer in link.FormerPeers)
-            peer.State = peer.State with { LastHeartbeatAt = now / Ticks.PerMicrosecond };
     }
 
     private void OnProbeReply(EngineLink link, WireAddress sender, long at)
