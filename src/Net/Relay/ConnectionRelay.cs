@@ -66,8 +66,10 @@ public sealed partial class ConnectionRelay(
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
-    /// <summary>When the unheard nodes leave the list. A process that neither a peer nor a client has reached may be cut off.</summary>
-    private TimeSpan? UnheardUntil => _listeningSince + (_grace * (_peers.IsEmpty && !_hasHadClients ? NodeList.MinorityFactor : 1));
+    /// <summary>When the unheard nodes leave the list. A process without a majority and without clients may be cut off.</summary>
+    private TimeSpan? UnheardUntil => _listeningSince + (_grace * (KnowsNoMajority && !_hasHadClients ? NodeList.MinorityFactor : 1));
+
+    private bool KnowsNoMajority => _peers.IsEmpty || _links.All(link => (link.Nodes.Peers.Length + 1) * 2 <= _expectedPeers + 1);
 
     /// <summary>Also true before this node listens, so that the rules are in place when it takes its first VIP.</summary>
     private bool IsAwaitingUnheard => _listeningSince is null ? _grace > TimeSpan.Zero : Now < UnheardUntil;
@@ -173,6 +175,9 @@ public sealed partial class ConnectionRelay(
 
     private void OnPeerChanged(NodeLiveness node) => Update(() =>
     {
+        // After a partition the peers are heard one by one, and the first must not end the wait for the others.
+        if (node.Phase == PeerPhase.Unproven && Now < UnheardUntil)
+            _listeningSince = Now;
         _peers.Update(node, Now);
         if (node.Phase == PeerPhase.Unproven)
             RestartGrace();
