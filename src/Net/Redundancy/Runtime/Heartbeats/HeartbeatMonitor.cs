@@ -32,6 +32,9 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     // bounded, because a heartbeat may also request adverts.
     private static readonly long MaxReadInterval = Ticks.PerSecond / 40;
 
+    // Longer than the slowest usual advert interval.
+    private static readonly long RivalTimeout = Ticks.PerSecond * 3 / 2;
+
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
 
     private readonly ulong _cluster = HashClusterName(environment.Cluster);
@@ -308,8 +311,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 break;
         }
 
-        if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && before.LastHeartbeatAt < _resumedAt)
-            peer.OnLostDuringPause(e.At);
+        if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && MayHaveDrawnClients(link, peer))
+            peer.OnLostAsRival(e.At);
 
         if (effect is not (PeerEffect.None or PeerEffect.Probe)
             || (before.Phase == PeerPhase.Unproven && peer.State.Phase != PeerPhase.Unproven))
@@ -322,6 +325,23 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             notifier.Log(RedundancyLog.Decision, $"node {peer.Addresses[0]} on {link.Name}: {before.Phase} to {peer.State.Phase}, silent "
                 + $"for {(e.At - before.LastHeartbeatAt) / 1000} ms, timeout {PeerFailureDetector.SuspectTimeout(peer.State) / 1000} ms");
         }
+    }
+
+    /// <summary>Whether a lost peer has just advertised a VIP that this node owns, or could have done so during a pause.</summary>
+    private bool MayHaveDrawnClients(EngineLink link, Peer peer)
+    {
+        for (var slot = 0; slot < vips.BySlot.Count; slot++)
+        {
+            if (vips.BySlot[slot] is { State.State: VipState.Master } machine
+                && machine.Link == link
+                && machine.LastAdvertAt > Math.Max(machine.Since, vips.Now - RivalTimeout)
+                && peer.HasAddress(machine.LastAdvertSource))
+            {
+                return true;
+            }
+        }
+
+        return peer.State.LastHeartbeatAt < _resumedAt;
     }
 
     /// <summary>Sends an event to the state machines of the VIPs that the peer owns.</summary>

@@ -84,9 +84,9 @@ internal sealed class Peer
             _settledAt = at + SettleTime;
     }
 
-    /// <summary>Counts an outage, because the peer may have taken an address and then failed while this node was paused.</summary>
+    /// <summary>Counts an outage, because the peer may have announced an address of this node just before it failed.</summary>
     /// <param name="now">Microseconds.</param>
-    public void OnLostDuringPause(long now) => _settledAt = now + SettleTime;
+    public void OnLostAsRival(long now) => _settledAt = now + SettleTime;
 
     /// <summary>Returns true once per heartbeat outage, shortly after its end.</summary>
     /// <param name="now">Microseconds.</param>
