@@ -54,8 +54,8 @@ internal sealed class DiscoveryModel(ActorHost self, bool wasRemoved)
     {
         var own = self.Member.UpMembers;
         var other = probe.Members;
-        // A sole member reaches a quarantined seed through a temporary actor system.
-        if (own.Length == 1 && probe.Listens && MachineAt(probe.Seed).Process is { Scope.IsRunning: true } process)
+        // A member without a majority reaches a quarantined seed through a temporary actor system.
+        if (own.Length * 2 <= Seeds.Length && probe.Listens && MachineAt(probe.Seed).Process is { Scope.IsRunning: true } process)
             other ??= process.Actors.Member.UpMembers;
         return JoinPolicy.ShouldMergeInto(own, other ?? []);
     }

@@ -90,9 +90,10 @@ internal sealed partial class ClusterDiscovery(
     private async Task<ImmutableArray<string>?> FindPreferredClusterAsync(ImmutableArray<string> own)
     {
         _known.UnionWith(own);
+        var lacksMajority = own.Length == 1 || own.Length * 2 <= settings.Cluster.Seeds.Length;
         foreach (var probe in await ProbeAsync(own))
         {
-            var other = probe.Members ?? (own.Length == 1 && probe.Listens ? await QueryQuarantinedAsync(probe.Seed) : []);
+            var other = probe.Members ?? (lacksMajority && probe.Listens ? await QueryQuarantinedAsync(probe.Seed) : []);
             if (JoinPolicy.ShouldMergeInto(own, other) && !IsStopped)
                 return other;
         }
