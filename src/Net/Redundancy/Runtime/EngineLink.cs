@@ -132,7 +132,7 @@ internal sealed class EngineLink
     /// <summary>The nodes that send heartbeats on this interface.</summary>
     public List<Peer> Peers { get; } = [];
 
-    /// <summary>The peers that have not been heard since the link went down. Only the status uses them.</summary>
+    /// <summary>The peers that have not been heard since the link went down. No takeover depends on them.</summary>
     public List<Peer> FormerPeers { get; } = [];
 
     public LinkIsolation Isolation { get; } = new();

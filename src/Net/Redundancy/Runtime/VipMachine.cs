@@ -46,6 +46,9 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time when this node last joined the election; 0 for never.</summary>
     public long JoinedAt { get; set; }
 
+    /// <summary>Until when a release that could not be sent is still needed, in ticks.</summary>
+    public long ReleaseOwedUntil { get; set; }
+
     /// <summary>True if no other node can take the VIP, although a router outside the cluster may.</summary>
     public bool IsSoleNode { get; set; }
 

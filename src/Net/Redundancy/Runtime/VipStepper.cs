@@ -70,6 +70,8 @@ internal sealed class VipStepper(
         {
             machine.JoinedAt = machine.Since;
             vips.AdvertRequestId++;
+            if (machine.State.State == VipState.Backup)
+                adverts.SendOwedRelease(machine);
             announcer.ProbeOwner(machine);
         }
 

@@ -9,6 +9,10 @@ namespace HaActors.Net.Redundancy.Runtime.Adverts;
 internal sealed class AdvertSender(Notifier notifier)
 {
     private const long MicrosecondsPerSecond = 1_000_000;
+
+    // After a longer loss of carrier, the missing heartbeats have started a takeover.
+    private static readonly long MaxUnnoticedFlap = Ticks.PerSecond * 20 / 1000;
+
     private static readonly long UnsentNoticeInterval = 60 * Ticks.PerSecond;
 
     private readonly byte[] _frame = new byte[PcapLinkPort.MaxFrameLength];
@@ -25,7 +29,12 @@ internal sealed class AdvertSender(Notifier notifier)
     public void Send(VipMachine machine, byte priority)
     {
         if (!machine.Link.HasCarrier)
-            return;     // without a carrier no peer would receive the release
+        {
+            // Without a carrier no peer would receive the release.
+            machine.ReleaseOwedUntil = machine.Link.Now + MaxUnnoticedFlap;
+            return;
+        }
+
         var path = AdvertPath.ToGroup(machine.AdvertMac, machine.Parameters.Source);
         if (machine.Vip.UnicastPeers.IsEmpty)
         {
@@ -44,6 +53,17 @@ internal sealed class AdvertSender(Notifier notifier)
             var length = Write(machine, path with { Destination = peer }, priority);
             RecordSend(machine, peer, machine.Link.Port.SendPacket(_frame.AsSpan(EthernetHeader.Size..length), peer));
         }
+    }
+
+    /// <summary>
+    /// Sends the release that a short loss of carrier has prevented. The peers still hear this node's heartbeats, so they would wait for
+    /// three slow adverts. A flap also looks short if it ended while this thread was stalled.
+    /// </summary>
+    public void SendOwedRelease(VipMachine machine)
+    {
+        if (machine.Link.Now < machine.ReleaseOwedUntil)
+            Send(machine, priority: 0);
+        machine.ReleaseOwedUntil = 0;
     }
 
     /// <summary>

@@ -19,8 +19,10 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         foreach (var link in vips.Links)
         {
             var isolation = link.Isolation;
-            var silent = CountSilentPeers(link, now);
-            var isSilent = silent * 2 > link.Peers.Count;
+            // Peers from before a link flap count too. Otherwise the flap would hide that this node receives nothing.
+            var peers = link.IsUp ? link.Peers.Count + link.FormerPeers.Count : 0;
+            var silent = link.IsUp ? CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now) : 0;
+            var isSilent = silent * 2 > peers;
             if (isSilent && !isolation.IsProbing)
             {
                 background.FindProbeTargets(link);
@@ -34,17 +36,19 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             if (!isSilent)
                 isolation.OnReply(now);
             else if (isolation.IsProbeDue(now))
-                SendRound(link, now, hearsPeer: silent < link.Peers.Count);
+                SendRound(link, now, hearsPeer: silent < peers);
 
             foreach (var peer in link.Peers)
+                events.SetLinkIsolated(peer, isolation.IsIsolated);
+            foreach (var peer in link.FormerPeers)
                 events.SetLinkIsolated(peer, isolation.IsIsolated);
         }
     }
 
-    private static int CountSilentPeers(EngineLink link, long now)
+    private static int CountSilent(List<Peer> peers, long now)
     {
         var silent = 0;
-        foreach (var peer in link.Peers)
+        foreach (var peer in peers)
         {
             if ((now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence)
                 silent++;
@@ -53,9 +57,9 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         return silent;
     }
 
-    private static bool IsPeer(EngineLink link, MacAddress mac)
+    private static bool Contains(List<Peer> peers, MacAddress mac)
     {
-        foreach (var peer in link.Peers)
+        foreach (var peer in peers)
         {
             if (peer.Mac == mac)
                 return true;
@@ -77,7 +81,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         var (isolation, sent) = (link.Isolation, 0);
         foreach (var neighbour in isolation.Neighbours)
         {
-            if (sent < MaxProbesPerRound && !IsPeer(link, neighbour.Mac) && prober.TrySend(link, neighbour.Mac, neighbour.Address))
+            var isPeer = Contains(link.Peers, neighbour.Mac) || Contains(link.FormerPeers, neighbour.Mac);
+            if (sent < MaxProbesPerRound && !isPeer && prober.TrySend(link, neighbour.Mac, neighbour.Address))
                 sent++;
         }
 
