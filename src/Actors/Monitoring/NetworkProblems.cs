@@ -23,6 +23,7 @@ internal static class NetworkProblems
         .. FindBlockedPorts(observation, timeOutside),
         .. FindJoiningOwners(observation),
         .. FindNotAMember(observation, timeOutside),
+        .. FindUnknownMembers(observation),
         .. FindIsolation(observation),
         .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
             $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
@@ -79,6 +80,18 @@ internal static class NetworkProblems
                 observation.Self,
                 $"{observation.Self} is not a member of a cluster, so it does not know the state of the other nodes.");
         }
+    }
+
+    // A new process joins the elections only when all members have reported, and receives no heartbeats until then.
+    private static IEnumerable<StatusMessages.ProblemRow> FindUnknownMembers(ClusterObservation observation)
+    {
+        if (observation.Settings.Vips.IsEmpty || !observation.Wire.OwnAddresses.IsEmpty || !observation.Snapshot.View.SelfIsUp)
+            yield break;
+        var unknown = observation.Snapshot.View.ReachablePeers.Where(peer => !observation.Snapshot.HasReported(peer)).ToList();
+        if (unknown.Count == 0)
+            yield break;
+        var names = NameList.Format(unknown.Select(peer => peer.Name));
+        yield return BuildRow("not-a-member", observation.Self, $"{observation.Self} does not know the state of {names} yet.");
     }
 
     private static IEnumerable<StatusMessages.ProblemRow> BuildHeartbeatRows(

@@ -20,9 +20,9 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         {
             var isolation = link.Isolation;
             // Peers from before a link flap count too. Otherwise the flap would hide that this node receives nothing.
-            var peers = link.IsUp ? link.Peers.Count + link.FormerPeers.Count : 0;
-            var silent = link.IsUp ? CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now) : 0;
-            var isSilent = silent * 2 > peers;
+            var peers = link.Peers.Count + link.FormerPeers.Count;
+            var silent = CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now);
+            var isSilent = link is { IsUp: true, Heartbeats: not null } && silent * 2 > peers;
             if (isSilent && !isolation.IsProbing)
             {
                 background.FindProbeTargets(link);
