@@ -82,7 +82,12 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
         _snapshot = snapshot;
         _hasSeenOtherRouter = _hasSeenOtherRouter || !snapshot.ExternalMasters().IsEmpty;
-        if (_phase == Phase.KeepingVips && MayHaveSuccessor())
+        if (_phase == Phase.Serving || !MayHaveSuccessor())
+            return;
+
+        // Without a successor the problem outlasts the release, because clients fail until the next start.
+        _services.Problems.Clear(ServiceProblems.Stopping, "");
+        if (_phase == Phase.KeepingVips)
             ReleaseVips();
     }
 
@@ -119,7 +124,6 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private void ReleaseVips()
     {
         _phase = Phase.Releasing;
-        _services.Problems.Clear(ServiceProblems.Stopping, "");
         Timers.Cancel(nameof(CountDue));
         Context.Parent.Tell(new VipMessages.ReleaseVips("shutdown"));
         Timers.StartSingleTimer(nameof(ReleaseTimedOut), ReleaseTimedOut.Instance, _timings.ReleaseTimeout);
