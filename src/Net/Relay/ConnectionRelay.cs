@@ -203,14 +203,14 @@ public sealed partial class ConnectionRelay(
             if (isOwner)
                 _drains.Cancel(step.Vip);
             else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip)
-                OnReleased(vip, hasYielded: step.To == VipState.Backup);
+                OnReleased(vip, mayBeTaken: step.To == VipState.Backup || step.Trigger == TransitionCause.LinkDown);
             Apply();
         }
     }
 
-    private void OnReleased(VipSettings vip, bool hasYielded)
+    private void OnReleased(VipSettings vip, bool mayBeTaken)
     {
-        if (NeedsHolding(vip, hasYielded))
+        if (NeedsHolding(vip, mayBeTaken))
             _drains.Begin(vip, Now);
 
         // These sockets would still recognize their segments without being able to reply, so the clients would hang.
@@ -220,9 +220,9 @@ public sealed partial class ConnectionRelay(
 
     // Every node accepts a spread VIP anyway.
     // An address owner never removes its address, and a peer that kept that address could not reach the owner.
-    // The advert of a new peer can arrive before its first heartbeat.
-    private bool NeedsHolding(VipSettings vip, bool hasYielded = false) =>
-        vip is { MovesConnections: true, AddressOwner: false } && (!_peers.IsEmpty || (hasYielded && _expectedPeers > 0))
+    // The advert of a new peer can arrive before its first heartbeat, and a peer can return while the link is down.
+    private bool NeedsHolding(VipSettings vip, bool mayBeTaken = false) =>
+        vip is { MovesConnections: true, AddressOwner: false } && (!_peers.IsEmpty || (mayBeTaken && _expectedPeers > 0))
         && _result.IsSupported;
 
     private void OnTimer() => Update(() =>

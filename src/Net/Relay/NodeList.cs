@@ -74,6 +74,8 @@ public sealed class NodeList
     public void ExcludePause(TimeSpan now)
     {
         _silentSince = _silentSince.ToDictionary(silent => silent.Key, silent => silent.Value + (now - _updatedAt));
+        // A process that had just ended may have started again meanwhile.
+        _endedAt = _endedAt.ToDictionary(ended => ended.Key, ended => ended.Value + (now - _updatedAt));
         _updatedAt = now;
     }
 
