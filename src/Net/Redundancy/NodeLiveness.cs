@@ -22,6 +22,9 @@ public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase
     /// <summary>True if no other host on the interface replies either, so that the fault is probably the local node's own.</summary>
     public bool IsLinkIsolated { get; init; }
 
+    /// <summary>True if the node's heartbeats arrive although it has not replied to a probe, as when this node's frames are lost.</summary>
+    public bool IsHeardUnproven { get; init; }
+
     /// <summary>True once when a one-way partition ends, in which only the local node's own frames were lost.</summary>
     public bool HearsThisNodeAgain { get; init; }
 

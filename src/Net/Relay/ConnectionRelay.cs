@@ -201,21 +201,11 @@ public sealed partial class ConnectionRelay(
             if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
                 return;
             if (isOwner)
-                OnAcquired(step);
+                _drains.Cancel(step.Vip);
             else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip)
                 OnReleased(vip, mayBeTaken: step.To == VipState.Backup || step.Trigger == TransitionCause.LinkDown);
             Apply();
         }
-    }
-
-    private void OnAcquired(VipTransition step)
-    {
-        _drains.Cancel(step.Vip);
-        // A peer that could not hear this node has counted as silent, although its adverts arrived until now.
-        if (step.Trigger != TransitionCause.MasterNoResponse)
-            return;
-        foreach (var link in _links)
-            link.Nodes.ExtendGrace();
     }
 
     private void OnReleased(VipSettings vip, bool mayBeTaken)

@@ -70,9 +70,6 @@ public sealed class NodeList
         _isRestarted = true;
     }
 
-    /// <summary>Starts the grace time of the silent nodes again, but not of those that have left.</summary>
-    public void ExtendGrace() => _silentSince.Clear();
-
     /// <summary>Does not count the time since the last update as silence, because this node was paused and could hear nobody.</summary>
     public void ExcludePause(TimeSpan now)
     {

@@ -91,6 +91,7 @@ internal sealed class PeerDirectory
         return heard?.Node.Phase switch
         {
             PeerPhase.Alive => RelayPeerState.Present,
+            PeerPhase.Unproven when heard.Node.IsHeardUnproven => RelayPeerState.Present,
             _ when isStopping && isReachable => RelayPeerState.Present,
             PeerPhase.Gone when !isReachable || report!.ReportedAt < heard.Since + MaxReportDelay => RelayPeerState.Left,
             PeerPhase.Dead => RelayPeerState.Silent,

@@ -269,6 +269,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         foreach (var peer in link.Peers)
         {
             (peer.State, peer.IsLinkIsolated) = (peer.State with { Phase = PeerPhase.Unproven }, false);
+            peer.IsHeardUnproven = false;
             Events.Publish(peer);
         }
 
@@ -313,6 +314,12 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
         if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && MayHaveDrawnClients(link, peer))
             peer.OnLostAsRival(e.At);
+
+        if (effect == PeerEffect.Probe && peer.State.Phase == PeerPhase.Unproven && peer.IsHeardUnproven == peer.IsSilent(e.At))
+        {
+            peer.IsHeardUnproven = !peer.IsHeardUnproven;
+            Events.Publish(peer);
+        }
 
         if (effect is not (PeerEffect.None or PeerEffect.Probe)
             || (before.Phase == PeerPhase.Unproven && peer.State.Phase != PeerPhase.Unproven))

@@ -66,6 +66,9 @@ internal sealed class Peer
     /// <param name="now">Microseconds.</param>
     public bool IsSilent(long now) => now - State.LastHeartbeatAt > SilentAfter;
 
+    /// <summary>See <see cref="NodeLiveness.IsHeardUnproven"/>. It is updated at each probe.</summary>
+    public bool IsHeardUnproven { get; set; } = true;
+
     /// <summary>Whether the peer has not been silent between two times, in microseconds.</summary>
     public bool IsHeard(long since, long now) => HeardSince <= since && !IsSilent(now);
 

@@ -70,6 +70,7 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
             Interface = peer.Interface,
             Mac = peer.Mac,
             IsLinkIsolated = peer.IsLinkIsolated,
+            IsHeardUnproven = phase == PeerPhase.Unproven && peer.IsHeardUnproven,
         };
     }
 
