@@ -315,7 +315,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && MayHaveDrawnClients(link, peer))
             peer.OnLostAsRival(e.At);
 
-        if (effect == PeerEffect.Probe && peer.State.Phase == PeerPhase.Unproven && peer.IsHeardUnproven == peer.IsSilent(e.At))
+        if (peer.State.Phase == PeerPhase.Unproven && peer.IsHeardUnproven == peer.IsSilent(e.At))
         {
             peer.IsHeardUnproven = !peer.IsHeardUnproven;
             Events.Publish(peer);

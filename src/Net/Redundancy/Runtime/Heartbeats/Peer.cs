@@ -66,7 +66,7 @@ internal sealed class Peer
     /// <param name="now">Microseconds.</param>
     public bool IsSilent(long now) => now - State.LastHeartbeatAt > SilentAfter;
 
-    /// <summary>See <see cref="NodeLiveness.IsHeardUnproven"/>. It is updated at each probe.</summary>
+    /// <summary>See <see cref="NodeLiveness.IsHeardUnproven"/>. It is updated at each heartbeat and probe.</summary>
     public bool IsHeardUnproven { get; set; } = true;
 
     /// <summary>Whether the peer has not been silent between two times, in microseconds.</summary>
