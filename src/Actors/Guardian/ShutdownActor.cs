@@ -37,7 +37,9 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
     public ShutdownActor(ActiveSettings settings, ShutdownServices services, NodeTimings timings)
     {
-        (_settings, _services, _timings) = (settings, services, timings);
+        _settings = settings;
+        _services = services;
+        _timings = timings;
 
         Receive<GuardianMessages.StopGracefully>(Stop);
         Receive<VipMessages.VipsReleased>(released => OnReleased(released.Count));
@@ -82,13 +84,20 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
         _snapshot = snapshot;
         _hasSeenOtherRouter = _hasSeenOtherRouter || !snapshot.ExternalMasters().IsEmpty;
-        if (_phase == Phase.Serving || !MayHaveSuccessor())
-            return;
-
-        // Without a successor the problem outlasts the release, because clients fail until the next start.
-        _services.Problems.Clear(ServiceProblems.Stopping, "");
-        if (_phase == Phase.KeepingVips)
+        if (_phase == Phase.KeepingVips && MayHaveSuccessor())
             ReleaseVips();
+        ClearProblemIfReplaced();
+    }
+
+    /// <summary>
+    /// Clients are refused for as long as this node owns a VIP, so the problem lasts until its report lists none. Without a successor the
+    /// problem outlasts the release, because clients fail until the next start.
+    /// </summary>
+    private void ClearProblemIfReplaced()
+    {
+        var report = _snapshot?.Reports.GetValueOrDefault(_settings.Current.Node.Name);
+        if (_phase == Phase.Released && report is { Owned.IsEmpty: true } && MayHaveSuccessor())
+            _services.Problems.Clear(ServiceProblems.Stopping, "");
     }
 
     private bool MayHaveSuccessor()
@@ -106,7 +115,8 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         if (_phase != Phase.Serving)
             return;
 
-        (_requester, _drainTimeout) = (Sender, stop.DrainLimit);
+        _requester = Sender;
+        _drainTimeout = stop.DrainLimit;
         Context.Parent.Tell(GossipMessages.NodeStopping.Instance);
         if (_settings.Current.Vips.IsEmpty || MayHaveSuccessor())
         {
@@ -137,6 +147,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         _phase = Phase.Released;
         _vipsReleased = vips;
         Timers.Cancel(nameof(ReleaseTimedOut));
+        ClearProblemIfReplaced();
         if (_drainStartedAt is null)
             Timers.StartSingleTimer(nameof(CloseListeners), CloseListeners.Instance, GraceAfterRelease());
         else if (MayHaveSuccessor())

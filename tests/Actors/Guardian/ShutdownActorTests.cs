@@ -95,10 +95,23 @@ public sealed class ShutdownActorTests : VirtualTimeTest
 
         _shutdown.Tell(Snapshots.Of(2));
         Assert.Single(Received<VipMessages.ReleaseVips>());
-        Assert.Empty(Services.Problems.Current);
 
         _shutdown.Tell(new VipMessages.VipsReleased(1));
         Assert.Equal(TimeSpan.FromSeconds(6), Assert.Single(Received<HandoverMessages.DrainKeptConnections>()).Limit);
+    }
+
+    [Fact]
+    public void Problem_lasts_until_the_report_lists_no_vips()
+    {
+        Stop(Snapshots.Of(1));
+        _shutdown.Tell(Snapshots.Of(2).Reporting("h1", report => report with { Owned = [new("v1", 0, "")] }));
+        _shutdown.Tell(new VipMessages.VipsReleased(1));
+        Assert.Single(Received<HandoverMessages.DrainKeptConnections>());
+        Assert.Single(Services.Problems.Current);
+
+        _shutdown.Tell(Snapshots.Of(2));
+        Advance(Tick);
+        Assert.Empty(Services.Problems.Current);
     }
 
     private void HearPeer(HeartbeatReception reception) =>
