@@ -36,7 +36,7 @@ internal static class Quorum
         && (snapshot.View.IsLeader
             || plan.Leader == leader.ToString()
             || snapshot.View.Nodes.Values.Any(node =>
-                node.Address.Equals(leader) && snapshot.HasReported(node) && snapshot.Reports[node.Name].PlanStamp == plan.Stamp));
+                node.Address.Equals(leader) && snapshot.HasReported(node) && snapshot.Reports[node.Name].PlanStamp.Matches(plan.Stamp)));
 
     /// <summary>
     /// Returns the share of the site that this node can reach. The site consists of the members, the seeds and the failed nodes. A node

@@ -65,6 +65,7 @@ public sealed record LocalNodeState(
         new ClusterMessages.NodeWire(wire.LateWakeUps, Math.Round(wire.LargestLateness.TotalMilliseconds, 1)))
         {
             PlanOrigin = plan.Origin,
+            PlanMadeAt = plan.MadeAt,
             EmptyBackends = [.. Backends.Values.Where(backend => backend.Failed).Select(backend => backend.Backend)],
         };
 

@@ -44,6 +44,10 @@ public static class ClusterMessages
         /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows; 0 from a node of an earlier version.</summary>
         public long PlanOrigin { get; init; }
 
+        /// <summary><see cref="Plan.MadeAt"/> of that plan. Null from release 0.2.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? PlanMadeAt { get; init; }
+
         /// <summary>
         /// The cluster address of the node that the sender regards as leader. Empty if the sender has no leader; null if the sender runs
         /// release 0.1.
@@ -106,7 +110,7 @@ public static class ClusterMessages
 
         /// <summary>The stamp of the node's latest plan.</summary>
         [JsonIgnore]
-        public PlanStamp PlanStamp => new(PlanOrigin, Epoch, PlanLeader);
+        public PlanStamp PlanStamp => new(PlanOrigin, Epoch, PlanLeader, PlanMadeAt);
     }
 
     /// <summary>The timing of a node's redundancy thread since its process started.</summary>

@@ -25,8 +25,14 @@ public sealed record Plan(
     /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if an earlier version made it or there is no plan.</summary>
     public long Origin { get; init; }
 
+    /// <summary>
+    /// When the plan was made, in Unix milliseconds. A leader forgets its plans when it rejoins the cluster, so it can use an epoch twice.
+    /// Null if a node of release 0.2 made or forwarded the plan.
+    /// </summary>
+    public long? MadeAt { get; init; }
+
     /// <summary>The key that orders plans.</summary>
-    public PlanStamp Stamp => new(Origin, Epoch, Leader);
+    public PlanStamp Stamp => new(Origin, Epoch, Leader, MadeAt);
 
     /// <summary>The placeholder before a cluster's first plan.</summary>
     public static readonly Plan None = new(

@@ -23,6 +23,9 @@ internal sealed record PlanBody(
     /// <summary>See <see cref="Plan.Members"/>.</summary>
     public string[]? Members { get; init; }
 
+    /// <summary>See <see cref="Plan.MadeAt"/>.</summary>
+    public long? MadeAt { get; init; }
+
     public static PlanBody From(Plan plan)
     {
         var nodes = plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct().Order(StringComparer.Ordinal).ToArray();
@@ -48,6 +51,7 @@ internal sealed record PlanBody(
             plan.Origin)
         {
             Members = plan.Members?.ToArray(),
+            MadeAt = plan.MadeAt,
         };
     }
 
@@ -83,6 +87,7 @@ internal sealed record PlanBody(
             Drains = (Drains ?? []).ToImmutableSortedSet(StringComparer.Ordinal),
             Members = Members?.ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = Origin,
+            MadeAt = MadeAt,
         };
     }
 

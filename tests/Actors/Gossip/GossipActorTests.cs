@@ -170,6 +170,19 @@ public sealed class GossipActorTests : ActorTest
         Expect<ClusterSnapshot>(shown => shown.Plan.Stamp == plan.Stamp);
     }
 
+    [Theory]
+    [InlineData(1L, true)]
+    [InlineData(2L, false)]
+    [InlineData(null, false)]
+    public void Plan_supersedes_an_earlier_one_of_the_same_leader_and_epoch_if_both_times_are_known(long? otherMadeAt, bool supersedes)
+    {
+        var plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 1)) with { MadeAt = 2 };
+        var other = plan with { MadeAt = otherMadeAt };
+
+        Assert.Equal(supersedes, plan.Supersedes(other));
+        Assert.Equal(!supersedes, other.Stamp.Matches(plan.Stamp));
+    }
+
     /// <summary>On another node, at the path of the actor under test.</summary>
     private sealed class Peer : ReceiveActor
     {

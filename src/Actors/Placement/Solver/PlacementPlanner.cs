@@ -35,6 +35,7 @@ public static class PlacementPlanner
             Drains = input.Drains,
             Members = input.Nodes.Select(node => node.Name).ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = input.Last == Plan.None ? input.Now.ToUnixTimeSeconds() : input.Last.Origin,
+            MadeAt = input.Now.ToUnixTimeMilliseconds(),
         };
         return new PlanDecision(plan.HasSamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);
     }
