@@ -19,7 +19,7 @@ internal static class SteadyLoad
     /// <summary>Runs the measurement and returns the result as one line of the report.</summary>
     public static string Measure(Workspace workspace)
     {
-        using var log = new SessionLog(new StreamSink(File.Create(Path.Combine(workspace.Folder, "steady.log"))));
+        using var log = new SessionLog(new FileSink(Path.Combine(workspace.Folder, "steady.log")));
         using var plane = new DataPlane(1, log);
         var (http, tcp) = (OpenFrontend(plane, "http", new HttpSettings { ForwardedFor = true }), OpenFrontend(plane, "tcp", null));
         SendRequests(WarmUpSeconds);

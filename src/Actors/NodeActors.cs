@@ -58,6 +58,12 @@ internal static class NodeActors
 
         yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));
 
+        if (services.Worker is { } worker)
+        {
+            yield return new ChildSpec(
+                "worker", Lifetime.Node, settings => WorkerActor.Props(settings.Node.Name, worker, services.Problems, services.Time));
+        }
+
         yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .AsCritical()
             .Handles<ISessionQuery>()
@@ -157,14 +163,16 @@ internal static class NodeActors
                 settings =>
                     StickTableActor.Props(Replication(settings), services.DataPlane, timings.WithIdleIntervals(settings).StickInterval))
             .Handles<IStickQuery>()
+            .Receives<TrafficMessages.WorkerReplaced>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "limits",
                 Lifetime.Revision,
                 settings =>
-                    LimitActor.Props(Replication(settings), services.DataPlane.Guard, timings.WithIdleIntervals(settings).LimitInterval))
+                    LimitActor.Props(Replication(settings), services.DataPlane.Limits, timings.WithIdleIntervals(settings).LimitInterval))
             .Handles<ILimitQuery>()
+            .Receives<TrafficMessages.WorkerReplaced>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(

@@ -32,6 +32,7 @@ using HaActors.Net.Relay;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
+using HaActors.Net.Worker;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -119,6 +120,9 @@ public sealed record NodeServices(
 
     /// <summary>The open connections of all nodes. Null if the node runs without a real kernel.</summary>
     public ConnectionReplication? Connections { get; init; }
+
+    /// <summary>The process that runs the proxy. Null if <see cref="DataPlane"/> has none.</summary>
+    public IProxyWorker? Worker { get; init; }
 
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();

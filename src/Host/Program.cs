@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using HaActors.Host.Cli;
+using HaActors.Net.Worker.Server;
 
 namespace HaActors.Host;
 
@@ -6,9 +8,13 @@ internal static class Program
 {
     private static int Main(string[] args)
     {
-        var status = HostCommands.Run(args, Console.Out, Console.Error);
+        var status = args is [WorkerProgram.Subcommand, ..] ? WorkerProgram.Run(args.AsSpan(1)) : RunCommand(args);
         // Exit explicitly, because returning from Main would wait for library threads that a forced stop has left running.
         Environment.Exit(status);
         return status;
     }
+
+    // Not inlined, so that a worker loads none of the libraries that the commands use.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static int RunCommand(string[] args) => HostCommands.Run(args, Console.Out, Console.Error);
 }

@@ -176,7 +176,7 @@ public sealed class OperatorTests
             "crowd", new LimitKey(StickKey.Source), LimitCount.Connections, 30, TimeSpan.FromHours(1), new LimitAction.Reject());
         var source = LimitSource.FromAddress([192, 0, 2, 1], limit.Key);
         var tables =
-            cluster.RunningNodes.ToDictionary(node => node.Name, node => node.DataPlane.Guard.UpdateLimits("www", [limit]).Single());
+            cluster.RunningNodes.ToDictionary(node => node.Name, node => node.DataPlane.Limits.UpdateLimits("www", [limit]).Single());
         bool IsOver(string node) => tables[node].IsExceeded(source, Environment.TickCount64);
         var other = LimitSource.FromAddress([192, 0, 2, 2], limit.Key);
         foreach (var table in tables.Values)

@@ -17,7 +17,7 @@ public sealed class ReplicationTests
         var limit = new LimitSettings(
             "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
         var clients = Enumerable.Range(0, 20_000).Select(i => new LimitSource((UInt128)i, 0)).ToList();
-        LimitTable AddLimit(string node) => cluster[node].DataPlane.Guard.UpdateLimits("www", [limit]).Single();
+        LimitTable AddLimit(string node) => cluster[node].DataPlane.Limits.UpdateLimits("www", [limit]).Single();
         Task AllOverAsync(LimitTable table, string what) =>
             TestCluster.UntilAsync(() => clients.TrueForAll(client => table.IsExceeded(client, Environment.TickCount64)), what);
         var (first, second) = (AddLimit("h1"), AddLimit("h2"));

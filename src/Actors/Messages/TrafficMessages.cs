@@ -20,6 +20,12 @@ public static class TrafficMessages
     /// <summary>Requests a temporary ban of a client on all nodes.</summary>
     public sealed record BanClient(IPNetwork Network, TimeSpan Time, string Cause) : INodeMessage;
 
+    /// <summary>A new worker carries the traffic. Its stick tables and limit counts are empty.</summary>
+    public sealed class WorkerReplaced : INodeMessage
+    {
+        public static readonly WorkerReplaced Instance = new();
+    }
+
     /// <summary>All listeners have tried to open. Holds the messages of those that failed.</summary>
     public sealed record ListenersReady(ImmutableArray<string> Failures) : INodeMessage;
 

@@ -40,6 +40,9 @@ public enum FaultKind
 
     /// <summary>A large share of the recent requests has failed.</summary>
     Requests,
+
+    /// <summary>The proxy's worker has failed repeatedly. It may be serving now.</summary>
+    UnstableWorker,
 }
 
 /// <summary>A reason why a node does not serve some VIPs, or would not serve them as their owner.</summary>

@@ -22,8 +22,9 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
         foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)))
             yield return new ServiceFault(FaultKind.NoOwner, "", "has no owner", [vip]);
 
-        // An owner's trouble with its provider already shows in the state of its route.
-        foreach (var fault in Nodes.SelectMany(FindFaults).Where(fault => fault.Kind is not (FaultKind.Provider or FaultKind.FailedClaim)))
+        // An owner's trouble with its provider already shows in the state of its route. An unstable worker serves until it fails again.
+        foreach (var fault in Nodes.SelectMany(FindFaults)
+            .Where(fault => fault.Kind is not (FaultKind.Provider or FaultKind.FailedClaim or FaultKind.UnstableWorker)))
         {
             if (fault.Vips.RemoveAll(vip => !owned.Contains((fault.Node, vip))) is { IsEmpty: false } vips)
                 yield return fault with { Vips = vips };
@@ -84,6 +85,9 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
             ServiceProblems.Listen or ServiceProblems.Forwarding =>
                 ForFrontends(Fault(FaultKind.Listener, $"cannot accept clients of frontend {subject}"), each => each.Name == subject),
             ServiceProblems.Stopping => ForFrontends(Fault(FaultKind.Listener, "accepts no new clients"), _ => true),
+            ServiceProblems.NoWorker => ForFrontends(Fault(FaultKind.Listener, "has no worker"), each => each.Kernel is null),
+            ServiceProblems.UnstableWorker =>
+                ForFrontends(Fault(FaultKind.UnstableWorker, "has a worker that fails repeatedly"), each => each.Kernel is null),
             ServiceProblems.Certificate => ForFrontends(
                 Fault(FaultKind.Certificate, "has an expired certificate"),
                 each => subject.StartsWith($"ha.frontends.{each.Name}.tls.", StringComparison.Ordinal)

@@ -18,6 +18,12 @@ public static class ServiceProblems
     /// <summary>The node has closed its listeners, and keeps its VIPs only for the open connections.</summary>
     public const string Stopping = "stopping";
 
+    /// <summary>The proxy's worker cannot start.</summary>
+    public const string NoWorker = "no-worker";
+
+    /// <summary>The proxy's worker has failed repeatedly, even if one is running now.</summary>
+    public const string UnstableWorker = "unstable-worker";
+
     public const string OutdatedRevision = "revision-outdated";
 
     /// <summary>The node knows of a revision that conflicts with its own.</summary>

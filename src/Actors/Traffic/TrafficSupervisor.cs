@@ -89,7 +89,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         // The client lists must be applied before any client can connect.
         _services.DataPlane.Guard.ApplyLists(_settings.Clients);
-        _services.DataPlane.Guard.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
+        _services.DataPlane.Limits.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
         StartChildren(_settings.Backends);
     }
 

@@ -23,12 +23,12 @@ using HaActors.Net.Native;
 using HaActors.Net.Providers;
 using HaActors.Net.Proxy;
 using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Log;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
+using HaActors.Net.Worker;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Cli;
@@ -99,11 +99,11 @@ internal static partial class NodeCommand
         CrashReport.Install(logger, errors);
         using var signals = new StopSignals(logger);
         using var trim = new Timer(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
-        using var supervisor = new ProxySupervisor(logs.CreateLogger("proxy"), errors);
+        using var supervisor = new ProxySupervisor(logs.CreateLogger("proxy"));
         IRedundancyEngine? redundancy = null;
         IDataPlane? dataPlane = null;
         TrackMonitor? tracks = null;
-        SessionLog? log = null;
+        WorkerProxy? proxy = null;
         IHandoverNetwork? handover = null;
         var arp = new ArpSettings();
         var problems = new NodeProblems(TimeProvider.System);
@@ -120,17 +120,16 @@ internal static partial class NodeCommand
             var names = new HostNames();
             var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
-            log = SessionLogs.Open(reloader.Current);
-            reloader.Reloaded += SessionLogs.CreateReloadHandler(log, reloader.Current, logger);
-            signals.ReopenRequested += () => SessionLogs.Reopen(log, logger);
+            proxy = supervisor.CreateProxy(reloader.Current.Services);
             var forwarding = new KernelForwarding(driftEvents, logs.CreateLogger("forward"), problems: problems);
-            var proxy = supervisor.CreateProxy(reloader.Current.Services.Node, log);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
+            supervisor.Watch(proxy, reloader.Current.Services.Node, problems);
+            if (!TryOpenLog(proxy, reloader, signals, logger, errors))
+                return ExitStatus.StartFailed;
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"));
             handover = StartHandover(reloader.Current, arp, driftEvents, logs.CreateLogger("handover"));
             var engine = redundancy = StartRedundancy(
                 reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, logs.CreateLogger("redundancy"));
-            supervisor.Watch(proxy, problems, releaseVips: engine.Dispose);
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
             using var connections = new ConnectionReplication(reloader.Current.Services, problems, TimeProvider.System);
@@ -147,6 +146,7 @@ internal static partial class NodeCommand
                 Tracks = tracks,
                 Connections = connections,
                 Certificates = proxy.Certificates,
+                Worker = proxy.Worker,
                 Notify = notify,
                 DriftEvents = driftEvents,
                 Problems = problems,
@@ -163,18 +163,14 @@ internal static partial class NodeCommand
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             var folders = DiskMonitor.FoldersOfThisProcess(() => reloader.Current.SessionLog?.File);
-            _ = new DiskMonitor(problems, folders, () => log?.Dropped ?? 0, DiskMonitor.GetFreeBytes).RunAsync(signals.StopRequested);
+            _ = new DiskMonitor(problems, folders, () => proxy.ReadCounters().LostLogLines, DiskMonitor.GetFreeBytes)
+                .RunAsync(signals.StopRequested);
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             Task.WaitAny(firstLookups, signals.StopRequested);
             return new NodeRunner(reloader, services, signals, rejectedPeers).RunAsync(errors).GetAwaiter().GetResult();
         }
-        catch (Exception e) when (log is null && e is IOException)
-        {
-            errors.WriteLine($"haactors: ha.log.sessions.to: {e.Message}");
-            return ExitStatus.StartFailed;
-        }
-        catch (LinkException e)
+        catch (Exception e) when (e is LinkException or WorkerStartException)
         {
             errors.WriteLine($"haactors: {e.Message}");
             return ExitStatus.StartFailed;
@@ -186,8 +182,25 @@ internal static partial class NodeCommand
         }
         finally
         {
-            DisposeInOrder(logger, redundancy, handover, bans, dataPlane, tracks, checks, notify, state, log);
+            DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
+    }
+
+    private static bool TryOpenLog(WorkerProxy proxy, Reloader reloader, StopSignals signals, ILogger logger, TextWriter errors)
+    {
+        try
+        {
+            proxy.ConfigureLog(SessionLogs.TargetOf(reloader.Current));
+        }
+        catch (IOException e)
+        {
+            errors.WriteLine($"haactors: ha.log.sessions.to: {e.Message}");
+            return false;
+        }
+
+        reloader.Reloaded += SessionLogs.CreateReloadHandler(proxy.ConfigureLog, reloader.Current, logger);
+        signals.ReopenRequested += () => SessionLogs.Reopen(proxy, logger);
+        return true;
     }
 
     /// <summary>

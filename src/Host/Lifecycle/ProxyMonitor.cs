@@ -1,12 +1,13 @@
-using HaActors.Net.Proxy.Core;
+using HaActors.Net.Common;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
+using HaActors.Net.Worker.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Reports the proxy's internal errors, and clients that its budget has turned away, in the log and in the status.</summary>
-internal sealed partial class ProxyMonitor(NodeProblems problems, FaultQueue faults, Func<ResourceUsage> readUsage, ILogger logger)
+internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHealth?> readHealth, ILogger logger)
 {
     public static readonly TimeSpan FaultLifetime = TimeSpan.FromHours(1);
     public static readonly TimeSpan OverloadLifetime = TimeSpan.FromSeconds(15);
@@ -26,10 +27,11 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, FaultQueue fau
 
     public void Check()
     {
-        foreach (var error in faults.Take())
-            ReportFault(error);
+        if (readHealth() is not var (usage, faults))
+            return;
+        foreach (var fault in faults)
+            ReportFault(fault, usage.InternalErrors);
 
-        var usage = readUsage();
         if (usage.Evictions > _previous.Evictions || usage.RefusedStreams > _previous.RefusedStreams
             || usage.AcceptPauses > _previous.AcceptPauses)
         {
@@ -39,16 +41,14 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, FaultQueue fau
         _previous = usage;
     }
 
-    private void ReportFault(Exception error)
+    private void ReportFault(ProxyFault fault, long total)
     {
-        // A fault is identified by the place in our code, because its message may differ from one request to the next.
-        var place = error.StackTrace?.Split('\n').FirstOrDefault(line => line.Contains(" HaActors.", StringComparison.Ordinal));
-        if (_knownFaults.Count < MaxKnownFaults && _knownFaults.Add($"{error.GetType()} {place}"))
-            LogFault(logger, error);
+        if (_knownFaults.Count < MaxKnownFaults && _knownFaults.Add($"{fault.Type} {fault.Place}"))
+            LogFault(logger, new WorkerException(fault));
         problems.Raise(
             "internal-error",
             "proxy",
-            $"internal errors in the proxy have ended sessions: {faults.Total} so far, the latest is {error.GetType().Name}. "
+            $"internal errors in the proxy have ended sessions: {total} so far, the latest is {PrintableText.From(fault.Type)}. "
                 + "Report the stack trace in this node's log as a bug.",
             lifetime: FaultLifetime);
     }
@@ -68,4 +68,10 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, FaultQueue fau
 
     [LoggerMessage(LogLevel.Warning, "{Text}")]
     private static partial void LogOverload(ILogger logger, string text);
+
+    /// <summary>Shows a worker's stack trace in the log. Its lines are indented, so that none can pass for an entry of the node.</summary>
+    private sealed class WorkerException(ProxyFault fault) : Exception
+    {
+        public override string ToString() => string.Join('\n', fault.Details.Split('\n').Select(line => $"  {PrintableText.From(line)}"));
+    }
 }

@@ -1,82 +1,61 @@
-using HaActors.Host.Common;
+using System.Collections.Immutable;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Log;
-using HaActors.Net.Proxy.Supervision;
 using HaActors.Net.Status;
+using HaActors.Net.Worker;
+using HaActors.Net.Worker.Protocol;
+using HaActors.Net.Worker.Server;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>
-/// Connects the proxy to the process: it applies the budget, feeds systemd's watchdog, and ends the process if an event loop hangs.
-/// </summary>
-internal sealed partial class ProxySupervisor(ILogger logger, TextWriter errors) : IWatchdogListener, IDisposable
+/// <summary>Connects the proxy to the process: it starts the first worker, reports on the budget, and feeds systemd's watchdog.</summary>
+internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 {
-    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan SocketBufferInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan FeedInterval = TimeSpan.FromSeconds(1);
 
-    private readonly MemoryLimit _limit = MemoryLimit.Read();
     private readonly CancellationTokenSource _stop = new();
-    private readonly SystemdNotifier? _systemd =
-        Environment.GetEnvironmentVariable("WATCHDOG_USEC") is null ? null : SystemdNotifier.FromEnvironment(logger);
+    private Timer? _watchdog;
 
-    private Action _releaseVips = () => { };
-    private Timer? _socketBuffers;
+    /// <summary>The command that runs this program as a worker, whether it was started directly or through dotnet.</summary>
+    public static ImmutableArray<string> WorkerCommand => Path.GetFileName(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, typeof(ProxySupervisor).Assembly.Location, WorkerProgram.Subcommand]
+        : [Environment.ProcessPath!, WorkerProgram.Subcommand];
 
-    public DataPlane CreateProxy(NodeSettings node, SessionLog log)
+    /// <summary>Begins to start the worker. <see cref="Watch"/> waits for it.</summary>
+    public WorkerProxy CreateProxy(ServiceSettings settings, ProxyHandoff? inherited = null)
     {
-        var isDerived = node.MemoryBudgetMegabytes == 0;
-        var memory = isDerived ? _limit.Budget : (long)node.MemoryBudgetMegabytes << 20;
-        var proxy = new DataPlane(
-            loops: null, log, node.BufferSize, node.MaxDescriptors > 0 ? node.MaxDescriptors : null, node.Http2MemoryMegabytes, memory);
-        var counters = proxy.ReadCounters();
-        LogBudget(logger, memory >> 20, isDerived ? _limit.Source : "ha.node.memory-budget-mb", counters.Resources.MaxSockets);
-        if (memory > 2 * _limit.Budget)
-            LogBudgetTooLarge(logger, node.MemoryBudgetMegabytes, _limit.Source, _limit.Bytes >> 20);
-        if (node.MaxDescriptors > counters.Descriptors)
-            LogTooFewDescriptors(logger, node.MaxDescriptors, counters.Descriptors);
-        return proxy;
-    }
-
-    /// <param name="releaseVips">Hands this node's VIPs to its peers at once, without using the proxy or the actors.</param>
-    public void Watch(DataPlane proxy, NodeProblems problems, Action releaseVips)
-    {
-        _releaseVips = releaseVips;
-        proxy.StartWatchdog(this);
-        _ = new ProxyMonitor(problems, proxy.Faults, proxy.ReadResources, logger).RunAsync(_stop.Token);
-        if (_limit.SocketStatistics is not null)
-            _socketBuffers = new Timer(_ => MeasureSocketBuffers(proxy), null, TimeSpan.Zero, SocketBufferInterval);
-    }
-
-    public void OnAlive() => _systemd?.NotifyAlive();
-
-    public void OnHung(int loop, TimeSpan duration, bool isSpinning)
-    {
-        RunWithTimeout(() =>
+        var node = settings.Node;
+        var limits = new ProxyLimits(node.BufferSize, node.Http2MemoryMegabytes, node.MemoryBudgetMegabytes, node.MaxDescriptors);
+        var options = new WorkerOptions(WorkerCommand, limits)
         {
-            LogHung(logger, loop, duration.TotalSeconds, isSpinning ? "running" : "blocked");
-            CrashReport.PrintError($"event loop {loop} is hung", errors);
-        });
-        RunWithTimeout(_releaseVips);
-        Environment.Exit(ExitStatus.Fault);
+            NeedsTransparentSockets = settings.Backends.Any(backend => backend.Balancing.SourceClient),
+        };
+        return new WorkerProxy(options, logger, inherited);
+    }
+
+    /// <exception cref="WorkerStartException">The first worker could not start.</exception>
+    public void Watch(WorkerProxy proxy, NodeSettings node, NodeProblems problems)
+    {
+        var (_, limit, resources, descriptors) = proxy.Started.GetAwaiter().GetResult();
+        var source = node.MemoryBudgetMegabytes == 0 ? limit.Source : "ha.node.memory-budget-mb";
+        LogBudget(logger, resources.MemoryBudget >> 20, source, resources.MaxSockets);
+        if (resources.MemoryBudget > 2 * limit.Budget)
+            LogBudgetTooLarge(logger, node.MemoryBudgetMegabytes, limit.Source, limit.Bytes >> 20);
+        if (node.MaxDescriptors > descriptors)
+            LogTooFewDescriptors(logger, node.MaxDescriptors, descriptors);
+
+        _ = new ProxyMonitor(problems, proxy.ReadHealth, logger).RunAsync(_stop.Token);
+        if (Environment.GetEnvironmentVariable("WATCHDOG_USEC") is not null)
+        {
+            var systemd = SystemdNotifier.FromEnvironment(logger);
+            _watchdog = new Timer(_ => systemd.NotifyAlive(), null, TimeSpan.Zero, FeedInterval);
+        }
     }
 
     public void Dispose()
     {
         _stop.Cancel();
-        _socketBuffers?.Dispose();
-    }
-
-    private void MeasureSocketBuffers(DataPlane proxy) =>
-        proxy.SetSocketBuffers(proxy.ReadResources().Sockets > 0 ? _limit.ReadSocketBuffers() : 0);
-
-    // The hung thread may hold a lock that the step needs.
-    private static void RunWithTimeout(Action step)
-    {
-        var thread = new Thread(() => step()) { IsBackground = true };
-        thread.Start();
-        thread.Join(StepTimeout);
+        _watchdog?.Dispose();
     }
 
     [LoggerMessage(LogLevel.Information, "The budget for traffic is {Megabytes} MB (from {Source}) and {Sockets} sockets")]
@@ -89,9 +68,4 @@ internal sealed partial class ProxySupervisor(ILogger logger, TextWriter errors)
 
     [LoggerMessage(LogLevel.Warning, "ha.node.max-descriptors = {Wanted}, but the process may open only {Limit}. Raise LimitNOFILE")]
     private static partial void LogTooFewDescriptors(ILogger logger, int wanted, int limit);
-
-    [LoggerMessage(
-        LogLevel.Error,
-        "Event loop {Loop} has made no progress for {Seconds:0} s; its thread is {State}. The node releases its VIPs and exits")]
-    private static partial void LogHung(ILogger logger, int loop, double seconds, string state);
 }

@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Net.Proxy.Log;
+using HaActors.Net.Worker;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Logging;
@@ -7,12 +8,16 @@ namespace HaActors.Host.Logging;
 /// <summary>Opens the session log of a node.</summary>
 internal static partial class SessionLogs
 {
-    /// <summary>Returns a log that stays disabled unless one is configured.</summary>
-    /// <exception cref="IOException">The log file cannot be opened.</exception>
-    public static SessionLog Open(HostSettings settings) => new(OpenSink(settings), settings.SessionLog?.Sample ?? 1);
+    /// <summary>Returns the configured destination; null if the log is off.</summary>
+    public static AccessLog? TargetOf(HostSettings settings) => settings.SessionLog switch
+    {
+        null => null,
+        { Syslog: { } daemon } log => new("", new SyslogTarget(daemon, log.Facility, settings.Services.Node.Name, log.Tag), log.Sample),
+        var log => new(log.File, null, log.Sample),
+    };
 
-    /// <summary>Returns a handler that applies the settings of each reload to a log.</summary>
-    public static Action<HostSettings> CreateReloadHandler(SessionLog log, HostSettings current, ILogger logger)
+    /// <summary>Returns a handler that applies the settings of each reload to the log.</summary>
+    public static Action<HostSettings> CreateReloadHandler(Action<AccessLog?> configure, HostSettings current, ILogger logger)
     {
         var applied = current.SessionLog;
         return next =>
@@ -20,7 +25,7 @@ internal static partial class SessionLogs
             try
             {
                 if (next.SessionLog != applied)
-                    log.Configure(OpenSink(next), next.SessionLog?.Sample ?? 1);
+                    configure(TargetOf(next));
                 applied = next.SessionLog;
             }
             catch (IOException e)
@@ -60,25 +65,17 @@ internal static partial class SessionLogs
     }
 
     /// <summary>Reopens the file after log rotation. Logs a warning if that fails.</summary>
-    public static void Reopen(SessionLog? log, ILogger logger)
+    public static void Reopen(WorkerProxy proxy, ILogger logger)
     {
         try
         {
-            log?.Reopen();
+            proxy.ReopenLog();
         }
         catch (IOException e)
         {
             LogReopenFailed(logger, e.Message);
         }
     }
-
-    private static ILogSink? OpenSink(HostSettings settings) => settings.SessionLog switch
-    {
-        null => null,
-        { Syslog: { } target } log => new SyslogSink(target, log.Facility, settings.Services.Node.Name, log.Tag),
-        { File: { Length: > 0 } file } => new FileSink(file),
-        _ => new StreamSink(Console.OpenStandardOutput()),
-    };
 
     [LoggerMessage(LogLevel.Warning, "ha.log.sessions.to: {Reason}; logging continues in the previously opened file")]
     private static partial void LogReopenFailed(ILogger logger, string reason);

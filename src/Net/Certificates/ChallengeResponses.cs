@@ -29,6 +29,8 @@ public sealed class ChallengeResponses(IReadOnlyCollection<Challenge> challenges
             .Select(each => (each.Name, CertificateFactory.ForChallenge(each.Name, each.KeyAuthorization()))),
     ];
 
+    public IReadOnlyCollection<Challenge> Challenges { get; } = challenges;
+
     /// <summary>The complete ALPN list that a CA sends during TLS-ALPN-01 validation, with its length prefix.</summary>
     internal static ReadOnlySpan<byte> Protocols => "\u000aacme-tls/1"u8;
 

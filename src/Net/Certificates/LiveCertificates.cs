@@ -17,13 +17,20 @@ public sealed class LiveCertificates
     /// <summary>Raised on the caller's thread after certificates were replaced.</summary>
     public event Action? Changed;
 
+    /// <summary>Raised on the caller's thread after <see cref="Challenges"/> was set.</summary>
+    public event Action? ChallengesChanged;
+
     /// <summary>
     /// The responses to open ACME challenges, which the event loops read. Null while no CA is expected to validate a name.
     /// </summary>
     public ChallengeResponses? Challenges
     {
         get => _challenges;
-        set => _challenges = value;
+        set
+        {
+            _challenges = value;
+            ChallengesChanged?.Invoke();
+        }
     }
 
     /// <summary>The status of each ACME certificate, keyed by <see cref="AcmeSettings.Id"/>.</summary>
@@ -47,6 +54,16 @@ public sealed class LiveCertificates
     {
         _issued = issued;
         Changed?.Invoke();
+    }
+
+    /// <summary>Returns all certificates, for the instance of another process.</summary>
+    internal CertificateReplacements Export() =>
+        new([.. _renewedFiles.Select(each => new RenewedFile(each.Key.Item1, each.Key.Item2, each.Value))], _issued);
+
+    internal void Import(CertificateReplacements replacements)
+    {
+        _renewedFiles = replacements.Renewed.ToImmutableDictionary(each => (each.ChainFile, each.Fingerprint), each => each.Certificate);
+        SetIssued(replacements.Issued);
     }
 
     /// <summary>Returns the current replacement for a configured certificate, or the configured certificate if there is none.</summary>
@@ -85,6 +102,12 @@ public sealed class LiveCertificates
 
     private static bool Covers(string pattern, string name) => pattern == name || pattern == $"*.{name[(name.IndexOf('.') + 1)..]}";
 }
+
+/// <summary>The certificates of a <see cref="LiveCertificates"/>.</summary>
+internal sealed record CertificateReplacements(ImmutableArray<RenewedFile> Renewed, ImmutableDictionary<string, TlsCertificate> Issued);
+
+/// <summary>The chain file and fingerprint of a configured certificate, and its replacement.</summary>
+internal sealed record RenewedFile(string ChainFile, string Fingerprint, TlsCertificate Certificate);
 
 /// <summary>The progress of a certificate that is obtained by ACME.</summary>
 /// <param name="State">pending, ordering, valid or failing.</param>

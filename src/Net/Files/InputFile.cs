@@ -14,26 +14,9 @@ public static class InputFile
     /// <param name="allowsPipe">True for a file named on the command line. Other files are read repeatedly, and must not block.</param>
     public static byte[] ReadBytes(string file, int maxBytes, bool allowsPipe = false)
     {
-        if (file.Length == 0 || file.Contains('\0'))
-            throw new InputFileException(file, "a file name must not be empty or contain NUL characters");
-        try
-        {
-            using var stream = allowsPipe ? File.OpenRead(file) : NonBlockingFile.OpenRead(file);
-            if (!stream.CanSeek && !allowsPipe)
-                throw new InputFileException(file, "it is a pipe or a terminal, not a file");
-            return TryReadAll(stream, maxBytes)
-                ?? throw new InputFileException(file, $"it exceeds {FormatSize(maxBytes)}", InputFault.TooLarge);
-        }
-        catch (Exception error) when (error is (IOException and not InputFileException) or UnauthorizedAccessException)
-        {
-            throw error switch
-            {
-                FileNotFoundException or DirectoryNotFoundException => new(file, "there is no such file", InputFault.Missing),
-                _ when Directory.Exists(file) => new(file, "it is a directory"),
-                UnauthorizedAccessException => new(file, "permission denied", InputFault.Forbidden),
-                _ => new InputFileException(file, error.Message),
-            };
-        }
+        var content = FileSnapshot.Find(file) ?? ReadFromDisk(file, maxBytes, allowsPipe);
+        FileSnapshot.Add(file, content);
+        return content;
     }
 
     /// <summary>Reads a text as <see cref="FileText"/> describes.</summary>
@@ -59,6 +42,30 @@ public static class InputFile
         }
 
         return lines;
+    }
+
+    private static byte[] ReadFromDisk(string file, int maxBytes, bool allowsPipe)
+    {
+        if (file.Length == 0 || file.Contains('\0'))
+            throw new InputFileException(file, "a file name must not be empty or contain NUL characters");
+        try
+        {
+            using var stream = allowsPipe ? File.OpenRead(file) : NonBlockingFile.OpenRead(file);
+            if (!stream.CanSeek && !allowsPipe)
+                throw new InputFileException(file, "it is a pipe or a terminal, not a file");
+            return TryReadAll(stream, maxBytes)
+                ?? throw new InputFileException(file, $"it exceeds {FormatSize(maxBytes)}", InputFault.TooLarge);
+        }
+        catch (Exception error) when (error is (IOException and not InputFileException) or UnauthorizedAccessException)
+        {
+            throw error switch
+            {
+                FileNotFoundException or DirectoryNotFoundException => new(file, "there is no such file", InputFault.Missing),
+                _ when Directory.Exists(file) => new(file, "it is a directory"),
+                UnauthorizedAccessException => new(file, "permission denied", InputFault.Forbidden),
+                _ => new InputFileException(file, error.Message),
+            };
+        }
     }
 
     // The limit is also enforced while reading, because a device has no length and a file may grow.

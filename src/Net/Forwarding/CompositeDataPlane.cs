@@ -20,6 +20,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 {
     public ClientGuard Guard => proxy.Guard;
 
+    public ILimitRegistry Limits => proxy.Limits;
+
     public TicketKeyRing TicketKeys => proxy.TicketKeys;
 
     public void OpenFrontend(FrontendSettings frontend)

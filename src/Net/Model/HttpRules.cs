@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace HaActors.Net.Model;
 
@@ -30,6 +31,23 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 }
 
 /// <summary>A condition on a message.</summary>
+[JsonDerivedType(typeof(All), nameof(All))]
+[JsonDerivedType(typeof(Any), nameof(Any))]
+[JsonDerivedType(typeof(Not), nameof(Not))]
+[JsonDerivedType(typeof(Text), nameof(Text))]
+[JsonDerivedType(typeof(HeaderCount), nameof(HeaderCount))]
+[JsonDerivedType(typeof(Percent), nameof(Percent))]
+[JsonDerivedType(typeof(Source), nameof(Source))]
+[JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
+[JsonDerivedType(typeof(Stopping), nameof(Stopping))]
+[JsonDerivedType(typeof(FirstBytes), nameof(FirstBytes))]
+[JsonDerivedType(typeof(Payload), nameof(Payload))]
+[JsonDerivedType(typeof(FirstRequest), nameof(FirstRequest))]
+[JsonDerivedType(typeof(Tls), nameof(Tls))]
+[JsonDerivedType(typeof(Port), nameof(Port))]
+[JsonDerivedType(typeof(Rate), nameof(Rate))]
+[JsonDerivedType(typeof(Connections), nameof(Connections))]
+[JsonDerivedType(typeof(Status), nameof(Status))]
 public abstract record HttpCondition
 {
     /// <summary>The leaf conditions of this expression.</summary>
@@ -201,6 +219,23 @@ public enum HttpMatch
 /// The action of a rule. Strings may contain placeholders such as <c>%[src]</c> (<c>TextFormat</c>), and <c>%%</c>
 /// for a percent sign.
 /// </summary>
+[JsonDerivedType(typeof(UseBackend), nameof(UseBackend))]
+[JsonDerivedType(typeof(Allow), nameof(Allow))]
+[JsonDerivedType(typeof(Reject), nameof(Reject))]
+[JsonDerivedType(typeof(SetVariable), nameof(SetVariable))]
+[JsonDerivedType(typeof(Track), nameof(Track))]
+[JsonDerivedType(typeof(Deny), nameof(Deny))]
+[JsonDerivedType(typeof(Return), nameof(Return))]
+[JsonDerivedType(typeof(ReturnFile), nameof(ReturnFile))]
+[JsonDerivedType(typeof(BasicAuth), nameof(BasicAuth))]
+[JsonDerivedType(typeof(ForwardAuth), nameof(ForwardAuth))]
+[JsonDerivedType(typeof(Redirect), nameof(Redirect))]
+[JsonDerivedType(typeof(SetHeader), nameof(SetHeader))]
+[JsonDerivedType(typeof(AddHeader), nameof(AddHeader))]
+[JsonDerivedType(typeof(ReplaceHeader), nameof(ReplaceHeader))]
+[JsonDerivedType(typeof(DeleteHeader), nameof(DeleteHeader))]
+[JsonDerivedType(typeof(SetPath), nameof(SetPath))]
+[JsonDerivedType(typeof(ReplacePath), nameof(ReplacePath))]
 public abstract record HttpAction
 {
     /// <summary>Selects the backend. The first matching rule of this kind wins.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace HaActors.Net.Model;
 
 /// <summary>
@@ -58,6 +60,11 @@ public enum LimitCount
 }
 
 /// <summary>The action when a source exceeds a limit.</summary>
+[JsonDerivedType(typeof(Log), nameof(Log))]
+[JsonDerivedType(typeof(Reject), nameof(Reject))]
+[JsonDerivedType(typeof(Deny), nameof(Deny))]
+[JsonDerivedType(typeof(Tarpit), nameof(Tarpit))]
+[JsonDerivedType(typeof(Ban), nameof(Ban))]
 public abstract record LimitAction
 {
     private LimitAction()

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.Json.Serialization;
 
 namespace HaActors.Net.Model;
 
@@ -11,6 +12,7 @@ public sealed record ServerPool : BackendPolicy
         : base(backend) => Servers = servers;
 
     /// <summary>Creates a pool with default settings.</summary>
+    [JsonConstructor]
     public ServerPool(string name, BalanceAlgorithm balance, ImmutableArray<PoolServer> servers)
         : base(name, balance) => Servers = servers;
 
@@ -46,6 +48,7 @@ public sealed record PoolServer : ServerSettings
 
     /// <summary>Creates a server with default settings.</summary>
     /// <param name="weight">1-256; 0 only in <see cref="ServerPool.BoundOnly"/>.</param>
+    [JsonConstructor]
     public PoolServer(string name, IPEndPoint endpoint, int weight)
         : base(name, endpoint.Address.ToString(), endpoint.Port, weight, Backup: false) => Endpoint = endpoint;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.Json.Serialization;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Tls;
 
@@ -261,6 +262,7 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>The server starts in maintenance until an operator enables it.</summary>
     public bool Disabled { get; init; }
 
-    /// <summary>The server's own health settings.</summary>
+    /// <summary>The server's own health settings. They can hold passwords, so the proxy's worker does not get them.</summary>
+    [JsonIgnore]
     public ServerHealthSettings Health { get; init; } = ServerHealthSettings.None;
 }

@@ -24,7 +24,11 @@ public sealed class UserList
         _users = hashes.ToFrozenDictionary(each => each.Key, each => new User(Encoding.UTF8.GetBytes(each.Key), each.Value))
             .GetAlternateLookup<ReadOnlySpan<char>>();
         _decoyHash = hashes.Values.FirstOrDefault();
+        Hashes = hashes;
     }
+
+    /// <summary>The password hashes by user name.</summary>
+    public IReadOnlyDictionary<string, string> Hashes { get; }
 
     /// <summary>Returns the user's name if these credentials have been verified before. Fast, and allocates nothing.</summary>
     internal byte[]? FindVerified(ReadOnlySpan<byte> credentials)

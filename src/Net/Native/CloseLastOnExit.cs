@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace HaActors.Net.Native;
 
 /// <summary>
@@ -12,7 +10,7 @@ namespace HaActors.Net.Native;
 /// duplicate is in a message that is never read (SCM_RIGHTS, unix(7)), which the kernel frees after all descriptors. If either duplicate
 /// cannot be made, the socket may just be closed earlier.
 /// </remarks>
-internal sealed unsafe partial class CloseLastOnExit(int fd) : IDisposable
+internal sealed class CloseLastOnExit(int fd) : IDisposable
 {
     // The lowest number for the duplicate descriptor. It is higher than any descriptor that a node opens before its first client connects,
     // and below the usual limit of 1024.
@@ -31,47 +29,11 @@ internal sealed unsafe partial class CloseLastOnExit(int fd) : IDisposable
     /// <returns>The socket; negative on failure.</returns>
     public static int QueueDescriptors(ReadOnlySpan<int> descriptors)
     {
-        const int unix = 1, datagram = 2, closeOnExec = 0x80000;    // AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC
-        const int levelSocket = 1, rights = 1;                      // SOL_SOCKET, SCM_RIGHTS
-        var ends = stackalloc int[2];
-        if (socketpair(unix, datagram | closeOnExec, 0, ends) < 0)
+        if (!UnixSockets.TryCreatePair(UnixSocketType.Datagram, out var sender, out var mailbox))
             return -1;
         foreach (var fd in descriptors)
-        {
-            var control = new ControlMessage { Length = ControlMessage.Used, Level = levelSocket, Type = rights, Descriptor = fd };
-            var message = new Message { Control = &control, ControlLength = ControlMessage.Used };
-            _ = sendmsg(ends[0], &message, 0);
-        }
-
-        _ = FileDescriptor.Close(ends[0]);
-        return ends[1];
-    }
-
-    [LibraryImport(FileDescriptor.Libc)]
-    private static partial int socketpair(int domain, int type, int protocol, int* ends);
-
-    [LibraryImport(FileDescriptor.Libc)]
-    private static partial nint sendmsg(int fd, Message* message, int flags);
-
-    /// <summary>struct cmsghdr of 64-bit Linux, and one descriptor.</summary>
-    private struct ControlMessage
-    {
-        public const int Used = 20;     // CMSG_LEN(sizeof(int))
-
-        public nuint Length;
-        public int Level;
-        public int Type;
-        public int Descriptor;
-    }
-
-    /// <summary>struct msghdr of 64-bit Linux, without a name or data.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 56)]
-    private struct Message
-    {
-        [FieldOffset(32)]
-        public ControlMessage* Control;
-
-        [FieldOffset(40)]
-        public nuint ControlLength;
+            _ = UnixSockets.Send(sender, [], fd);
+        _ = FileDescriptor.Close(sender);
+        return mailbox;
     }
 }

@@ -57,6 +57,50 @@ internal static unsafe partial class FileDescriptor
         return fcntl(fd, copy, lowest);
     }
 
+    public static void CloseAll(IEnumerable<int> descriptors)
+    {
+        foreach (var fd in descriptors)
+            _ = Close(fd);
+    }
+
+    /// <summary>
+    /// Has the kernel kill this process when the other end of a socket is closed, even if the process is stopped or hung then. Nothing may
+    /// be sent on the socket.
+    /// </summary>
+    /// <exception cref="LinuxException">The descriptor is not valid.</exception>
+    public static void KillOnHangUp(int socket)
+    {
+        const int setStatus = 4, setOwner = 8, setSignal = 10;      // F_SETFL, F_SETOWN, F_SETSIG
+        const int signalDriven = 0x2000, sigKill = 9;               // O_ASYNC, SIGKILL
+        if (fcntl(socket, setOwner, Environment.ProcessId) < 0 || fcntl(socket, setSignal, sigKill) < 0
+            || fcntl(socket, setStatus, signalDriven) < 0)
+        {
+            throw new LinuxException("fcntl", Marshal.GetLastSystemError());
+        }
+    }
+
+    /// <summary>Writes to a file, pipe or socket, and waits for as long as that takes.</summary>
+    /// <returns>The number of bytes written. Fewer than requested means an error, such as a full disk.</returns>
+    public static int WriteAll(int fd, ReadOnlySpan<byte> bytes)
+    {
+        var written = 0;
+        fixed (byte* start = bytes)
+        {
+            while (written < bytes.Length)
+            {
+                var count = (int)WriteBlocking(fd, start + written, (nuint)(bytes.Length - written));
+                if (count > 0)
+                    written += count;
+                else if (count < 0 && Marshal.GetLastPInvokeError() is Errno.Again or Errno.Interrupted)
+                    Thread.Sleep(1);    // another program may have made a shared descriptor non-blocking
+                else
+                    break;
+            }
+        }
+
+        return written;
+    }
+
     /// <summary>close(2). Never retried: Linux frees the descriptor even when it reports an error.</summary>
     [LibraryImport(Libc, EntryPoint = "close")]
     [SuppressGCTransition]
@@ -71,6 +115,9 @@ internal static unsafe partial class FileDescriptor
     [LibraryImport(Libc, EntryPoint = "write")]
     [SuppressGCTransition]
     public static partial nint Write(int fd, void* buffer, nuint count);
+
+    [LibraryImport(Libc, EntryPoint = "write", SetLastError = true)]
+    private static partial nint WriteBlocking(int fd, void* buffer, nuint count);
 
     [LibraryImport(Libc)]
     private static partial int fcntl(int fd, int command, int flags);

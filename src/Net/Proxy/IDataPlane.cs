@@ -77,8 +77,10 @@ public interface IDataPlane : IDisposable
     /// <returns>The number of stored responses that were removed.</returns>
     int PurgeCache(CachePurge purge);
 
-    /// <summary>The client limits and bans.</summary>
+    /// <summary>The client lists and bans.</summary>
     ClientGuard Guard { get; }
+
+    ILimitRegistry Limits { get; }
 
     /// <summary>The keys of TLS session tickets, for all frontends.</summary>
     TicketKeyRing TicketKeys { get; }

@@ -1,5 +1,6 @@
 using HaActors.Net.Certificates;
 using HaActors.Net.Proxy.Backends;
+using HaActors.Net.Proxy.Broker;
 using HaActors.Net.Proxy.Cache;
 using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
@@ -32,6 +33,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public FaultQueue Faults { get; init; } = new();
 
+    public BrokerClient? Broker { get; init; }
+
     public CacheRegistry Caches { get; } = new(budget);
 
     public EventLoop Create(int index)
@@ -48,9 +51,9 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });
         loop.Layers.Add(Caches);
-        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates)));
+        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, Broker)));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
-        loop.Layers.Add(new BackendLoopState(loop));
+        loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });
         loop.Layers.Add(new BackgroundRequests(loop));
         loop.Layers.Add(new FrontendLoopState(loop, log)
         {

@@ -109,11 +109,11 @@ public sealed class ReplicatedTableTests : VirtualTimeTest
     {
         var limit = new LimitSettings(
             "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromHours(1), new LimitAction.Reject());
-        var table = DataPlane.Guard.UpdateLimits("www", [limit with { Size = 64 }]).Single();
+        var table = DataPlane.Limits.UpdateLimits("www", [limit with { Size = 64 }]).Single();
         for (var i = 0u; i < 200; i++)
             table.Count(new LimitSource(i, 0), Environment.TickCount64, 1);
 
-        Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.ReportInterval));
+        Start(LimitActor.Props(Replication, DataPlane.Limits, Timings.ReportInterval));
 
         Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.WarningRaised>().Text);
         Assert.Equal("table-full", Assert.Single(Services.Problems.Current).Kind);

@@ -2,6 +2,7 @@ using HaActors.Host.Lifecycle;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
+using HaActors.Net.Worker.Protocol;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Lifecycle;
@@ -14,7 +15,10 @@ public sealed class ProxyMonitorTests
     private readonly ProxyMonitor _monitor;
     private ResourceUsage _usage;
 
-    public ProxyMonitorTests() => _monitor = new ProxyMonitor(_problems, _faults, () => _usage, new TestLogger(_log.Add));
+    public ProxyMonitorTests() => _monitor = new ProxyMonitor(
+        _problems,
+        () => new ProxyHealth(_usage with { InternalErrors = _faults.Total }, [.. _faults.Take().Select(ProxyFault.From)]),
+        new TestLogger(_log.Add));
 
     [Fact]
     public void Each_fault_is_logged_once_and_its_repetitions_are_counted_in_the_status()

@@ -64,7 +64,7 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     public async Task Long_json_log_line_reaches_syslog_without_truncation()
     {
         using var daemon = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        Log.Configure(new SyslogSink(daemon.Client.LocalEndPoint!, 16, "h1", "edge"), sample: 1);
+        Log.Configure(new SyslogSink(new SyslogTarget(daemon.Client.LocalEndPoint!, 16, "h1", "edge")), sample: 1);
         Configure("log-format = json");
         var target = $"/{new string('a', 1000)}";
         await GetAsync(target);
@@ -89,7 +89,8 @@ public sealed class AccessLogTests : ConfiguredProxyTest
     {
         Log.Configure(null, sample: 1);
         Configure("log-format = \"%HU\"");
-        var reload = SessionLogs.CreateReloadHandler(Log, LoggingTo(""), NullLogger.Instance);
+        var reload = SessionLogs.CreateReloadHandler(
+            target => Log.Configure(target is null ? null : new FileSink(target.File), sample: 1), LoggingTo(""), NullLogger.Instance);
         await GetAsync("/unlogged");
         foreach (var file in new[] { Files.Write("first", ""), Files.Write("second", "") })
         {

@@ -65,6 +65,10 @@ public sealed class FakeDataPlane : IDataPlane
 
     public ClientGuard Guard { get; } = new();
 
+    public LimitRegistry Limits { get; } = new();
+
+    ILimitRegistry IDataPlane.Limits => Limits;
+
     public TicketKeyRing TicketKeys { get; } = new();
 
     /// <summary>How often <see cref="ResetPeaks"/> was called.</summary>

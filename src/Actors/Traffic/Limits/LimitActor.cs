@@ -24,7 +24,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private readonly ClientGuard _guard;
+    private readonly ILimitRegistry _limits;
     private readonly TimeProvider _time;
     private readonly TimeSpan _interval;
     private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
@@ -36,48 +36,49 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private long _minuteStart;
     private int _loggedClients;
 
-    public LimitActor(ReplicationContext context, ClientGuard guard, TimeSpan interval)
+    public LimitActor(ReplicationContext context, ILimitRegistry limits, TimeSpan interval)
         : base("limit counts", context)
     {
-        (_guard, _time, _interval, _minuteStart) = (guard, context.Time, interval, context.Time.GetTimestamp());
+        (_limits, _time, _interval, _minuteStart) = (limits, context.Time, interval, context.Time.GetTimestamp());
 
         Receive<Tick>(_ =>
         {
             ReplicateCounts();
             ProcessHits();
         });
-        Receive<ClientMessages.GetLimits>(_ => Sender.Tell(new ClientMessages.LimitTable([.. guard.ReadLimits().Select(BuildRow)])));
+        Receive<TrafficMessages.WorkerReplaced>(_ => RequestFullCopies());
+        Receive<ClientMessages.GetLimits>(_ => Sender.Tell(new ClientMessages.LimitTable([.. limits.ReadLimits().Select(BuildRow)])));
     }
 
-    public static Props Props(ReplicationContext context, ClientGuard guard, TimeSpan interval) =>
-        Akka.Actor.Props.Create(() => new LimitActor(context, guard, interval));
+    public static Props Props(ReplicationContext context, ILimitRegistry limits, TimeSpan interval) =>
+        Akka.Actor.Props.Create(() => new LimitActor(context, limits, interval));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
-    protected override IEnumerable<LimitCountBatch> ReadAll() => _guard.ReadCounts();
+    protected override IEnumerable<LimitCountBatch> ReadAll() => _limits.ReadCounts();
 
     protected override void Merge(IReadOnlyList<LimitCountBatch> entries)
     {
         foreach (var batch in entries)
         {
-            if (!_guard.TryMergeCounts(batch))
+            if (!_limits.TryMergeCounts(batch))
                 _unmatched[(batch.Frontend, batch.Limit, batch.Rule)] = batch with { Counts = default };
         }
     }
 
     private void ReplicateCounts()
     {
-        if (!_guard.HasLimits)
+        if (!_limits.HasLimits)
             return;
 
-        if (_unmatched.Values.Any(_guard.TryMergeCounts))
+        if (_unmatched.Values.Any(_limits.TryMergeCounts))
         {
             _unmatched.Clear();
             RequestFullCopies();
         }
 
-        Publish(_guard.TakeChangedCounts());
-        foreach (var (frontend, limit) in _guard.SweepCounts())
+        Publish(_limits.TakeChangedCounts());
+        foreach (var (frontend, limit) in _limits.SweepCounts())
         {
             ReportLimitReached(
                 $"{frontend}/{limit.Name}",
@@ -91,7 +92,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         if (_time.GetElapsedTime(_minuteStart) >= Minute)
             ReportAndResetHits();
 
-        foreach (var hit in _guard.TakeHits(MaxHitsPerInterval))
+        foreach (var hit in _limits.TakeHits(MaxHitsPerInterval))
         {
             if (hit.Limit.Then is LimitAction.Ban ban && hit.Network is { } network)
             {

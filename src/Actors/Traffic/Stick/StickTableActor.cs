@@ -39,6 +39,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         Receive<AdminMessages.GetStickTables>(_ =>
             Sender.Tell(new AdminMessages.StickTables([.. dataPlane.ListStickTables().Select(StickEntryMapper.ToRow)])));
         Receive<AdminMessages.GetStickEntries>(ListEntries);
+        Receive<TrafficMessages.WorkerReplaced>(_ => RequestFullCopies());
         Receive<Tick>(_ => ReplicateChanges());
         Receive<CheckSizes>(_ => ReportFullTables());
     }

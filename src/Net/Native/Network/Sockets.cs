@@ -54,9 +54,11 @@ internal static unsafe partial class Sockets
     }
 
     /// <summary>Connects to a Unix socket. Completes at once, or fails with <see cref="Errno.Again"/> if its backlog is full.</summary>
-    /// <param name="name">A sockaddr_un.</param>
-    public static int ConnectUnix(int fd, ReadOnlySpan<byte> name)
+    public static int ConnectUnix(int fd, ReadOnlySpan<byte> path)
     {
+        Span<byte> name = stackalloc byte[sizeof(ushort) + path.Length];    // struct sockaddr_un
+        BitConverter.TryWriteBytes(name, SocketName.FamilyUnix);
+        path.CopyTo(name[sizeof(ushort)..]);
         fixed (byte* address = name)
             return connect(fd, address, (uint)name.Length);
     }

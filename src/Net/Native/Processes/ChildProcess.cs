@@ -65,11 +65,15 @@ internal sealed unsafe partial class ChildProcess : IDisposable
             FileDescriptor.Close(childEnd);
         }
 
-        var child = new ChildProcess(id, output);
-        Running[id] = child;
-        // The child may have exited before it was registered.
-        child.ReapIfExited();
-        return child;
+        return Register(id, output);
+    }
+
+    /// <summary>Takes over a child that this process started before it executed the current program.</summary>
+    /// <param name="output">The descriptor of the child's former <see cref="Output"/>.</param>
+    public static ChildProcess Adopt(int id, int output)
+    {
+        GC.KeepAlive(SigChildRegistration);
+        return Register(id, new Socket(new SafeSocketHandle(output, ownsHandle: true)));
     }
 
     /// <summary>Signals the program and the descendants that are still in its group. Does nothing if all have exited.</summary>
@@ -84,6 +88,15 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     }
 
     public void Dispose() => Output.Dispose();
+
+    private static ChildProcess Register(int id, Socket output)
+    {
+        var child = new ChildProcess(id, output);
+        Running[id] = child;
+        // The child may have exited before it was registered.
+        child.ReapIfExited();
+        return child;
+    }
 
     private static void ReapAll()
     {

@@ -5,8 +5,8 @@ namespace HaActors.Net.Native.Processes;
 /// <summary>Changes how this process reacts to a signal.</summary>
 public static unsafe partial class SignalDisposition
 {
-    /// <summary>SIGHUP.</summary>
-    public const int Hangup = 1;
+    /// <summary>The numbers of SIGHUP, SIGINT, SIGUSR1 and SIGTERM.</summary>
+    public const int Hangup = 1, Interrupt = 2, User1 = 10, Terminate = 15;
 
     private const nint DefaultAction = 0;
     private const nint IgnoreAction = 1;
@@ -20,6 +20,12 @@ public static unsafe partial class SignalDisposition
         var current = stackalloc nint[ActionWords];
         if (sigaction(number, null, current) == 0 && current[0] == IgnoreAction)
             _ = signal(number, DefaultAction);
+    }
+
+    public static void Ignore(params ReadOnlySpan<int> numbers)
+    {
+        foreach (var number in numbers)
+            _ = signal(number, IgnoreAction);
     }
 
     [LibraryImport(FileDescriptor.Libc)]

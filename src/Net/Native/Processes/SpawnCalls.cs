@@ -28,11 +28,8 @@ internal static unsafe partial class SpawnCalls
     /// </summary>
     public static (Socket Ours, int Theirs) OutputPair()
     {
-        const int unix = 1, stream = 1, closeOnExec = 0x80000;      // AF_UNIX, SOCK_STREAM, SOCK_CLOEXEC
-        var ends = stackalloc int[2];
-        if (socketpair(unix, stream | closeOnExec, 0, ends) < 0)
-            throw new LinuxException("socketpair", Marshal.GetLastPInvokeError());
-        return (new Socket(new SafeSocketHandle(ends[0], ownsHandle: true)), ends[1]);
+        var (ours, theirs) = UnixSockets.CreatePair(UnixSocketType.Stream);
+        return (new Socket(new SafeSocketHandle(ours, ownsHandle: true)), theirs);
     }
 
     /// <summary>Starts a program that inherits its three standard streams and at most one other descriptor.</summary>
@@ -121,9 +118,6 @@ internal static unsafe partial class SpawnCalls
             Marshal.FreeCoTaskMem(*each);
         NativeMemory.Free(texts);
     }
-
-    [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
-    private static partial int socketpair(int domain, int type, int protocol, int* ends);
 
     [LibraryImport(FileDescriptor.Libc, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int posix_spawn(int* id, string path, byte* actions, byte* attributes, nint* arguments, nint* environment);

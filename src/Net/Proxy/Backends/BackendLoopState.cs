@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Net.Proxy.Broker;
 using HaActors.Net.Proxy.Core;
 
 namespace HaActors.Net.Proxy.Backends;
@@ -8,6 +9,9 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
 {
     private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
     private readonly int _maxIdle = loop.Memory.Budget.IdleConnections;
+
+    /// <summary>Connects to Unix sockets for a sandboxed process; null to connect directly.</summary>
+    public BrokerClient? Broker { get; init; }
 
     /// <summary>The active and idle server connections of both modes.</summary>
     public LoopPool<ServerConnection> Connections { get; } = new(loop, MemoryCost.ServerConnection, () => new ServerConnection(loop));

@@ -46,8 +46,8 @@ internal sealed class LoopServer : BalancedServer
 
     public SocketName Address { get; private set; }
 
-    /// <summary>The sockaddr_un that replaces <see cref="Address"/> for a server on a Unix socket, otherwise null.</summary>
-    public byte[]? UnixAddress { get; private set; }
+    /// <summary>The path that replaces <see cref="Address"/> for a server on a Unix socket, otherwise null.</summary>
+    public byte[]? UnixPath { get; private set; }
 
     /// <summary>
     /// Incremented when the address or protocol changes. An HTTP connection that was opened before the change finishes its work but is not
@@ -103,9 +103,7 @@ internal sealed class LoopServer : BalancedServer
         Settings = settings;
         Weight = settings.Weight;
         Address = new SocketName(settings.Endpoint);
-        UnixAddress = settings.IsUnixSocket
-            ? [.. BitConverter.GetBytes(SocketName.FamilyUnix), .. Encoding.UTF8.GetBytes(settings.Host)]
-            : null;
+        UnixPath = settings.IsUnixSocket ? Encoding.UTF8.GetBytes(settings.Host) : null;
         MaxConnections = settings.MaxConnections == 0 ? ServerLoad.NoLimit : settings.MaxConnections;
         Cookie = Encoding.ASCII.GetBytes(settings.Cookie.Length > 0 ? settings.Cookie : settings.Name);
     }

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
+using HaActors.Net.Proxy.Broker;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Http2;
 using HaActors.Net.Proxy.Tls;
@@ -42,6 +43,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     private int _generation;
     private PrivateConnections? _owner;       // set while the connection is kept for its only client
     private bool _isHandshaking;
+    private bool _awaitsBroker;               // the socket only receives the broker's reply, and is then replaced
     private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
 
@@ -88,11 +90,13 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         (Uses, IsPrivate, PinsClient, _isHandshaking) = (0, server.IsPrivate, false, false);
         if (Loop.Memory.Budget.FreeSockets <= 0)
             return ConnectResult.NoResources;
-        var fd = Sockets.Open(server.UnixAddress is null ? server.Address.Family : SocketName.FamilyUnix);
+        if (server.UnixPath is { } address && Loop.Backends.Broker is { } broker)
+            return ConnectThroughBroker(broker, address);
+        var fd = Sockets.Open(server.UnixPath is null ? server.Address.Family : SocketName.FamilyUnix);
         if (fd < 0)
             return ConnectResult.NoResources;
         Attach(fd, connected: false);
-        if (server.UnixAddress is { } path)
+        if (server.UnixPath is { } path)
         {
             if (Sockets.ConnectUnix(fd, path) < 0)
                 return ConnectResult.Refused;
@@ -185,6 +189,27 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         _ownStream ??= new Http2Stream(Loop.Streams.Memory, this);
         Attach(_ownStream, transport);
         transport._http2!.OpenStream(_ownStream);
+    }
+
+    private ConnectResult ConnectThroughBroker(BrokerClient broker, byte[] path)
+    {
+        var reply = broker.Begin(BrokerRequest.UnixServer, path);
+        if (reply < 0)
+            return ConnectResult.NoResources;
+        Attach(reply, connected: false);
+        _awaitsBroker = true;
+        return TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources;
+    }
+
+    /// <summary>Continues with the connected socket from the broker. Its first event then completes the attempt.</summary>
+    private void TakeBrokerReply(Exchange user)
+    {
+        var socket = BrokerClient.TakeDescriptor(Fd);
+        _awaitsBroker = false;
+        if (socket < 0)
+            user.ContinueConnect(ConnectResult.Refused);
+        else if (!TryReplaceSocket(socket))
+            user.ContinueConnect(ConnectResult.NoResources);
     }
 
     private bool TakeSocketError(EpollEvents events) =>
@@ -299,7 +324,12 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
 
     private void Advance(Exchange user, EpollEvents events)
     {
-        if (user.State == ExchangeState.Connecting)
+        if (_awaitsBroker)
+        {
+            if (Readable)
+                TakeBrokerReply(user);
+        }
+        else if (user.State == ExchangeState.Connecting)
         {
             // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts
             // the connection.
@@ -356,6 +386,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         }
 
         Close(abort);
+        _awaitsBroker = false;
         _user = null;
         Loop.Backends.Connections.Return(this);
     }

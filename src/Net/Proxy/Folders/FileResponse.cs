@@ -1,10 +1,10 @@
 using HaActors.Net.Model;
-using HaActors.Net.Native;
+using HaActors.Net.Proxy.Broker;
 
 namespace HaActors.Net.Proxy.Folders;
 
 /// <summary>Finds the file for a request and reads it. Every method may block, so only disk threads call them.</summary>
-internal sealed class FileResponse(StaticFolder folder, FileRequest request) : IDisposable
+internal sealed class FileResponse(StaticFolder folder, FileRequest request, BrokerClient? broker) : IDisposable
 {
     private FileStream? _file;
     private long _position;
@@ -21,19 +21,30 @@ internal sealed class FileResponse(StaticFolder folder, FileRequest request) : I
 
     public void Open()
     {
-        try
+        var segments = request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString).ToArray();
+        if (!segments.All(FileLookup.IsPublic))
+            return;
+        var lookup = new FileLookup(folder, string.Join('/', segments), IsFolder: request.Path.EndsWith('/'));
+        switch (broker is null ? lookup.Open(out _file) : lookup.OpenThrough(broker, out _file))
         {
-            var segments = request.Path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString).ToArray();
-            if (segments.All(IsPublic))
-                Find(string.Join('/', segments));
-        }
-        catch (UnauthorizedAccessException)
-        {
-            ErrorStatus = 403;
-        }
-        catch (IOException)
-        {
-            ErrorStatus = 503;
+            case FileMatch.Index when !request.ClientPath.EndsWith('/'):
+                SetHead("301 Moved Permanently", $"Location: ./{Path.GetFileName(request.ClientPath)}/{request.ClientQuery}\r\n", 0);
+                break;
+            case FileMatch.Index:
+                Describe(folder.Index);
+                break;
+            case FileMatch.File:
+                Describe(lookup.Relative);
+                break;
+            case FileMatch.Fallback:
+                Describe(folder.Fallback);
+                break;
+            case FileMatch.Forbidden:
+                ErrorStatus = 403;
+                break;
+            case FileMatch.Unreadable:
+                ErrorStatus = 503;
+                break;
         }
     }
 
@@ -50,56 +61,6 @@ internal sealed class FileResponse(StaticFolder folder, FileRequest request) : I
     {
         _file?.Dispose();
         _file = null;
-    }
-
-    // An encoded slash is refused, because rules may not have read it as a separator.
-    private static bool IsPublic(string segment) => segment is [not '.', ..] or ".well-known" && segment.AsSpan().IndexOfAny('/', '\0') < 0;
-
-    /// <summary>Asks the kernel where an open file is. Unlike a check before opening, this cannot race with a changing link.</summary>
-    private static string RealPathOf(FileStream file) =>
-        new FileInfo($"/proc/self/fd/{file.SafeFileHandle.DangerousGetHandle()}").LinkTarget
-        ?? throw new IOException("/proc is not mounted");
-
-    private void Find(string relative)
-    {
-        string root;
-        using (var opened = NonBlockingFile.OpenRead($"{folder.Root}/"))
-            root = $"{RealPathOf(opened).TrimEnd('/')}/";
-        var endsWithSlash = request.ClientPath.EndsWith('/');
-        if (Directory.Exists(root + relative) && TryOpen(root, $"{relative}/{folder.Index}"))
-        {
-            if (endsWithSlash)
-                Describe(folder.Index);
-            else
-                SetHead("301 Moved Permanently", $"Location: ./{Path.GetFileName(request.ClientPath)}/{request.ClientQuery}\r\n", 0);
-        }
-        else if (!request.Path.EndsWith('/') && TryOpen(root, relative))
-        {
-            Describe(relative);
-        }
-        else if (TryOpen(root, folder.Fallback))
-        {
-            Describe(folder.Fallback);
-        }
-    }
-
-    private bool TryOpen(string root, string relative)
-    {
-        if (!File.Exists(root + relative))
-            return false;
-        try
-        {
-            _file = NonBlockingFile.OpenRead(root + relative);
-        }
-        catch (FileNotFoundException)
-        {
-            return false;
-        }
-
-        var real = RealPathOf(_file);
-        if (!_file.CanSeek || !real.StartsWith(root, StringComparison.Ordinal) || !real[root.Length..].Split('/').All(IsPublic))
-            Dispose();
-        return IsOpen;
     }
 
     private void Describe(string name)

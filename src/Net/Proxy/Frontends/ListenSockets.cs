@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.InteropServices;
 using HaActors.Net.Model;
@@ -16,7 +17,7 @@ internal static class ListenSockets
     /// <summary>Opens one socket per loop for an endpoint. The kernel distributes new connections among them by hash.</summary>
     /// <param name="isOwn">True if this process already listens on the port, on the same address or the wildcard.</param>
     /// <exception cref="ListenException">The endpoint cannot be bound. No socket is left open.</exception>
-    public static int[] Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn)
+    public static ImmutableArray<int> Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn)
     {
         var name = new SocketName(endpoint);
         var sockets = new List<int>(loops);
@@ -36,8 +37,7 @@ internal static class ListenSockets
 
         if (errno == 0)
             return [.. sockets];
-        foreach (var socket in sockets)
-            _ = FileDescriptor.Close(socket);
+        FileDescriptor.CloseAll(sockets);
         throw new ListenException($"ha.frontends.{frontend.Name}.bind = {FormatEndpoint(endpoint)}: {DescribeErrno(errno)}", errno);
     }
 

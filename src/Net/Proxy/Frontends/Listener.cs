@@ -94,6 +94,9 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
         Accept(int.MaxValue);
         loop.Wheel.Cancel(this);
         loop.Handlers.Remove(_token);
+        // Closing alone would not end the events while another process has the socket too.
+        if (_isRegistered)
+            loop.Epoll.Remove(fd);
         _ = FileDescriptor.Close(fd);
     }
 

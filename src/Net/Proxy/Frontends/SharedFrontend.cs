@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Net.Proxy.Frontends;
 
-/// <summary>The data plane's state for an open or closed frontend: its sockets by endpoint and its counters on every loop.</summary>
+/// <summary>The data plane's state for an open or closed frontend: its settings and its counters on every loop.</summary>
 internal sealed class SharedFrontend
 {
     private readonly SessionLimit _limit;
@@ -28,13 +27,10 @@ internal sealed class SharedFrontend
     /// <summary>Indexed by loop.</summary>
     public ImmutableArray<LoopFrontend> Loops { get; }
 
-    /// <summary>The listening sockets of each open endpoint, one per loop.</summary>
-    public Dictionary<IPEndPoint, int[]> Binds { get; } = [];
-
     /// <summary>Samples the rates and checks the accept queues. Called once a second.</summary>
-    public void SampleRates()
+    public void SampleRates(IEnumerable<Bind> binds)
     {
-        foreach (var socket in Binds.Values.SelectMany(sockets => sockets))
+        foreach (var socket in binds.SelectMany(bind => bind.Sockets))
         {
             // The kernel admits one connection more than the backlog (sk_acceptq_is_full, include/net/sock.h).
             if (Sockets.AcceptQueue(socket) is var (waiting, backlog) && waiting > backlog)
@@ -52,7 +48,7 @@ internal sealed class SharedFrontend
         _requestRate.ResetPeak();
     }
 
-    public FrontendCounters ReadCounters(string name)
+    public FrontendCounters ReadCounters(string name, bool isOpen)
     {
         // Read the count of ended sessions before the count of started ones, so that their difference is never negative.
         var ended = Sum(FrontendCounter.Ended);
@@ -76,7 +72,7 @@ internal sealed class SharedFrontend
             Intercepted = Sum(FrontendCounter.Intercepted),
             PeakSessions = _limit.Peak,
             MaxConnections = Settings?.MaxConnections ?? 0,
-            IsOpen = Binds.Count > 0,
+            IsOpen = isOpen,
             AcceptPauses = Sum(FrontendCounter.AcceptPauses),
             FullPauses = Sum(FrontendCounter.FullPauses),
             HalfBodies = Sum(FrontendCounter.BodyTimeouts),

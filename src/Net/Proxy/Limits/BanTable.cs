@@ -23,8 +23,13 @@ public sealed class BanTable
     /// <param name="endUnixMs">Unix milliseconds. A time in the past removes the ban.</param>
     public void Set(IPNetwork network, long endUnixMs)
     {
-        var length = Networks.MappedPrefixLength(network);
+        Store(network, endUnixMs);
         Changed?.Invoke(network, endUnixMs);
+    }
+
+    private void Store(IPNetwork network, long endUnixMs)
+    {
+        var length = Networks.MappedPrefixLength(network);
         lock (_lock)
         {
             var ends = _byLength.FirstOrDefault(each => each.Length == length).Ends;

@@ -19,6 +19,8 @@ public sealed record LimitCountBatch(
     /// <summary>Max records in a batch: 16 kB.</summary>
     internal const int MaxRecords = 500;
 
+    internal const int MaxBytes = MaxRecords * RecordBytes;
+
     private const int RecordBytes = 32;
 
     // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one hour.

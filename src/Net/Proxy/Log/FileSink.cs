@@ -1,44 +1,43 @@
 using HaActors.Net.Native;
+using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Proxy.Log;
 
 /// <summary>
-/// Writes lines to a file that is rotated externally. Both logrotate(8) methods work: rename followed by <see cref="Reopen"/>, and
-/// copytruncate, because every write appends (O_APPEND).
+/// Writes lines to a file or to standard output. Every write ends with a line, so that several workers can share the file. Both methods of
+/// logrotate(8) work: a new sink after a rename, and copytruncate, because a log file is opened to append.
 /// </summary>
-public sealed class FileSink : ILogSink
+/// <param name="file">Disposed of by the sink.</param>
+public sealed class FileSink(SafeFileHandle file) : ILogSink
 {
-    private readonly string _path;
-    private StreamSink _current;
-    private StreamSink? _next;
+    private readonly byte[] _buffer = new byte[64 * 1024];
+    private int _length;
 
     /// <exception cref="IOException">The file cannot be opened.</exception>
-    public FileSink(string path) => (_path, _current) = (path, Open(path));
-
-    public int Write(ReadOnlySpan<byte> line) => _current.Write(line);
-
-    /// <summary>Ends a batch and switches to the reopened file, if there is one.</summary>
-    public int Flush()
+    public FileSink(string path)
+        : this(FileDescriptor.OpenToAppend(path))
     {
-        var lost = _current.Flush();
-        if (Interlocked.Exchange(ref _next, null) is { } next)
-        {
-            _current.Dispose();
-            _current = next;
-        }
+    }
 
+    public int Write(ReadOnlySpan<byte> line)
+    {
+        var lost = _length + line.Length >= _buffer.Length ? Flush() : 0;
+        line.CopyTo(_buffer.AsSpan(_length));
+        _length += line.Length;
+        _buffer[_length++] = (byte)'\n';
         return lost;
     }
 
-    // Opens the file again on the caller's thread, so that only the caller blocks on disk I/O. The log thread switches to the new file
-    // between batches.
-    public void Reopen() => Interlocked.Exchange(ref _next, Open(_path))?.Dispose();
+    public int Flush()
+    {
+        var lines = _buffer.AsSpan(0, _length);
+        _length = 0;
+        return lines[FileDescriptor.WriteAll((int)file.DangerousGetHandle(), lines)..].Count((byte)'\n');
+    }
 
     public void Dispose()
     {
-        _current.Dispose();
-        Interlocked.Exchange(ref _next, null)?.Dispose();
+        Flush();
+        file.Dispose();
     }
-
-    private static StreamSink Open(string path) => new(new FileStream(FileDescriptor.OpenToAppend(path), FileAccess.Write, bufferSize: 0));
 }

@@ -10,14 +10,6 @@ public interface ILogSink : IDisposable
     /// <summary>Ends a batch, which may be empty, and sends its buffered lines.</summary>
     /// <returns>See <see cref="Write"/>.</returns>
     int Flush();
-
-    /// <summary>
-    /// Reopens the target after rotation, for example by logrotate(8). Later batches use the new target. Callable from any thread.
-    /// </summary>
-    /// <exception cref="IOException">The new target cannot be opened. The old one stays in use.</exception>
-    void Reopen()
-    {
-    }
 }
 
 /// <summary>
@@ -61,10 +53,6 @@ public sealed class SessionLog : IDisposable
 
     /// <summary>Lines lost because a ring was full or the sink rejected them.</summary>
     public long Dropped => _rings.Sum(ring => ring.Dropped) + Volatile.Read(ref _lost);
-
-    /// <summary>Reopens the log file, if there is one, for the next batch. May block on the disk, but no loop waits for it.</summary>
-    /// <exception cref="IOException">The new file cannot be opened. The old one stays in use.</exception>
-    public void Reopen() => _configured?.Reopen();
 
     /// <summary>
     /// Sets the log destination, starting with the next batch. The log thread and the ring buffers are created when a destination is first

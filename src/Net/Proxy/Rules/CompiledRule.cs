@@ -13,22 +13,11 @@ internal sealed class CompiledRule
     {
         (Source, Action) = (rule, rule.Action);
         When = rule.When is null ? null : CompiledCondition.Compile(rule.When, environment);
-        (var name, var text) = rule.Action switch
-        {
-            HttpAction.SetHeader set => (set.Name, set.Value),
-            HttpAction.AddHeader add => (add.Name, add.Value),
-            HttpAction.ReplaceHeader replace => (replace.Name, replace.With),
-            HttpAction.DeleteHeader delete => (delete.Name, ""),
-            HttpAction.SetVariable variable => (variable.Name, variable.Value),
-            HttpAction.SetPath path => ("", path.Path),
-            HttpAction.ReplacePath replace => ("", replace.With),
-            HttpAction.Redirect redirect => ("", redirect.Location),
-            _ => ("", ""),
-        };
+        var (name, _) = GetNameAndText(rule.Action);
         Name = Encoding.ASCII.GetBytes(name);
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
         Field = FieldNames.Identify(Name);
-        Text = TextFormat.Parse(text, hasGroups: rule.Action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
+        Text = ParseText(rule.Action);
         Backend = rule.Action is HttpAction.UseBackend use ? environment.GetBackend(use.Backend) : null;
         Pattern = rule.Action switch
         {
@@ -82,4 +71,21 @@ internal sealed class CompiledRule
         else
             Rates!.Count(source.AddressBytes, message.Now);
     }
+
+    /// <summary>Parses the text with placeholders that an action has; empty if it has none.</summary>
+    public static TextFormat ParseText(HttpAction action) =>
+        TextFormat.Parse(GetNameAndText(action).Text, hasGroups: action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
+
+    private static (string Name, string Text) GetNameAndText(HttpAction action) => action switch
+    {
+        HttpAction.SetHeader set => (set.Name, set.Value),
+        HttpAction.AddHeader add => (add.Name, add.Value),
+        HttpAction.ReplaceHeader replace => (replace.Name, replace.With),
+        HttpAction.DeleteHeader delete => (delete.Name, ""),
+        HttpAction.SetVariable variable => (variable.Name, variable.Value),
+        HttpAction.SetPath path => ("", path.Path),
+        HttpAction.ReplacePath replace => ("", replace.With),
+        HttpAction.Redirect redirect => ("", redirect.Location),
+        _ => ("", ""),
+    };
 }

@@ -1,4 +1,5 @@
 using HaActors.Net.Certificates;
+using HaActors.Net.Proxy.Broker;
 using HaActors.Net.Proxy.Cache;
 using HaActors.Net.Proxy.Compressors;
 using HaActors.Net.Proxy.Core;
@@ -9,7 +10,7 @@ namespace HaActors.Net.Proxy.Stages;
 /// <summary>The order of the stages. A request passes them from the top, and a server's response from the bottom.</summary>
 internal static class StageList
 {
-    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates)
+    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, BrokerClient? broker)
     {
         var passwords = new PasswordChecks(loop);
         return
@@ -25,7 +26,7 @@ internal static class StageList
             new BackendSelectionStage(),
             new BodySizeStage(),
             new RuleStage(RuleOwner.Backend, passwords),
-            new StaticFolderStage(loop),
+            new StaticFolderStage(loop, broker),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.
             new CacheStage(loop, loop.Layers.Get<CacheRegistry>()),
         ];

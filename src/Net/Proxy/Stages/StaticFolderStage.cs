@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Proxy.Broker;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Folders;
 using HaActors.Net.Proxy.Pipeline;
@@ -8,7 +9,7 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Proxy.Stages;
 
 /// <summary>Serves the folder of a backend with <c>root</c>. Only requests for such a backend allocate.</summary>
-internal sealed class StaticFolderStage(EventLoop loop) : RequestStage("static-folder")
+internal sealed class StaticFolderStage(EventLoop loop, BrokerClient? broker) : RequestStage("static-folder")
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -28,7 +29,7 @@ internal sealed class StaticFolderStage(EventLoop loop) : RequestStage("static-f
             return request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
         if (DiskThreads.IsOverloaded)
             return request.Fail(503, "too many requests wait for the disk", SessionOutcome.NoResources);
-        var transfer = new FileTransfer(loop, request, new FileResponse(folder, new FileRequest(request)));
+        var transfer = new FileTransfer(loop, request, new FileResponse(folder, new FileRequest(request), broker));
         request.ContentSource = transfer;
         transfer.Start();
         return request.Suspend(transfer, Timeout);

@@ -6,10 +6,10 @@ namespace HaActors.Net.Proxy.Supervision;
 /// <summary>Receives the results of the watchdog, on its thread.</summary>
 public interface IWatchdogListener
 {
-    /// <summary>Called twice a second while no event loop is stuck.</summary>
+    /// <summary>Called twice a second until an event loop is considered hung.</summary>
     void OnAlive();
 
-    /// <summary>Called once, when an event loop is considered hung. Only a restart of the process can replace it.</summary>
+    /// <summary>Called once, when an event loop is considered hung. Only a new process can replace it.</summary>
     /// <param name="isSpinning">True if the thread is using CPU time; false if it is blocked.</param>
     void OnHung(int loop, TimeSpan duration, bool isSpinning);
 }
@@ -32,20 +32,18 @@ internal sealed class LoopWatchdog(EventLoop[] loops, IWatchdogListener listener
     /// <summary>Observes every loop once, and gives it work for the next observation.</summary>
     public void Check()
     {
-        var isAlive = true;
         for (var i = 0; i < loops.Length && !_isStopped; i++)
         {
             var detector = _detectors[i];
             detector.Observe(loops[i].Steps, Interval);
             loops[i].PostUnlessStopped(static _ => { });
-            isAlive &= detector.Stalled == TimeSpan.Zero;
             if (detector.Stalled < MaxStall)
                 continue;
             _isStopped = true;
             listener.OnHung(i, detector.Stalled, detector.IsSpinning);
         }
 
-        if (isAlive && !_isStopped)
+        if (!_isStopped)
             listener.OnAlive();
     }
 

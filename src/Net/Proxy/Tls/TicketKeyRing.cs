@@ -9,14 +9,22 @@ public sealed class TicketKeyRing
     // The first key encrypts new tickets.
     private volatile TicketKey[] _keys = [TicketKey.Generate()];
 
+    /// <summary>Raised on the caller's thread after the keys were replaced.</summary>
+    public event Action? Changed;
+
     /// <summary>The key that encrypts new tickets.</summary>
     public TicketKey Current => _keys[0];
 
     /// <summary>All keys whose tickets are accepted, <see cref="Current"/> first.</summary>
     public IReadOnlyList<TicketKey> All => _keys;
 
-    public void Replace(TicketKey current, IEnumerable<TicketKey> accepted) =>
+    public void Replace(TicketKey current, IEnumerable<TicketKey> accepted)
+    {
+        var before = _keys;
         _keys = [.. accepted.Prepend(current).DistinctBy(key => key.Id)];
+        if (!before.SequenceEqual(_keys))
+            Changed?.Invoke();
+    }
 
     internal TicketKey? Find(ReadOnlySpan<byte> name)
     {

@@ -23,8 +23,8 @@ public sealed class LimitActorTests : VirtualTimeTest
             Text = "src conn-rate 1/10s",
             ThenText = "ban 1h",
         };
-        var table = Assert.Single(DataPlane.Guard.UpdateLimits("www", [limit]));
-        var limits = Start(LimitActor.Props(Replication, DataPlane.Guard, Timings.LimitInterval));
+        var table = Assert.Single(DataPlane.Limits.UpdateLimits("www", [limit]));
+        var limits = Start(LimitActor.Props(Replication, DataPlane.Limits, Timings.LimitInterval));
 
         Assert.True(table.RecordRefusal(LimitSource.FromAddress([10, 0, 0, 1], limit.Key), now: 1_000_000));
 

@@ -160,7 +160,7 @@ public sealed class LimitCountersTests
     [Fact]
     public void Counts_of_a_limit_with_another_period_are_not_merged()
     {
-        var (here, same, other) = (new ClientGuard(), new ClientGuard(), new ClientGuard());
+        var (here, same, other) = (new LimitRegistry(), new LimitRegistry(), new LimitRegistry());
         here.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
             .Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
         same.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30), Max = 100 }]);
@@ -174,10 +174,10 @@ public sealed class LimitCountersTests
     [Fact]
     public void Request_counts_survive_a_reload_that_changes_the_table_size()
     {
-        var (guard, limit, source) = (new ClientGuard(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
-        guard.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
+        var (limits, limit, source) = (new LimitRegistry(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
+        limits.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
 
-        var resized = guard.UpdateLimits("www", [limit with { Size = 100_000 }]).Single();
+        var resized = limits.UpdateLimits("www", [limit with { Size = 100_000 }]).Single();
 
         Assert.True(resized.IsExceeded(source, Environment.TickCount64));
     }

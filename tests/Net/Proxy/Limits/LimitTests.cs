@@ -29,7 +29,7 @@ public sealed class LimitTests
 
         third.ExpectReset();
         WaitUntil(() => plane.Www.Denied == 1, "the count");
-        Assert.Equal(1, plane.Plane.Guard.ReadLimits().Single().Refused);
+        Assert.Equal(1, plane.Plane.Limits.ReadLimits().Single().Refused);
     }
 
     [Fact]
@@ -44,12 +44,12 @@ public sealed class LimitTests
     public void Limits_of_a_removed_frontend_are_dropped()
     {
         using var plane = With(false, new LimitSettings("l", Source, LimitCount.OpenConnections, 2, default, Reject));
-        plane.Plane.Guard.RetainFrontends([plane.Frontend.Name]);
-        Assert.Single(plane.Plane.Guard.ReadLimits());
+        plane.Plane.Limits.RetainFrontends([plane.Frontend.Name]);
+        Assert.Single(plane.Plane.Limits.ReadLimits());
 
-        plane.Plane.Guard.RetainFrontends([]);
+        plane.Plane.Limits.RetainFrontends([]);
 
-        Assert.Empty(plane.Plane.Guard.ReadLimits());
+        Assert.Empty(plane.Plane.Limits.ReadLimits());
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class LimitTests
         client.SendText(Get("ann-secret"));
 
         Assert.StartsWith("HTTP/1.1 429 ", client.ReceiveToEnd());
-        Assert.Equal("X-Key ann-secr…", Assert.Single(plane.Plane.Guard.TakeHits(10)).Source);
+        Assert.Equal("X-Key ann-secr…", Assert.Single(plane.Plane.Limits.TakeHits(10)).Source);
     }
 
     [Fact]
@@ -164,7 +164,7 @@ public sealed class LimitTests
             WithHttp(new LimitSettings("l", Source, LimitCount.Requests, 0, Hour, new LimitAction.Tarpit(TimeSpan.FromMinutes(1))));
         var client = plane.Connect();
         client.SendText(HttpProxyFixture.Get);
-        WaitUntil(() => plane.Plane.Guard.ReadLimits().Single().Refused == 1, "the refusal");
+        WaitUntil(() => plane.Plane.Limits.ReadLimits().Single().Refused == 1, "the refusal");
 
         client.Dispose();
 
@@ -215,10 +215,10 @@ public sealed class LimitTests
             client.Expect(HttpProxyFixture.Ok);
         }
 
-        var hit = Assert.Single(plane.Plane.Guard.TakeHits(10));
+        var hit = Assert.Single(plane.Plane.Limits.TakeHits(10));
         Assert.Equal(
             ("www", "l", IPNetwork.Parse("127.0.0.1/32"), "127.0.0.1"), (hit.Frontend, hit.Limit.Name, hit.Network!.Value, hit.Source));
-        Assert.Equal(4, plane.Plane.Guard.ReadLimits().Single().Refused);
+        Assert.Equal(4, plane.Plane.Limits.ReadLimits().Single().Refused);
     }
 
     [Fact]

@@ -37,19 +37,22 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Log_lines_go_to_the_renamed_file_until_the_log_is_reopened()
+    public void Lines_of_two_sinks_are_not_mixed()
     {
-        using var sink = new FileSink(LogFile);
-        Write(sink, "first");
-        File.Move(LogFile, Old);
-        Write(sink, "renamed");
+        using (FileSink first = new(LogFile), second = new(LogFile))
+        {
+            for (var i = 0; i < 1000; i++)
+                Assert.Equal(0, first.Write(Encoding.ASCII.GetBytes(new string('a', 333))) + second.Write("b"u8) + second.Flush());
+        }
 
-        sink.Reopen();
-        Write(sink, "of the batch that was begun");
-        Write(sink, "new");
+        Assert.Equal([new string('a', 333), "b"], File.ReadLines(LogFile).Distinct().Order());
+    }
 
-        Assert.Equal("first\nrenamed\nof the batch that was begun\n", File.ReadAllText(Old));
-        Assert.Equal("new\n", File.ReadAllText(LogFile));
+    [Fact]
+    public void Lines_that_a_full_disk_rejects_are_counted()
+    {
+        using var sink = new FileSink("/dev/full");
+        Assert.Equal(2, sink.Write("first"u8) + sink.Write("second"u8) + sink.Flush());
     }
 
     [Fact]
@@ -65,27 +68,12 @@ public sealed class FileSinkTests : IDisposable
     }
 
     [Fact]
-    public void Failed_reopen_throws_and_keeps_the_old_file()
-    {
-        var folder = Path.Combine(_folder, "gone");
-        var moved = Path.Combine(_folder, "moved");
-        Directory.CreateDirectory(folder);
-        using var sink = new FileSink(Path.Combine(folder, "sessions.log"));
-        Directory.Move(folder, moved);
-
-        Assert.Equal($"{folder}/sessions.log: No such file or directory", Assert.Throws<IOException>(sink.Reopen).Message);
-        Write(sink, "kept");
-
-        Assert.Equal("kept\n", File.ReadAllText(Path.Combine(moved, "sessions.log")));
-    }
-
-    [Fact]
     public void Reopen_closes_the_rotated_file_even_when_nothing_is_being_logged()
     {
         using var log = new SessionLog(new FileSink(LogFile));
         File.Move(LogFile, Old);
 
-        log.Reopen();
+        log.Configure(new FileSink(LogFile), sample: 1);
 
         Assert.True(SpinWait.SpinUntil(() => !IsOpen(Old), ProxyFixture.TestTimeout), "the renamed file stays open");
         Assert.True(IsOpen(LogFile));
@@ -100,17 +88,19 @@ public sealed class FileSinkTests : IDisposable
         Skip.IfNot(File.Exists("/usr/sbin/logrotate"), "logrotate is not installed");
         var configuration = Path.Combine(_folder, "rotate.conf");
         File.WriteAllText(configuration, $"\"{LogFile}\" {{\n  rotate 9\n  nocreate\n  {way}\n}}\n");
-        using var sink = new FileSink(LogFile);
+        var sink = new FileSink(LogFile);
         for (var turn = 0; turn < 3; turn++)
         {
             Write(sink, $"line {turn}");
             Rotate(configuration);
-            if (way != "copytruncate")
-                sink.Reopen();
-            sink.Flush();
+            if (way == "copytruncate")
+                continue;
+            sink.Dispose();
+            sink = new FileSink(LogFile);
         }
 
         Write(sink, "line 3");
+        sink.Dispose();
 
         string[] files = [$"{LogFile}.3", $"{LogFile}.2", Old, LogFile];
         Assert.Equal(["line 0\n", "line 1\n", "line 2\n", "line 3\n"], files.Select(File.ReadAllText));

@@ -13,7 +13,7 @@ public sealed class LogSinkTests
     {
         using var daemon = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
         daemon.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1", "edge");
+        using var sink = new SyslogSink(new SyslogTarget(daemon.LocalEndPoint!, Facility: 16, "h1", "edge"));
 
         Assert.Equal(0, sink.Write("a line"u8) + sink.Flush());
 
@@ -28,7 +28,7 @@ public sealed class LogSinkTests
         const int burst = 150;      // more than fit into two calls
         using var daemon = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveTimeout = 30_000 };
         daemon.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        using var sink = new SyslogSink(daemon.LocalEndPoint!, facility: 16, "h1", "edge");
+        using var sink = new SyslogSink(new SyslogTarget(daemon.LocalEndPoint!, Facility: 16, "h1", "edge"));
 
         var lost = 0;
         for (var i = 0; i < burst; i++)
@@ -44,7 +44,7 @@ public sealed class LogSinkTests
     public void Syslog_lines_are_dropped_until_the_unix_socket_exists()
     {
         var path = Path.Combine(Path.GetTempPath(), $"hatest-log-{Guid.NewGuid():N}");
-        using var sink = new SyslogSink(new UnixDomainSocketEndPoint(path), 16, "h1", "edge");
+        using var sink = new SyslogSink(new SyslogTarget(new UnixDomainSocketEndPoint(path), 16, "h1", "edge"));
         Assert.Equal(0, sink.Write("lost"u8) + sink.Write("as well"u8));
         Assert.Equal(2, sink.Flush());
 
@@ -65,7 +65,7 @@ public sealed class LogSinkTests
     [Fact]
     public void Syslog_line_is_dropped_without_an_exception_if_no_socket_can_be_created()
     {
-        using var sink = new SyslogSink(new Unsupported(), 16, "h1", "edge");
+        using var sink = new SyslogSink(new SyslogTarget(new Unsupported(), 16, "h1", "edge"));
         Assert.Equal(1, sink.Write("lost"u8) + sink.Flush());
     }
 

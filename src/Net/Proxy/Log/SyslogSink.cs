@@ -5,80 +5,64 @@ using System.Runtime.InteropServices;
 using System.Text;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
+using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Proxy.Log;
 
-/// <summary>Writes lines to a stream, such as standard output.</summary>
-public sealed class StreamSink(Stream stream) : ILogSink
+/// <summary>A syslog daemon, and how this node identifies its lines there.</summary>
+/// <param name="Endpoint">An IP endpoint or a Unix socket.</param>
+/// <param name="Facility">0-23 (RFC 3164 section 4.1.1); local0 is 16.</param>
+/// <param name="Host">The name of this node. Omitted on a local socket, where the daemon knows it.</param>
+/// <param name="Program">The tag, without the process ID.</param>
+public sealed record SyslogTarget(EndPoint Endpoint, int Facility, string Host, string Program)
 {
-    private readonly BufferedStream _buffered = new(stream, 64 * 1024);
+    /// <summary>What stands between the date and the text of a line.</summary>
+    public string Tag => $"{(Endpoint is IPEndPoint ? $"{Host} " : "")}{Program}[{Environment.ProcessId}]: ";
 
-    public int Write(ReadOnlySpan<byte> line)
+    /// <summary>Returns a connected socket; null if that is not possible now.</summary>
+    public SafeHandle? Connect()
     {
+        Socket? socket = null;
         try
         {
-            _buffered.Write(line);
-            _buffered.WriteByte((byte)'\n');
-            return 0;
+            socket = new Socket(Endpoint.AddressFamily, SocketType.Dgram, ProtocolType.Unspecified);
+            socket.Connect(Endpoint);
+            return new SafeFileHandle(FileDescriptor.Duplicate((int)socket.Handle, 0), ownsHandle: true) is { IsInvalid: false } copy
+                ? copy
+                : null;
         }
-        catch (Exception e) when (IsWriteFailure(e))
+        catch (SocketException)
         {
-            return 1;
+            return null;
+        }
+        finally
+        {
+            socket?.Dispose();
         }
     }
-
-    public int Flush()
-    {
-        IgnoreWriteFailure(_buffered.Flush);
-        return 0;
-    }
-
-    public void Dispose() => IgnoreWriteFailure(_buffered.Dispose);
-
-    private static void IgnoreWriteFailure(Action write)
-    {
-        try
-        {
-            write();
-        }
-        catch (Exception e) when (IsWriteFailure(e))
-        {
-        }
-    }
-
-    // Write failures, such as a full disk, only lose lines. They must not end the log thread.
-    private static bool IsWriteFailure(Exception e) => e is IOException or ObjectDisposedException;
 }
 
 /// <summary>
 /// Sends RFC 3164 datagrams to a syslog daemon over UDP or a local socket, as HAProxy does. A datagram that cannot be sent immediately is
 /// lost. An unreachable daemon is retried with the next line.
 /// </summary>
-public sealed class SyslogSink : ILogSink
+/// <param name="connect">See <see cref="SyslogTarget"/>, also for the other parameters.</param>
+public sealed class SyslogSink(Func<SafeHandle?> connect, int facility, string tag) : ILogSink
 {
     private const int Informational = 6;    // RFC 3164 section 4.1.1, severity
     private const int MaxLineLength = 1024;   // RFC 3164 section 4.1
     private const int MaxJsonLength = 8096;   // rsyslog's default limit
     private const int LinesPerCall = 64;
 
-    private readonly EndPoint _target;
-    private readonly int _priority;
-    private readonly string _tag;
+    private readonly int _priority = (facility * 8) + Informational;
     private readonly DatagramBatch _batch = new(LinesPerCall, MaxJsonLength);
     private byte[] _prefix = [];
     private long _second = -1;
-    private Socket? _socket;
+    private SafeHandle? _socket;
 
-    /// <param name="target">An IP endpoint or a Unix socket.</param>
-    /// <param name="facility">0-23 (RFC 3164 section 4.1.1); local0 is 16.</param>
-    /// <param name="host">The name of this node. Omitted on a local socket, where the daemon knows it.</param>
-    /// <param name="program">The tag, without the process ID.</param>
-    public SyslogSink(EndPoint target, int facility, string host, string program)
+    public SyslogSink(SyslogTarget target)
+        : this(target.Connect, target.Facility, target.Tag)
     {
-        _target = target;
-        _priority = (facility * 8) + Informational;
-        var tag = $"{program}[{Environment.ProcessId}]: ";
-        _tag = target is IPEndPoint ? $"{host} {tag}" : tag;
     }
 
     public int Write(ReadOnlySpan<byte> line)
@@ -97,9 +81,10 @@ public sealed class SyslogSink : ILogSink
         var lost = 0;
         for (var at = 0; at < _batch.Count;)
         {
-            if (!TryConnect())
+            _socket ??= connect();
+            if (_socket is null)
                 return EndBatch(lost + _batch.Count - at);
-            var sent = _batch.Send((int)_socket!.Handle, at);
+            var sent = _batch.Send((int)_socket.DangerousGetHandle(), at);
             if (sent > 0)
             {
                 at += sent;
@@ -146,23 +131,6 @@ public sealed class SyslogSink : ILogSink
         // RFC 3164 section 4.1.2: a day below 10 is padded with a space.
         if (date[5] == ' ')
             date = date.Insert(4, " ");
-        return _prefix = Encoding.UTF8.GetBytes($"<{_priority}>{date} {_tag}");
-    }
-
-    private bool TryConnect()
-    {
-        if (_socket is not null)
-            return true;
-        try
-        {
-            _socket = new Socket(_target.AddressFamily, SocketType.Dgram, ProtocolType.Unspecified);
-            _socket.Connect(_target);
-            return true;
-        }
-        catch (SocketException)
-        {
-            Disconnect();
-            return false;
-        }
+        return _prefix = Encoding.UTF8.GetBytes($"<{_priority}>{date} {tag}");
     }
 }

@@ -1,0 +1,58 @@
+namespace HaActors.Net.Files;
+
+/// <summary>
+/// The content of the files that some code has read through <see cref="InputFile"/>. The same code can then run again without access to the
+/// files, in another process or after they have changed.
+/// </summary>
+/// <param name="Contents">By path.</param>
+internal sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
+{
+    [ThreadStatic]
+    private static FileSnapshot? _recording;
+
+    [ThreadStatic]
+    private static FileSnapshot? _replaying;
+
+    public static FileSnapshot Empty => new([]);
+
+    /// <summary>Runs an action and returns the files that it has read on this thread.</summary>
+    public static FileSnapshot Record(Action read)
+    {
+        var snapshot = _recording = Empty;
+        try
+        {
+            read();
+            return snapshot;
+        }
+        finally
+        {
+            _recording = null;
+        }
+    }
+
+    public static FileSnapshot Merge(IEnumerable<FileSnapshot> snapshots) =>
+        new(snapshots.SelectMany(snapshot => snapshot.Contents).DistinctBy(file => file.Key).ToDictionary());
+
+    /// <summary>Runs an action that can read only the files of this snapshot.</summary>
+    public void Replay(Action read)
+    {
+        _replaying = this;
+        try
+        {
+            read();
+        }
+        finally
+        {
+            _replaying = null;
+        }
+    }
+
+    /// <summary>Returns a file's recorded content during a replay, otherwise null.</summary>
+    /// <exception cref="InputFileException">The file was not recorded.</exception>
+    public static byte[]? Find(string file) => _replaying is null
+        ? null
+        : _replaying.Contents.GetValueOrDefault(file) ?? throw new InputFileException(file, "the node has not supplied the file");
+
+    /// <summary>Adds a file to the current recording, if there is one.</summary>
+    public static void Add(string file, byte[] content) => _recording?.Contents[file] = content;
+}

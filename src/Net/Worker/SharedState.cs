@@ -1,0 +1,72 @@
+using System.Collections.Concurrent;
+using System.Net;
+using HaActors.Net.Certificates;
+using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Worker.Protocol;
+using static HaActors.Net.Worker.Protocol.WorkerRequest;
+
+namespace HaActors.Net.Worker;
+
+/// <summary>The objects that the node's actors change directly. The worker has copies, which this class keeps up to date.</summary>
+internal sealed class SharedState
+{
+    private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
+    private readonly PoolState _pools;
+    private int _isBanUpdateQueued;
+
+    /// <param name="current">Returns the worker, on the control thread.</param>
+    public SharedState(ControlThread control, Func<WorkerProcess?> current, PoolState pools)
+    {
+        _pools = pools;
+        Guard.ListsChanged += () => Update(SendLists);
+        TicketKeys.Changed += () => Update(SendTicketKeys);
+        Certificates.Changed += () => Update(SendCertificates);
+        Certificates.ChallengesChanged += () => Update(SendChallenges);
+        // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
+        Guard.Bans.Changed += (network, end) =>
+        {
+            _changedBans[network] = end;
+            if (Interlocked.Exchange(ref _isBanUpdateQueued, 1) == 0)
+                control.Post(() => SendChangedBans(current()));
+        };
+
+        void Update(Action<WorkerProcess?> send) => control.Run(() => send(current()));
+    }
+
+    public ClientGuard Guard { get; } = new();
+
+    public TicketKeyRing TicketKeys { get; } = new();
+
+    public LiveCertificates Certificates { get; } = new();
+
+    public void Replay(WorkerProcess worker)
+    {
+        SendLists(worker);
+        worker.Send(new SetBans([.. Guard.Bans.All().Select(ban => new NetworkBan(ban.Network, ban.EndUnixMs))]));
+        SendTicketKeys(worker);
+        SendCertificates(worker);
+        SendChallenges(worker);
+    }
+
+    private void SendLists(WorkerProcess? worker) => worker?.Send(new SetClientLists(Guard.Lists));
+
+    private void SendTicketKeys(WorkerProcess? worker) => worker?.Send(new SetTicketKeys([.. TicketKeys.All.Select(key => key.Export())]));
+
+    private void SendCertificates(WorkerProcess? worker) => worker?.Send(new SetCertificates(Certificates.Export(), _pools.RenewalFiles));
+
+    private void SendChallenges(WorkerProcess? worker) => worker?.Send(new SetChallenges([.. Certificates.Challenges?.Challenges ?? []]));
+
+    private void SendChangedBans(WorkerProcess? worker)
+    {
+        Volatile.Write(ref _isBanUpdateQueued, 0);
+        List<NetworkBan> bans = [];
+        foreach (var network in _changedBans.Keys)
+        {
+            if (_changedBans.TryRemove(network, out var end))
+                bans.Add(new NetworkBan(network, end));
+        }
+
+        worker?.Send(new SetBans([.. bans]));
+    }
+}
