@@ -129,7 +129,7 @@ internal sealed class ExplorerSite : IDisposable
         lock (_lifecycle[name])
         {
             if (_inService.TryGetValue(name, out var process))
-                LabNative.Signal(process, signal);
+                NodeProcesses.Signal(process, signal);
         }
     }
 

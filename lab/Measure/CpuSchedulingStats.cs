@@ -1,4 +1,5 @@
 using System.Globalization;
+using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Measure;
 
@@ -8,7 +9,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
     /// <summary>True if the threads spent more time waiting for a CPU than running.</summary>
     public bool IsStarved => Waited > Ran;
 
-    /// <summary>Returns the totals since the threads started. Processes that have exited are ignored.</summary>
+    /// <summary>Returns the totals of the processes and their workers since the threads started. Those that have exited are ignored.</summary>
     /// <param name="names">The names of the threads to include; empty for all.</param>
     public static CpuSchedulingStats Read(IEnumerable<int> processes, params string[] names)
     {
@@ -21,7 +22,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
     public static List<(string Thread, CpuSchedulingStats Share)> ByThread(IEnumerable<int> processes, params string[] names)
     {
         List<(string, CpuSchedulingStats)> shares = [];
-        foreach (var thread in processes.SelectMany(ListThreads))
+        foreach (var thread in processes.SelectMany(WithWorkers).Distinct().SelectMany(NodeProcesses.ListThreads))
         {
             try
             {
@@ -42,18 +43,8 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
         return shares;
     }
 
+    private static IEnumerable<int> WithWorkers(int process) => NodeProcesses.FindWorkers(process).Prepend(process);
+
     private static TimeSpan ParseNanoseconds(string text) =>
         new(long.Parse(text, CultureInfo.InvariantCulture) / TimeSpan.NanosecondsPerTick);
-
-    private static string[] ListThreads(int process)
-    {
-        try
-        {
-            return Directory.GetDirectories($"/proc/{process}/task");
-        }
-        catch (IOException)
-        {
-            return [];
-        }
-    }
 }

@@ -85,9 +85,9 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <summary>Sends SIGSTOP, then SIGCONT after a delay. Meanwhile the kernel responds but the process does not.</summary>
     public void Pause(TimeSpan time)
     {
-        LabNative.Signal(Running.Id, LabNative.SigStop);
+        NodeProcesses.Signal(Running.Id, LabNative.SigStop);
         Thread.Sleep(time);
-        LabNative.Signal(Running.Id, LabNative.SigContinue);
+        NodeProcesses.Signal(Running.Id, LabNative.SigContinue);
     }
 
     /// <summary>Stops the process and drops the host's frames while an action runs, as a snapshot of a virtual machine does.</summary>
@@ -96,10 +96,10 @@ public sealed class LabNode(string name, string address, string programs, string
         var table = $"bridge paused_{Name}";
         LabNetwork.RunSwitchNft($"add table {table}; add chain {table} frames {{ type filter hook forward priority 0; }}; "
             + $"add rule {table} frames iifname {Name} drop; add rule {table} frames oifname {Name} drop");
-        LabNative.Signal(Running.Id, LabNative.SigStop);
+        NodeProcesses.Signal(Running.Id, LabNative.SigStop);
         meanwhile();
         LabNetwork.RunSwitchNft($"delete table {table}");
-        LabNative.Signal(Running.Id, LabNative.SigContinue);
+        NodeProcesses.Signal(Running.Id, LabNative.SigContinue);
     }
 
     /// <summary>Sends SIGTERM and returns the node's exit status.</summary>
@@ -130,13 +130,15 @@ public sealed class LabNode(string name, string address, string programs, string
 
     public int ProcessId => Running.Id;
 
+    public List<int> WorkerIds => NodeProcesses.FindWorkers(ProcessId);
+
     public bool IsRunning => _process is { HasExited: false };
 
-    /// <summary>Resident memory in MB and CPU seconds spent since the process started, from proc(5).</summary>
+    /// <summary>Resident memory in MB and CPU seconds of the node and its workers, from proc(5). Shared pages count twice.</summary>
     public (double ResidentMegabytes, double CpuSeconds) Resources()
     {
-        Running.Refresh();
-        return (Running.WorkingSet64 / 1048576.0, Running.TotalProcessorTime.TotalSeconds);
+        var processes = WorkerIds.Prepend(ProcessId).Select(Process.GetProcessById).ToList();
+        return (processes.Sum(each => each.WorkingSet64) / 1048576.0, processes.Sum(each => each.TotalProcessorTime.TotalSeconds));
     }
 
     /// <summary>

@@ -90,7 +90,9 @@ public sealed class OverloadTrial(string programs, string certificate, Action<st
         var metrics = (PageReader.Read(Host, LabNode.PagesPort, "/metrics") ?? throw new LabException("no metrics")).Split('\n');
         if (Metric("internal_errors_total") > 0)
             throw new LabException($"the proxy had internal errors: {File.ReadAllText(node.Log)}");
-        var data = File.ReadLines($"/proc/{node.ProcessId}/status").Single(line => line.StartsWith("VmData:", StringComparison.Ordinal));
+        if (node.WorkerIds is not [var worker] || File.ReadAllText(node.Log).Contains("connections were lost"))
+            throw new LabException($"the worker has ended: {File.ReadAllText(node.Log)}");
+        var data = File.ReadLines($"/proc/{worker}/status").Single(line => line.StartsWith("VmData:", StringComparison.Ordinal));
         report($"{protocol,-5} {point,-8} served in {same,4} ms, on another frontend in {other,3} ms; "
             + $"{long.Parse(data[7..^2], CultureInfo.InvariantCulture) >> 10} of 512 MB mapped, {Metric("memory_used_bytes") >> 20} of "
             + $"{Metric("memory_budget_bytes") >> 20} MB charged, {Metric("evictions_total")} evictions so far");

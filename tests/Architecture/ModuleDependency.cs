@@ -14,6 +14,8 @@ internal sealed record ModuleDependency(string Folder, string From, string To)
     public static ILookup<ModuleDependency, string> Read(params Assembly[] assemblies) =>
         (from type in new ArchLoader().LoadAssemblies(assemblies).Build().Types
          from used in type.Dependencies.Select(dependency => dependency.Target).Distinct()
+         // The library merges type parameters of the same name, whichever type declares them.
+         where !used.IsGenericParameter
          let source = type.Namespace.FullName
          let target = used.Namespace?.FullName ?? ""
          where source != target && IsOwn(source) && IsOwn(target)

@@ -149,7 +149,7 @@ internal static class CounterSum
     };
 
     private static ImmutableArray<long> Add(ImmutableArray<long> newer, ImmutableArray<long> older) =>
-        [.. Enumerable.Range(0, Math.Max(newer.Length, older.Length)).Select(i => newer.ElementAtOrDefault(i) + older.ElementAtOrDefault(i))];
+        newer.IsEmpty ? older : [.. newer.Select((count, i) => count + older.ElementAtOrDefault(i))];
 
     // Returns the same array if there is nothing to add, so that the node's actors can skip an unchanged backend.
     private static ImmutableArray<T> Merge<T>(ImmutableArray<T> newer, ImmutableArray<T> older, Func<T, string> getName, Func<T, T, T> add)

@@ -42,7 +42,8 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
 
     public IEnumerable<LimitCountBatch> ReadCounts() => ReadCounts(request => Call(request, ReplyChecks.CheckCounts));
 
-    public bool TryMergeCounts(LimitCountBatch batch) => control.Run(() => current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false);
+    public bool TryMergeCounts(LimitCountBatch batch) =>
+        control.Run(() => current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false);
 
     public List<(string Frontend, LimitSettings Limit)> SweepCounts() =>
     [

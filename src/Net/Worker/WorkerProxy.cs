@@ -128,8 +128,8 @@ public sealed class WorkerProxy : IDataPlane
 
     public TopSample TakeTopSample() => Call(TopSample.Empty, new WorkerRequest.TakeTopSample());
 
-    public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) =>
-        Call([new RouteStep("result", "The connection waits, because the proxy's worker is not running.")], new WorkerRequest.TraceRoute(query));
+    public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => Call(
+        [new RouteStep("result", "The connection waits, because the proxy's worker is not running.")], new WorkerRequest.TraceRoute(query));
 
     public void ResetPeaks() => _control.Run(_proxy.Workers.ResetPeaks);
 
@@ -166,7 +166,8 @@ public sealed class WorkerProxy : IDataPlane
     private static SessionFilter Translate(SessionFilter filter, WorkerProcess worker) =>
         filter with { Id = filter.Id - (worker.Generation * SessionsPerWorker) };
 
-    private T Call<T>(T fallback, WorkerRequest<T> request) => _control.Run(() => Current is null ? fallback : Current.CallOr(fallback, request));
+    private T Call<T>(T fallback, WorkerRequest<T> request) =>
+        _control.Run(() => Current is null ? fallback : Current.CallOr(fallback, request));
 
     private void ChangeFrontends(Action<FrontendState> change) => _control.Run(() =>
     {

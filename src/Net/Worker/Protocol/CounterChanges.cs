@@ -29,7 +29,9 @@ internal sealed class CounterChanges
     public DataPlaneCounters Restore(DataPlaneCounters reply)
     {
         var backends = reply.Backends.Select(backend =>
-            backend.Servers.IsEmpty && _previous.TryGetValue(backend.Backend, out var before) ? backend with { Servers = before } : backend);
+            backend.Servers.IsEmpty && _previous.TryGetValue(backend.Backend, out var before)
+                ? backend with { Servers = before }
+                : backend);
         var counters = reply with { Backends = [.. backends] };
         Remember(counters);
         return counters;

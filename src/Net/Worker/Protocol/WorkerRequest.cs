@@ -60,85 +60,85 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 internal abstract record WorkerRequest
 {
     /// <summary>A request whose reply is true.</summary>
-    public abstract record Command : WorkerRequest<bool>;
+    internal abstract record Command : WorkerRequest<bool>;
 
     /// <summary>The first request. Carries the broker's socket and the lifeline, whose end kills the worker.</summary>
     /// <param name="Build">The node's <see cref="WorkerJson.Build"/>.</param>
-    public sealed record Start(Guid Build, int Loops, ProxyLimits Limits) : WorkerRequest<WorkerStarted>;
+    internal sealed record Start(Guid Build, int Loops, ProxyLimits Limits) : WorkerRequest<WorkerStarted>;
 
     /// <summary>Carries the listening sockets of each endpoint in <paramref name="Opened"/>.</summary>
-    public sealed record OpenFrontend(FrontendSettings Frontend, FileSnapshot Files, ImmutableArray<IPEndPoint> Opened) : Command;
+    internal sealed record OpenFrontend(FrontendSettings Frontend, FileSnapshot Files, ImmutableArray<IPEndPoint> Opened) : Command;
 
-    public sealed record CloseFrontend(string Frontend) : Command;
+    internal sealed record CloseFrontend(string Frontend) : Command;
 
-    public sealed record SetHolding(bool IsHolding) : Command;
+    internal sealed record SetHolding(bool IsHolding) : Command;
 
     /// <param name="KeepsHttp">True if the pool's HTTP settings are omitted, because they are those of its predecessor.</param>
-    public sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;
+    internal sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;
 
-    public sealed record SetStopping(bool IsStopping) : Command;
+    internal sealed record SetStopping(bool IsStopping) : Command;
 
-    public sealed record SetClientLists(ClientLists Lists) : Command;
+    internal sealed record SetClientLists(ClientLists Lists) : Command;
 
-    public sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
+    internal sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
 
     /// <param name="Keys">Exported, the current one first.</param>
-    public sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;
+    internal sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;
 
     /// <param name="Files">Those of the pools with a client certificate, which load them again.</param>
-    public sealed record SetCertificates(CertificateReplacements Certificates, FileSnapshot Files) : Command;
+    internal sealed record SetCertificates(CertificateReplacements Certificates, FileSnapshot Files) : Command;
 
-    public sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
+    internal sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
 
     /// <summary>Carries the log file, if there is one. Without a file or syslog, the log is off.</summary>
-    public sealed record ConfigureLog(int Sample, SyslogHeader? Syslog) : Command;
+    internal sealed record ConfigureLog(int Sample, SyslogHeader? Syslog) : Command;
 
-    public sealed record KillSessions(SessionFilter Filter, SessionOutcome Outcome) : WorkerRequest<int>;
+    internal sealed record KillSessions(SessionFilter Filter, SessionOutcome Outcome) : WorkerRequest<int>;
 
-    public sealed record ListSessions(SessionFilter Filter, int Max) : WorkerRequest<ImmutableArray<SessionInfo>>;
+    internal sealed record ListSessions(SessionFilter Filter, int Max) : WorkerRequest<ImmutableArray<SessionInfo>>;
 
-    public sealed record TakeStickChanges(int Max) : WorkerRequest<ImmutableArray<StickEntry>>;
+    internal sealed record TakeStickChanges(int Max) : WorkerRequest<ImmutableArray<StickEntry>>;
 
-    public sealed record ReadStickEntries(string? Backend, StickCursor From, int Max) : WorkerRequest<StickPage>;
+    internal sealed record ReadStickEntries(string? Backend, StickCursor From, int Max) : WorkerRequest<StickPage>;
 
-    public sealed record MergeStickEntries(ImmutableArray<StickEntry> Entries) : WorkerRequest<ImmutableArray<StickEntry>>;
+    internal sealed record MergeStickEntries(ImmutableArray<StickEntry> Entries) : WorkerRequest<ImmutableArray<StickEntry>>;
 
-    public sealed record ListStickTables : WorkerRequest<ImmutableArray<StickTableInfo>>;
+    internal sealed record ListStickTables : WorkerRequest<ImmutableArray<StickTableInfo>>;
 
-    public sealed record TakeLimitHits(int Max) : WorkerRequest<ImmutableArray<NamedLimitHit>>;
+    internal sealed record TakeLimitHits(int Max) : WorkerRequest<ImmutableArray<NamedLimitHit>>;
 
-    public sealed record TakeChangedCounts : WorkerRequest<ImmutableArray<LimitCountBatch>>;
+    internal sealed record TakeChangedCounts : WorkerRequest<ImmutableArray<LimitCountBatch>>;
 
     /// <summary>Reads the next page of all counts. An empty page is the last.</summary>
     /// <param name="Cursor">Any number that identifies the reader. A new one starts at the beginning.</param>
-    public sealed record ReadCounts(long Cursor) : WorkerRequest<ImmutableArray<LimitCountBatch>>;
+    internal sealed record ReadCounts(long Cursor) : WorkerRequest<ImmutableArray<LimitCountBatch>>;
 
-    public sealed record MergeCounts(LimitCountBatch Batch) : WorkerRequest<bool>;
+    internal sealed record MergeCounts(LimitCountBatch Batch) : WorkerRequest<bool>;
 
-    public sealed record SweepCounts : WorkerRequest<ImmutableArray<LimitName>>;
+    internal sealed record SweepCounts : WorkerRequest<ImmutableArray<LimitName>>;
 
-    public sealed record ReadRefusals : WorkerRequest<ImmutableArray<LimitRefusals>>;
+    internal sealed record ReadRefusals : WorkerRequest<ImmutableArray<LimitRefusals>>;
 
-    public sealed record RetainLimits(ImmutableArray<string> Frontends) : Command;
+    internal sealed record RetainLimits(ImmutableArray<string> Frontends) : Command;
 
-    public sealed record PurgeCache(CachePurge Purge) : WorkerRequest<int>;
+    internal sealed record PurgeCache(CachePurge Purge) : WorkerRequest<int>;
 
-    public sealed record TakeFailures : WorkerRequest<ImmutableArray<FailureCount>>;
+    internal sealed record TakeFailures : WorkerRequest<ImmutableArray<FailureCount>>;
 
-    public sealed record TakeTopSample : WorkerRequest<TopSample>;
+    internal sealed record TakeTopSample : WorkerRequest<TopSample>;
 
-    public sealed record TraceRoute(RouteQuery Query) : WorkerRequest<ImmutableArray<RouteStep>>;
+    internal sealed record TraceRoute(RouteQuery Query) : WorkerRequest<ImmutableArray<RouteStep>>;
 
-    public sealed record ResetPeaks : Command;
+    internal sealed record ResetPeaks : Command;
 
     /// <param name="IsFirst">False if the reply may omit the servers whose counters are those of the previous reply.</param>
-    public sealed record ReadCounters(bool IsFirst) : WorkerRequest<DataPlaneCounters>;
+    internal sealed record ReadCounters(bool IsFirst) : WorkerRequest<DataPlaneCounters>;
 
-    public sealed record ReadHealth : WorkerRequest<ProxyHealth>;
+    internal sealed record ReadHealth : WorkerRequest<ProxyHealth>;
 
     /// <summary>Closes all listeners. The open sessions continue.</summary>
-    public sealed record Retire : Command;
+    internal sealed record Retire : Command;
 
     /// <summary>Resets the sessions and writes the rest of the log. The worker then exits.</summary>
-    public sealed record Stop : Command;
+    internal sealed record Stop : Command;
 }

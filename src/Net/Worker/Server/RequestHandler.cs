@@ -14,7 +14,7 @@ using static HaActors.Net.Worker.Protocol.WorkerRequest;
 
 namespace HaActors.Net.Worker.Server;
 
-/// <summary>Owns the worker's <see cref="DataPlane"/> and access log, and applies the node's requests to them. Used by one thread.</summary>
+/// <summary>Owns the worker's proxy and access log, and applies the node's requests to them. Used by one thread.</summary>
 internal sealed class RequestHandler : IDisposable
 {
     private static readonly TimeSpan SocketBufferInterval = TimeSpan.FromMilliseconds(100);
@@ -155,7 +155,7 @@ internal sealed class RequestHandler : IDisposable
     private void Open(OpenFrontend open, List<int> descriptors)
     {
         if (descriptors.Contains(-1))
-            throw new ListenException($"ha.frontends.{open.Frontend.Name}.bind: the worker has no file descriptors left", Errno.TooManyFiles);
+            throw new ListenException($"ha.frontends.{open.Frontend.Name}.bind: the worker is out of descriptors", Errno.TooManyFiles);
         var sockets = open.Opened.Zip(descriptors.Chunk(_plane.Loops.Length)).ToDictionary();
         open.Files.Replay(() => _plane.OpenFrontend(open.Frontend, (_, endpoint, _) =>
         {
@@ -173,7 +173,7 @@ internal sealed class RequestHandler : IDisposable
         descriptors.Clear();
         return file >= 0
             ? new FileSink(new SafeFileHandle(file, ownsHandle: true))
-            : throw new ListenException("the worker has no file descriptors left", Errno.TooManyFiles);
+            : throw new ListenException("the worker is out of descriptors", Errno.TooManyFiles);
     }
 
     private SafeHandle? ConnectSyslog()

@@ -29,7 +29,8 @@ public sealed class WorkerProgram : IWatchdogListener
     public static int Run(ReadOnlySpan<string> arguments)
     {
         // A service manager signals all processes of the service. The node decides when its worker stops.
-        SignalDisposition.Ignore(SignalDisposition.Hangup, SignalDisposition.Interrupt, SignalDisposition.User1, SignalDisposition.Terminate);
+        SignalDisposition.Ignore(
+            SignalDisposition.Hangup, SignalDisposition.Interrupt, SignalDisposition.User1, SignalDisposition.Terminate);
         try
         {
             new WorkerProgram().Serve(WorkerSandbox.Enter(arguments));
@@ -52,7 +53,8 @@ public sealed class WorkerProgram : IWatchdogListener
 
     void IWatchdogListener.OnHung(int loop, TimeSpan duration, bool isSpinning)
     {
-        Print($"Event loop {loop} has made no progress for {duration.TotalSeconds:0} s; its thread is {(isSpinning ? "running" : "blocked")}");
+        var state = isSpinning ? "running" : "blocked";
+        Print($"Event loop {loop} has made no progress for {duration.TotalSeconds:0} s; its thread is {state}");
         // Makes the node kill this process. An exit could wait for a lock that the hung thread holds.
         UnixSockets.Shutdown(Output);
     }
@@ -68,7 +70,8 @@ public sealed class WorkerProgram : IWatchdogListener
         _descriptors.Clear();
         for (WorkerRequest request = start; ; request = Receive())
         {
-            Answer(proxy, request);
+            var reply = Answer(proxy, request);
+            _channel.Send(JsonSerializer.SerializeToUtf8Bytes(reply, reply.GetType(), WorkerJson.Trusted));
             if (request is WorkerRequest.Stop)
                 return;
         }
@@ -77,17 +80,19 @@ public sealed class WorkerProgram : IWatchdogListener
     private WorkerRequest Receive() =>
         JsonSerializer.Deserialize<WorkerRequest>(_channel.Receive(int.MaxValue, _descriptors), WorkerJson.Trusted)!;
 
-    private void Answer(RequestHandler proxy, WorkerRequest request)
+    private object Answer(RequestHandler proxy, WorkerRequest request)
     {
         try
         {
-            var reply = proxy.Handle(request, _descriptors);
-            _channel.Send(JsonSerializer.SerializeToUtf8Bytes(reply, reply.GetType(), WorkerJson.Trusted));
+            return proxy.Handle(request, _descriptors);
         }
-        catch (Exception error) when (error is not EndOfStreamException)
+        catch (ListenException refused)
         {
-            var failure = error is ListenException refused ? new RequestFailure(refused.Message, refused.Errno) : new(error.ToString(), 0);
-            _channel.Send(JsonSerializer.SerializeToUtf8Bytes(failure, WorkerJson.Trusted));
+            return new RequestFailure(refused.Message, refused.Errno);
+        }
+        catch (Exception error)
+        {
+            return new RequestFailure(error.ToString(), Errno: 0);
         }
         finally
         {

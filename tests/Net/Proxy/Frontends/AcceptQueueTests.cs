@@ -14,19 +14,20 @@ public sealed class AcceptQueueTests
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen(1);
         var endpoint = (IPEndPoint)listener.LocalEndPoint!;
-        var frontend = new SharedFrontend("www", 1, new SessionLimit()) { Binds = { [endpoint] = [(int)listener.Handle] } };
+        var frontend = new SharedFrontend("www", 1, new SessionLimit());
+        Bind[] binds = [new("www", endpoint, [(int)listener.Handle])];
         using var first = Connect(endpoint, listener, 1);
-        frontend.SampleRates();
-        Assert.Equal(0, frontend.ReadCounters("www").FullQueues);
+        frontend.SampleRates(binds);
+        Assert.Equal(0, frontend.ReadCounters("www", isOpen: true).FullQueues);
 
         using var second = Connect(endpoint, listener, 2);
-        frontend.SampleRates();
-        frontend.SampleRates();
-        Assert.Equal((2, 1), (frontend.ReadCounters("www").FullQueues, frontend.ReadCounters("www").QueueSize));
+        frontend.SampleRates(binds);
+        frontend.SampleRates(binds);
+        Assert.Equal((2, 1), (frontend.ReadCounters("www", isOpen: true).FullQueues, frontend.ReadCounters("www", isOpen: true).QueueSize));
 
         using var accepted = listener.Accept();
-        frontend.SampleRates();
-        Assert.Equal(2, frontend.ReadCounters("www").FullQueues);
+        frontend.SampleRates(binds);
+        Assert.Equal(2, frontend.ReadCounters("www", isOpen: true).FullQueues);
     }
 
     private static Socket Connect(IPEndPoint endpoint, Socket listener, int waiting)

@@ -1,0 +1,121 @@
+using System.Net;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
+using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Worker;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Proxy;
+
+public sealed class WorkerReplacementTests : WorkerTest
+{
+    [Fact]
+    public async Task Client_waits_for_a_new_worker_that_has_the_settings_and_files_of_the_last_reload()
+    {
+        var map = Files.Write("notes.map", "a.example -applied");
+        var rules = $"""ha.backends.app.rules = ["set-header X-Note %[host,map({map})]"]""";
+        Configure(rules);
+        Assert.Equal("app-applied", await GetAsync());
+        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 1, Sessions: 0 });
+        File.WriteAllText(map, "a.example -edited");
+
+        await KillWorkerAsync();
+        var waiting = await BeginRequestAsync();
+        Assert.True(Proxy.ReadCounters().Frontends.Single().IsOpen);
+        await RestartWorkerAsync();
+
+        Assert.Equal("app-applied", await EndRequestAsync(waiting));
+        Assert.Equal(2, Proxy.ReadCounters().Frontends.Single().Total);
+        Configure(rules);
+        Assert.Equal("app-edited", await GetAsync());
+    }
+
+    [Fact]
+    public async Task New_worker_has_the_bans_and_the_changes_that_were_made_without_a_worker()
+    {
+        var added = TestPorts.NextEndpoint();
+        Configure();
+        await KillWorkerAsync();
+        Configure($$"""ha.frontends.added { bind = "{{added}}", mode = http, backend = app }""");
+        Proxy.CloseFrontend("www");
+        Proxy.Guard.Bans.Set(IPNetwork.Parse("192.0.2.0/24"), long.MaxValue);
+
+        await RestartWorkerAsync();
+
+        Assert.Equal("app", await GetAsync(endpoint: added));
+        await AssertClosedAsync(Endpoint);
+        var route = Proxy.TraceRoute(new("added", IPAddress.Parse("192.0.2.1"), added, "", "GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
+        Assert.Contains(route, step => step.Text.Contains("banned"));
+    }
+
+    [Fact]
+    public async Task New_worker_serves_an_endpoint_that_a_reload_holds_until_it_is_released()
+    {
+        var moved = TestPorts.NextEndpoint();
+        Configure();
+        Proxy.HoldBinds();
+        Configure(endpoint: moved);
+
+        await KillWorkerAsync();
+        await RestartWorkerAsync();
+
+        Assert.Equal("app", await GetAsync());
+        Proxy.ReleaseBinds();
+        await AssertClosedAsync(Endpoint);
+        Assert.Equal("app", await GetAsync(endpoint: moved));
+    }
+
+    [Fact]
+    public async Task Reload_that_needs_a_capability_replaces_the_worker_without_losing_a_session_or_a_stick_entry()
+    {
+        const string sticky = "ha.backends.app.stick = \"on src\"\n";
+        Configure(sticky);
+        await GetAsync();
+        var open = await BeginRequestAsync();
+        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 2, Sessions: 1 });
+        var first = Proxy.WorkerId;
+
+        Configure(sticky + """ha.backends.other { source-client = true, servers.s1.address = "10.77.0.21:80" }""");
+
+        Assert.NotEqual(first, Proxy.WorkerId);
+        Assert.Equal("s1", Assert.Single(Proxy.ReadStickEntries("app", StickCursor.Start, 10).Entries).Server);
+        var other = await BeginRequestAsync();
+        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 2);
+        var sessions = Proxy.ListSessions(new SessionFilter(), 10);
+        Assert.Equal(1, Proxy.KillSessions(new SessionFilter(sessions[1].Id)));
+        other.Dispose();
+        Assert.Equal("app", await EndRequestAsync(open));
+        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Total == 3 && Proxy.RetiredWorkers == 0);
+    }
+
+    [Theory]
+    [InlineData("echo cannot run; exit 1", "it failed: cannot run")]
+    [InlineData(@"printf '\2\0\0\0\0\0\0\0{}' >&3; exec sleep 100", "it sent an invalid reply to Start")]
+    [InlineData(@"printf '\377\377\377\177\0\0\0\0' >&3; exec sleep 100", "it sent an invalid reply to Start (a message has")]
+    public async Task Program_that_is_no_worker_fails_the_start(string script, string reason)
+    {
+        using var proxy = new WorkerProxy(Options with { Command = ["/bin/sh", "-c", script] }, new TestLogger(_ => { }));
+
+        var error = await Assert.ThrowsAsync<WorkerStartException>(() => proxy.Started.WaitAsync(Patience));
+
+        Assert.StartsWith($"the worker cannot start: {reason}", error.Message);
+        Assert.Empty(proxy.ReadCounters().Frontends);
+    }
+
+    [Fact]
+    public async Task Settings_that_the_worker_rejects_change_nothing()
+    {
+        var other = TestPorts.NextEndpoint();
+        Configure();
+        var tls = new TlsBindSettings([new("broken.pem", "", [], "") { Pem = new("", "") }], [], TlsVersion.Tls12, null, false);
+        var broken = new FrontendSettings("www", [other], "app", 10, new(Patience, Patience, Patience)) { Tls = tls };
+
+        Assert.Contains("broken.pem", Assert.Throws<ListenException>(() => Proxy.OpenFrontend(broken)).Message);
+
+        await AssertClosedAsync(other);
+        await KillWorkerAsync();
+        await RestartWorkerAsync();
+        Assert.Equal("app", await GetAsync());
+    }
+}
