@@ -9,7 +9,7 @@ public readonly record struct CpuSchedulingStats(TimeSpan Ran, TimeSpan Waited)
     /// <summary>True if the threads spent more time waiting for a CPU than running.</summary>
     public bool IsStarved => Waited > Ran;
 
-    /// <summary>Returns the totals of the processes and their workers since the threads started. Those that have exited are ignored.</summary>
+    /// <summary>Returns the totals of the processes and their workers. Those that have exited are ignored.</summary>
     /// <param name="names">The names of the threads to include; empty for all.</param>
     public static CpuSchedulingStats Read(IEnumerable<int> processes, params string[] names)
     {
