@@ -31,7 +31,7 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
         var opened = _binds.OpenMissing(frontend, OpenSockets);
         try
         {
-            Send(worker, frontend, files, opened);
+            Apply(worker, frontend, files, opened);
         }
         catch
         {
@@ -67,9 +67,9 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
         {
             var (settings, files) = _frontends[binds.Key];
             var owned = binds.Select(bind => bind.Endpoint).ToImmutableArray();
-            Send(worker, settings with { Binds = owned }, files, [.. binds]);
+            Apply(worker, settings with { Binds = owned }, files, [.. binds]);
             if (!owned.All(settings.Binds.Contains))
-                Send(worker, settings with { Binds = [.. owned.Intersect(settings.Binds)] }, files, []);
+                Apply(worker, settings with { Binds = [.. owned.Intersect(settings.Binds)] }, files, []);
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
         Close(_binds.Remove(_ => true));
     }
 
-    private static void Send(WorkerProcess? worker, FrontendSettings frontend, FileSnapshot files, List<Bind> opened) => worker?.Send(
+    private static void Apply(WorkerProcess? worker, FrontendSettings frontend, FileSnapshot files, List<Bind> opened) => worker?.Apply(
         new WorkerRequest.OpenFrontend(frontend, files, [.. opened.Select(bind => bind.Endpoint)]),
         [.. opened.SelectMany(bind => bind.Sockets)]);
 

@@ -48,7 +48,7 @@ internal sealed class LogState(ResourceBroker broker) : IDisposable
     public void Replay(WorkerProcess worker)
     {
         var syslog = Target?.Syslog is { } daemon ? new SyslogHeader(daemon.Facility, daemon.Tag) : null;
-        worker.Send(new WorkerRequest.ConfigureLog(Target?.Sample ?? 1, syslog), _file is null ? [] : [(int)_file.DangerousGetHandle()]);
+        worker.Apply(new WorkerRequest.ConfigureLog(Target?.Sample ?? 1, syslog), _file is null ? [] : [(int)_file.DangerousGetHandle()]);
     }
 
     public void Dispose() => _file?.Dispose();

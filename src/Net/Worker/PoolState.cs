@@ -37,7 +37,7 @@ internal sealed class PoolState(GrantTable grants)
         grants.Set(pool.Name, BrokerGrants.Of(pool));
         try
         {
-            worker?.Send(keepsHttp ? new WorkerRequest.ReplacePool(pool with { Http = NoHttp }, true, entry.Trust) : entry.ToRequest());
+            worker?.Apply(keepsHttp ? new WorkerRequest.ReplacePool(pool with { Http = NoHttp }, true, entry.Trust) : entry.ToRequest());
         }
         catch (ListenException)
         {
@@ -55,7 +55,7 @@ internal sealed class PoolState(GrantTable grants)
     public void Replay(WorkerProcess worker)
     {
         foreach (var entry in _pools.Values)
-            worker.Send(entry.ToRequest());
+            worker.Apply(entry.ToRequest());
     }
 
     private sealed record Entry(ServerPool Pool, FileSnapshot Trust, FileSnapshot Maps)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using HaActors.Net.Certificates;
+using HaActors.Net.Files;
 using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Proxy.Tls;
 using HaActors.Net.Worker.Protocol;
@@ -13,6 +14,7 @@ internal sealed class SharedState
 {
     private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
     private readonly PoolState _pools;
+    private CertificateReplacements _accepted = new([], []);
     private int _isBanUpdateQueued;
 
     /// <param name="current">Returns the worker, on the control thread.</param>
@@ -45,7 +47,7 @@ internal sealed class SharedState
         SendLists(worker);
         worker.Send(new SetBans([.. Guard.Bans.All().Select(ban => new NetworkBan(ban.Network, ban.EndUnixMs))]));
         SendTicketKeys(worker);
-        SendCertificates(worker);
+        worker.Apply(new SetCertificates(_accepted, FileSnapshot.Empty));
         SendChallenges(worker);
     }
 
@@ -53,7 +55,13 @@ internal sealed class SharedState
 
     private void SendTicketKeys(WorkerProcess? worker) => worker?.Send(new SetTicketKeys([.. TicketKeys.All.Select(key => key.Export())]));
 
-    private void SendCertificates(WorkerProcess? worker) => worker?.Send(new SetCertificates(Certificates.Export(), _pools.RenewalFiles));
+    // A new worker gets the last certificates that were accepted, so that a bad renewal cannot keep it from starting.
+    private void SendCertificates(WorkerProcess? worker)
+    {
+        var certificates = Certificates.Export();
+        worker?.Apply(new SetCertificates(certificates, _pools.RenewalFiles));
+        _accepted = certificates;
+    }
 
     private void SendChallenges(WorkerProcess? worker) => worker?.Send(new SetChallenges([.. Certificates.Challenges?.Challenges ?? []]));
 

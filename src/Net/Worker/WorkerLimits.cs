@@ -80,5 +80,5 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
         _settings.GetValueOrDefault(name.Frontend, []).FirstOrDefault(limit => limit.Name == name.Limit);
 
     private ImmutableArray<T> Call<T>(WorkerRequest<ImmutableArray<T>> request, Action<ImmutableArray<T>>? check = null) =>
-        HasLimits ? control.Run(() => current()?.CallOr([], request, check: check) ?? []) : [];
+        HasLimits ? control.Run(() => current()?.CallOr([], request, check) ?? []) : [];
 }

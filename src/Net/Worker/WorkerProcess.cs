@@ -1,4 +1,5 @@
 using System.Text.Json;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
@@ -13,7 +14,7 @@ namespace HaActors.Net.Worker;
 internal sealed class WorkerEndedException() : Exception("the worker has ended");
 
 /// <summary>One worker, as the node sees it. Used by the control thread.</summary>
-internal sealed class WorkerProcess : IDisposable
+internal sealed partial class WorkerProcess : IDisposable
 {
     // The largest reply has the counters of every server.
     private const int MaxReplyLength = 128 << 20;
@@ -23,6 +24,7 @@ internal sealed class WorkerProcess : IDisposable
     private readonly int _lifeline;
     private readonly ControlChannel _channel;
     private readonly WorkerMonitor _monitor;
+    private readonly ILogger _logger;
     private readonly CounterChanges _changes = new();
 
     private WorkerProcess(ChildProcess child, int control, int lifeline, int generation, ILogger logger)
@@ -32,6 +34,7 @@ internal sealed class WorkerProcess : IDisposable
         _lifeline = lifeline;
         _channel = new ControlChannel(control);
         _monitor = new WorkerMonitor(child, control, logger);
+        _logger = logger;
         Generation = generation;
     }
 
@@ -100,8 +103,7 @@ internal sealed class WorkerProcess : IDisposable
 
     /// <summary>Sends a request and waits for the reply. A worker whose reply is not valid is killed.</summary>
     /// <param name="check">Throws <see cref="InvalidDataException"/> if the reply is not plausible.</param>
-    /// <exception cref="ListenException">The worker cannot use the settings.</exception>
-    /// <exception cref="InvalidOperationException">The request has caused an internal error in the worker.</exception>
+    /// <exception cref="ListenException">The worker has rejected the request.</exception>
     /// <exception cref="WorkerEndedException">The worker has not replied.</exception>
     public T Call<T>(WorkerRequest<T> request, ReadOnlySpan<int> descriptors = default, Action<T>? check = null)
     {
@@ -131,17 +133,20 @@ internal sealed class WorkerProcess : IDisposable
             _monitor.EndCall();
         }
 
-        throw failure.Errno != 0
-            ? new ListenException(failure.Failure, failure.Errno)
-            : new InvalidOperationException($"the worker could not serve {request.GetType().Name}: {failure.Failure}");
+        throw new ListenException(PrintableText.From(failure.Failure), failure.Errno);
     }
 
-    /// <summary>Like <see cref="Call"/>, but returns the fallback if the worker has ended.</summary>
-    public T CallOr<T>(T fallback, WorkerRequest<T> request, ReadOnlySpan<int> descriptors = default, Action<T>? check = null)
+    /// <summary>Sends a query. Returns the fallback if the worker has ended or cannot answer.</summary>
+    public T CallOr<T>(T fallback, WorkerRequest<T> request, Action<T>? check = null)
     {
         try
         {
-            return Call(request, descriptors, check);
+            return Call(request, check: check);
+        }
+        catch (ListenException error)
+        {
+            LogQueryFailed(_logger, Id, request.GetType().Name, error.Message);
+            return fallback;
         }
         catch (WorkerEndedException)
         {
@@ -149,8 +154,32 @@ internal sealed class WorkerProcess : IDisposable
         }
     }
 
-    /// <summary>Sends a command. Does nothing if the worker has ended.</summary>
-    public void Send(WorkerRequest.Command command, ReadOnlySpan<int> descriptors = default) => CallOr(true, command, descriptors);
+    /// <summary>Sends settings that the worker may reject. Does nothing if it has ended.</summary>
+    /// <exception cref="ListenException">The worker keeps its previous settings.</exception>
+    public void Apply(WorkerRequest.Command command, ReadOnlySpan<int> descriptors = default)
+    {
+        try
+        {
+            Call(command, descriptors);
+        }
+        catch (WorkerEndedException)
+        {
+            // The next worker gets the settings.
+        }
+    }
+
+    /// <summary>Sends a command that cannot fail. A worker that rejects it is killed, because its state is then wrong.</summary>
+    public void Send(WorkerRequest.Command command)
+    {
+        try
+        {
+            Apply(command);
+        }
+        catch (ListenException error)
+        {
+            _monitor.Kill($"rejected {command.GetType().Name} ({error.Message})");
+        }
+    }
 
     /// <summary>Updates <see cref="Counters"/>.</summary>
     public void ReadCounters() => _ = CallOr(null!, new WorkerRequest.ReadCounters(IsFirst: Counters is null), check: reply =>
@@ -174,4 +203,7 @@ internal sealed class WorkerProcess : IDisposable
         FileDescriptor.CloseAll([_control, _lifeline]);
         _child.Dispose();
     }
+
+    [LoggerMessage(LogLevel.Error, "Worker {Id} could not answer {Request}: {Reason}")]
+    private static partial void LogQueryFailed(ILogger logger, int id, string request, string reason);
 }

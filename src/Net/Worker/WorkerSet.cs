@@ -48,7 +48,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             worker = WorkerProcess.Launch(options, _generations, isTransparent, logger);
             prepare(worker);
         }
-        catch (Exception error) when (error is LinuxException or ListenException or WorkerEndedException or InvalidOperationException)
+        catch (Exception error) when (error is LinuxException or ListenException or WorkerEndedException)
         {
             worker?.Dispose();
             throw new WorkerStartException(error is WorkerEndedException ? $"it {worker!.Ended.Result}" : error.Message);
@@ -116,7 +116,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
 
     private static void CopyStickEntries(WorkerProcess from, WorkerProcess to, string? backend)
     {
-        StickCursor? cursor = StickCursor.Start;
+        var cursor = StickCursor.Start;
         for (var pages = 0; cursor is not null && pages < MaxStickPages; pages++)
         {
             var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, cursor, StickPageSize));

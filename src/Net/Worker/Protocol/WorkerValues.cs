@@ -5,7 +5,7 @@ using HaActors.Net.Proxy.Stats;
 namespace HaActors.Net.Worker.Protocol;
 
 /// <summary>The reply to any request that the worker has rejected. No other reply starts like it.</summary>
-/// <param name="Errno">That of a <see cref="Model.ListenException"/>; 0 for an unexpected error.</param>
+/// <param name="Errno">See <see cref="Model.ListenException"/>.</param>
 internal sealed record RequestFailure(string Failure, int Errno)
 {
     public static ReadOnlySpan<byte> JsonPrefix => """{"Failure":"""u8;

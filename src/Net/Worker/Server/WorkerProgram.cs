@@ -92,7 +92,7 @@ public sealed class WorkerProgram : IWatchdogListener
         }
         catch (Exception error)
         {
-            return new RequestFailure(error.ToString(), Errno: 0);
+            return new RequestFailure($"internal error: {error}", Errno.Invalid);
         }
         finally
         {
