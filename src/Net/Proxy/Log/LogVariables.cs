@@ -112,7 +112,7 @@ internal static class LogVariables
             (ref line, in record, text, _) => WriteRequestLinePart(ref line, record, RequestLinePart(record, text, 2))),
         new("%H", "The machine's name.", "lb1",
             (ref line, in _, _, _) => line.Add(Environment.MachineName)),
-        new("%pid", "The process ID.", "812",
+        new("%pid", "The worker's process ID.", "812",
             (ref line, in _, _, _) => line.AddDecimalOrHex(Environment.ProcessId)),
         new("%ID", "The request ID.", "3f2b8c1e-9d4a-4e7b-a1c5-6d8e0f2a4b6c",
             (ref line, in record, _, _) => line.Add(record.Http.Id)),
