@@ -8,6 +8,7 @@ patiently "installing Debian" "$log" mmdebstrap --variant=essential --architectu
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --customize-hook='chroot "$1" groupadd --system haactors' \
     --customize-hook='chroot "$1" useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin haactors_script' \
+    --customize-hook='chroot "$1" useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin haactors_worker' \
     --customize-hook='rm -f "$1/etc/hostname" "$1/etc/resolv.conf" "$1/etc/apt/sources.list"' \
     bookworm "$work/debian.tar" ${HA_DEBIAN_MIRROR:+"$HA_DEBIAN_MIRROR"} || { cat "$log" >&2; die "mmdebstrap failed"; }
 

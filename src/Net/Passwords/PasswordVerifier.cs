@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Net.Native.Processes;
 
 namespace HaActors.Net.Passwords;
 
@@ -20,7 +21,7 @@ internal sealed class PasswordVerifier
     private readonly int[] _waitingByClient = new int[ushort.MaxValue + 1];
     private int _waiting;
 
-    public PasswordVerifier() => new Thread(Run) { Name = "ha-passwords", IsBackground = true }.Start();
+    public PasswordVerifier() => NamedThread.Create("ha-passwords", Run).Start();
 
     public static PasswordVerifier Shared => Instance.Value;
 

@@ -1,17 +1,77 @@
+using System.Collections;
 using System.Collections.Immutable;
+using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
+using HaActors.Net.Native.Sandbox;
 
 namespace HaActors.Net.Sandbox;
 
-/// <summary>Starts the worker process.</summary>
+/// <summary>
+/// The node's half of the worker's sandbox; <see cref="WorkerSandbox"/> is the other. Landlock, capabilities and no_new_privs belong to a
+/// thread, and the runtime starts threads before Main. The worker therefore inherits them from a thread of the node that then ends.
+/// </summary>
 internal static class WorkerLauncher
 {
-    public static ChildProcess Start(ImmutableArray<string> command, int control, bool needsTransparentSockets)
-    {
-        var variables = Environment.GetEnvironmentVariables();
-        var environment = variables.Keys.Cast<string>().Where(IsPassed).Select(name => $"{name}={variables[name]}");
-        return ChildProcess.Start(command[0], command[1..], environment, connectInput: true, control);
+    // Settings of the runtime and the libraries. Other variables may hold secrets for the configuration.
+    private static readonly string[] PassedPrefixes = ["DOTNET_", "COMPlus_", "SSL_CERT_", "OPENSSL_", "MALLOC_"];
+    private static readonly string[] PassedNames = ["TZ", "TZDIR", "LD_LIBRARY_PATH", "GLIBC_TUNABLES"];
 
-        static bool IsPassed(string name) => name is "TZ" || name.Split('_')[0] is "DOTNET" or "SSL" or "OPENSSL";
+    // The diagnostics socket would let the worker's account load code into it. A startup hook would not be readable.
+    private static readonly Dictionary<string, string> FixedVariables = new()
+    {
+        ["DOTNET_EnableDiagnostics"] = "0",
+        ["DOTNET_STARTUP_HOOKS"] = "",
+    };
+
+    /// <param name="command">The program and its leading arguments.</param>
+    /// <param name="control">Becomes descriptor 3.</param>
+    /// <param name="needsTransparentSockets">Whether a backend has source-client.</param>
+    /// <exception cref="LinuxException">The worker cannot be started.</exception>
+    public static ChildProcess Start(ImmutableArray<string> command, int control, bool needsTransparentSockets) =>
+        Start(command, control, Confinement.Choose(needsTransparentSockets));
+
+    internal static ChildProcess Start(ImmutableArray<string> command, int control, Confinement confinement)
+    {
+        // Landlock alone would not do: a runtime thread that the restricted thread happens to start is inside the same restriction.
+        if (confinement.Account is null)
+            Credentials.HideMemory();
+        using var landlock = confinement.LandlockVersion > 0 ? new Landlock() : null;
+        if (landlock is not null)
+        {
+            foreach (var path in ReadablePaths.List(command))
+                landlock.AllowReading(path);
+        }
+
+        // A worker that changes its user first loads the program as root.
+        var temporary = Capabilities.Effective & (Confinement.ChangeUser | Confinement.ReadAnyFile);
+        var isRoot = Environment.IsPrivilegedProcess;
+        return ChildProcess.Start(
+            command[0], [.. command.Skip(1), .. confinement.ToArguments()], ListEnvironment(), connectInput: true, control, Restrict);
+
+        void Restrict()
+        {
+            Credentials.ForbidNewPrivileges();
+            landlock?.RestrictCurrentThread();
+            if (confinement.Account is not null)
+                Credentials.LimitCapabilities(confinement.KeptCapabilities | temporary);
+            else if (isRoot)
+                Credentials.LimitCapabilities(confinement.KeptCapabilities);
+            else
+                Credentials.LimitToAmbientCapabilities(confinement.KeptCapabilities);
+        }
+    }
+
+    private static List<string> ListEnvironment()
+    {
+        var variables = FixedVariables.Select(variable => $"{variable.Key}={variable.Value}").ToList();
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
+        {
+            var name = (string)variable.Key;
+            var isPassed = PassedNames.Contains(name) || PassedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
+            if (isPassed && !FixedVariables.ContainsKey(name))
+                variables.Add($"{name}={variable.Value}");
+        }
+
+        return variables;
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Reflection;
 using HaActors.Lab.Network;
+using HaActors.Lab.Tests.Worker;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Tests.Shared;
 
@@ -36,6 +37,14 @@ internal static class EngineProgram
         [Environment.ProcessPath!, Assembly.GetExecutingAssembly().Location, $"{priority}", $"{guard}", $"{accept}", $"{virtualMac}"];
 
     public static void Main(string[] arguments)
+    {
+        if (arguments[0] == SandboxProgram.Name)
+            SandboxProgram.Run(arguments[1..]);
+        else
+            RunEngine(arguments);
+    }
+
+    private static void RunEngine(string[] arguments)
     {
         var options = new RedundancyOptions { CrashGuard = bool.Parse(arguments[1]), Logger = new TestLogger(Console.Error.WriteLine) };
         using var engine = RedundancyEngine.Start([new RedundancyLink("eth0", null)], options);

@@ -17,6 +17,9 @@ public static class Capabilities
     /// <param name="status">Lines of a /proc status file, proc_pid_status(5).</param>
     public static ulong ParseEffective(IEnumerable<string> status) => Parse(status, "CapEff:");
 
+    /// <param name="status">Lines of a /proc status file.</param>
+    public static ulong ParsePermitted(IEnumerable<string> status) => Parse(status, "CapPrm:");
+
     private static ulong Parse(IEnumerable<string> status, string field)
     {
         var line = status.First(line => line.StartsWith(field, StringComparison.Ordinal));

@@ -44,16 +44,22 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     /// <param name="environment">The complete environment, as NAME=VALUE.</param>
     /// <param name="connectInput">Whether the program reads its input from <see cref="Output"/>. Otherwise its input is empty.</param>
     /// <param name="inherited">A descriptor that the program keeps open until it exits; negative for none.</param>
+    /// <param name="restrict">Gives up privileges of a temporary thread, which then starts the program.</param>
     /// <exception cref="LinuxException">The program cannot be started; the message has the reason.</exception>
     public static ChildProcess Start(
-        string program, IEnumerable<string> arguments, IEnumerable<string> environment, bool connectInput = false, int inherited = -1)
+        string program,
+        IEnumerable<string> arguments,
+        IEnumerable<string> environment,
+        bool connectInput = false,
+        int inherited = -1,
+        Action? restrict = null)
     {
         GC.KeepAlive(SigChildRegistration);
         (var output, var childEnd) = SpawnCalls.OutputPair();
         int id;
         try
         {
-            id = SpawnCalls.Spawn(program, [program, .. arguments], [.. environment], childEnd, connectInput, inherited);
+            id = SpawnCalls.Spawn(program, [program, .. arguments], [.. environment], childEnd, connectInput, inherited, restrict);
         }
         catch
         {

@@ -36,9 +36,11 @@ internal static unsafe partial class SpawnCalls
     /// <param name="stream">Receives its output and errors.</param>
     /// <param name="isInput">Whether the stream is also its input. Otherwise its input is empty.</param>
     /// <param name="inherited">A descriptor to pass as number 3; negative for none.</param>
+    /// <param name="restrict">Gives up privileges of a temporary thread, which then starts the program.</param>
     /// <returns>The process id.</returns>
     /// <exception cref="LinuxException">The program cannot be started.</exception>
-    public static int Spawn(string program, string[] arguments, string[] environment, int stream, bool isInput, int inherited)
+    public static int Spawn(
+        string program, string[] arguments, string[] environment, int stream, bool isInput, int inherited, Action? restrict = null)
     {
         var actions = stackalloc byte[MaxStructSize];
         var attributes = stackalloc byte[MaxStructSize];
@@ -67,9 +69,7 @@ internal static unsafe partial class SpawnCalls
             Check(posix_spawnattr_setsigdefault(attributes, signals), "posix_spawnattr_setsigdefault");
             Check(posix_spawnattr_setflags(attributes, SetSignalMask | SetSignalDefaults | SetSession), "posix_spawnattr_setflags");
 
-            int id;
-            Check(posix_spawn(&id, program, actions, attributes, argumentTexts, environmentTexts), program);
-            return id;
+            return restrict is null ? Start() : StartRestricted(restrict, Start);
         }
         finally
         {
@@ -78,6 +78,35 @@ internal static unsafe partial class SpawnCalls
             posix_spawnattr_destroy(attributes);
             posix_spawn_file_actions_destroy(actions);
         }
+
+        int Start()
+        {
+            int id;
+            Check(posix_spawn(&id, program, actions, attributes, argumentTexts, environmentTexts), program);
+            return id;
+        }
+    }
+
+    /// <summary>The thread must not use tasks or timers: a pool thread that it caused to start would inherit its restrictions.</summary>
+    private static int StartRestricted(Action restrict, Func<int> start)
+    {
+        var id = 0;
+        LinuxException? failure = null;
+        var thread = new Thread(() =>
+        {
+            try
+            {
+                restrict();
+                id = start();
+            }
+            catch (LinuxException error)
+            {
+                failure = error;
+            }
+        });
+        thread.Start();
+        thread.Join();
+        return failure is null ? id : throw failure;
     }
 
     /// <summary>Closes all other descriptors, because libraries open some without O_CLOEXEC, such as libpcap's raw socket.</summary>

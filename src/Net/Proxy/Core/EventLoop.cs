@@ -47,7 +47,7 @@ internal sealed class EventLoop
         Memory = new LoopMemory(budget, bufferSize);
         Wheel = new TimerWheel(Now);
         Epoll.Add(_wake.Fd, EpollEvents.In, WakeToken);
-        _thread = new Thread(Run) { Name = $"ha-loop-{index}", IsBackground = true };
+        _thread = NamedThread.Create($"ha-loop-{index}", Run);
     }
 
     /// <summary>The zero-based index of this loop in the data plane.</summary>

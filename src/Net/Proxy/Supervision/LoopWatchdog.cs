@@ -27,7 +27,7 @@ internal sealed class LoopWatchdog(EventLoop[] loops, IWatchdogListener listener
     private readonly StallDetector[] _detectors = [.. loops.Select(loop => new StallDetector(() => ReadActivity(loop)))];
     private volatile bool _isStopped;
 
-    public void Start() => new Thread(Run, StackSize) { Name = "ha-watchdog", IsBackground = true }.Start();
+    public void Start() => NamedThread.Create("ha-watchdog", Run, StackSize).Start();
 
     /// <summary>Observes every loop once, and gives it work for the next observation.</summary>
     public void Check()
