@@ -36,11 +36,11 @@ internal sealed record Confinement(string UserName, (uint User, uint Group)? Acc
         return new Confinement(Environment.UserName, null, kept, Landlock.Version);
     }
 
-    /// <exception cref="ArgumentException">The arguments are not those of <see cref="ToArguments"/>.</exception>
+    /// <exception cref="InvalidDataException">The arguments are not those of <see cref="ToArguments"/>.</exception>
     public static Confinement Parse(ReadOnlySpan<string> arguments)
     {
         if (arguments is not ["--user", var user, "--capabilities", var kept, "--landlock", var landlock])
-            throw new ArgumentException("only a node can start a worker");
+            throw new InvalidDataException("the worker has no node; only haactors node can start it");
         var parts = user.Split(':');
         return new Confinement(
             parts[0],

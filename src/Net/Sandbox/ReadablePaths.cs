@@ -39,7 +39,7 @@ internal static class ReadablePaths
         return [.. settings, .. folders, .. links];
     }
 
-    /// <summary>An installed runtime is in ROOT/shared/Microsoft.NETCore.App/VERSION. A self-contained one is part of the program.</summary>
+    /// <summary>Unless it is part of the program, the runtime is in ROOT/shared/Microsoft.NETCore.App/VERSION.</summary>
     private static string[] ListRuntime()
     {
         var shared = new DirectoryInfo(RuntimeEnvironment.GetRuntimeDirectory()).Parent?.Parent;

@@ -103,7 +103,7 @@ public sealed class InstallPageTests
             file => Assert.Matches("^/(etc|var/lib|var/log)/", file));
         Assert.Contains("cluster.key", machine.Run("ls /etc/haactors"));
         machine.Run(commands[1]);
-        Assert.Empty(machine.Run($"{Files}; getent passwd haactors_script || true; getent group haactors || true"));
+        Assert.Empty(machine.Run($"{Files}; getent passwd haactors_script haactors_worker || true; getent group haactors || true"));
     }
 
     /// <summary>Installs from the tar.gz and joins the remaining cluster.</summary>

@@ -10,6 +10,18 @@ await() {
     return 1
 }
 
+# The node has a worker with its own account, no capabilities and a system call filter.
+assert_confined() {
+    worker=$(grep -lx haactors-worker /proc/[0-9]*/comm | head -1)
+    status=$(dirname "$worker")/status
+    grep "^Uid:.$(id -u haactors_worker)\b" "$status"
+    grep '^CapPrm:.0*$' "$status"
+    grep '^Seccomp:.2' "$status"
+    node=/proc/$(systemctl show --property=MainPID --value haactors)/status
+    test "$(grep Seccomp_filters "$status")" != "$(grep Seccomp_filters "$node")"
+}
+assert_confined
+
 # A file that passes check, but needs a restart.
 echo 'ha.cluster.down-after = 7s' >>$config
 if systemctl reload haactors; then exit 1; fi
@@ -39,5 +51,6 @@ systemctl daemon-reload
 systemctl restart haactors
 systemctl reload haactors
 grep 'NoNewPrivs:.1' "/proc/$(systemctl show --property=MainPID --value haactors)/status"
+assert_confined
 rm -r /etc/systemd/system/haactors.service.d
 systemctl daemon-reload

@@ -72,7 +72,8 @@ internal static class SandboxProgram
         loop.Start();
         loop.Join();
         var threads = Directory.GetDirectories("/proc/self/task").SelectMany(task => KernelFile.Read($"{task}/status").Split('\n'));
-        foreach (var field in threads.Distinct().Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2).GroupBy(pair => pair[0]))
+        var fields = threads.Distinct().Select(line => line.Split(':', 2)).Where(pair => pair.Length == 2);
+        foreach (var field in fields.GroupBy(pair => pair[0]))
             Console.WriteLine($"{field.Key}={string.Join('|', field.Select(pair => pair[1].Trim()))}");
         if (isLoading)
             UseLibraries();

@@ -4,7 +4,7 @@ using HaActors.Net.Native.Sandbox;
 
 namespace HaActors.Lab.Tests.Worker;
 
-/// <summary>Runs <see cref="SandboxProgram"/> with the runtime and the program in a folder that only the node's account can enter.</summary>
+/// <summary>Runs <see cref="SandboxProgram"/> and its runtime from a folder that only the node's account can enter.</summary>
 public sealed class SandboxTests : IDisposable
 {
     private const string Everything =
