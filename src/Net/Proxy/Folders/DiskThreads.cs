@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using HaActors.Net.Native.Processes;
 
 namespace HaActors.Net.Proxy.Folders;
 
@@ -19,7 +20,7 @@ internal static class DiskThreads
     {
         var queue = new BlockingCollection<Action>();
         for (var i = 0; i < Count; i++)
-            new Thread(Work) { IsBackground = true, Name = "disk" }.Start();
+            NamedThread.Create("disk", Work).Start();
         return queue;
 
         void Work()

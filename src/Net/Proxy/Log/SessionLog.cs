@@ -1,3 +1,5 @@
+using HaActors.Net.Native.Processes;
+
 namespace HaActors.Net.Proxy.Log;
 
 /// <summary>A destination for log lines. Called only on the log's thread; never throws.</summary>
@@ -73,7 +75,7 @@ public sealed class SessionLog : IDisposable
             if (sink is not null && _thread is null)
             {
                 _rings = [.. _ringsOfLoops.Select(ring => ring.Value)];
-                (_inUse, _thread) = (sink, new Thread(Run) { Name = "ha-session-log", IsBackground = true });
+                (_inUse, _thread) = (sink, NamedThread.Create("ha-session-log", Run));
                 _thread.Start();
             }
 
