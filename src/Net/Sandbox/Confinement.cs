@@ -26,7 +26,7 @@ internal sealed record Confinement(string UserName, (uint User, uint Group)? Acc
         var available = Capabilities.Effective;
         var kept = needsTransparentSockets ? ChooseTransparentCapability(available) : 0;
         // Without CAP_KILL, the node could not end a hung worker of another account.
-        if (Environment.IsPrivilegedProcess && (available & (ChangeUser | Kill)) == (ChangeUser | Kill))
+        if (Credentials.IsRoot && (available & (ChangeUser | Kill)) == (ChangeUser | Kill))
         {
             var (name, account) = FindAccount();
             if (IsUsableInNamespace(account))

@@ -44,7 +44,7 @@ internal static class WorkerLauncher
 
         // A worker that changes its user first loads the program as root.
         var temporary = Capabilities.Effective & (Confinement.ChangeUser | Confinement.ReadAnyFile);
-        var isRoot = Environment.IsPrivilegedProcess;
+        var isRoot = Credentials.IsRoot;
         return ChildProcess.Start(
             command[0], [.. command.Skip(1), .. confinement.ToArguments()], ListEnvironment(), connectInput: true, control, Restrict);
 

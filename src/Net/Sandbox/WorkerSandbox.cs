@@ -31,7 +31,7 @@ public static class WorkerSandbox
         return Describe(confinement, isFiltered);
     }
 
-    /// <summary>The secure bits of a service can make threads keep their capabilities when the user changes.</summary>
+    /// <summary>Only the kernel can drop the capabilities of the runtime's threads, so this checks that it has.</summary>
     private static void VerifyCapabilities(ulong kept)
     {
         foreach (var thread in Directory.GetDirectories("/proc/self/task"))
@@ -40,7 +40,7 @@ public static class WorkerSandbox
             if (KernelFile.Read($"{thread}/status") is not { Length: > 0 } status)
                 continue;
             if ((Capabilities.ParsePermitted(status.Split('\n')) & ~kept) != 0)
-                throw new InvalidOperationException("a thread has kept its capabilities; remove SecureBits= from the service");
+                throw new InvalidOperationException($"{thread} has kept its capabilities");
         }
     }
 

@@ -1,6 +1,10 @@
 using System.Reflection;
+using System.Runtime.InteropServices;
 using HaActors.Lab.Network;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Sandbox;
+using HaActors.Net.Sandbox;
 
 namespace HaActors.Lab.Tests.Worker;
 
@@ -38,6 +42,7 @@ public sealed class SandboxTests : IDisposable
     [InlineData(WithAmbient, 4321)]
     [InlineData("setpriv --bounding-set -kill", 0)]
     [InlineData("setpriv --bounding-set -setuid", 0)]
+    [InlineData("setpriv --securebits +noroot --inh-caps +setuid,+setgid,+kill --ambient-caps +setuid,+setgid,+kill", 0)]
     [InlineData("unshare --map-root-user", 0)]
     public void Worker_keeps_the_account_of_a_node_that_cannot_change_it_and_is_confined_all_the_same(string node, int user)
     {
@@ -74,6 +79,22 @@ public sealed class SandboxTests : IDisposable
     [SkippableFact]
     public void Worker_has_all_libraries_of_the_proxy_although_it_cannot_read_the_program() =>
         Assert.Equal("True", Run(Root, "load")["libraries"]);
+
+    /// <summary>The filter's list is written by hand, and most tests of the proxy run without it.</summary>
+    [Fact]
+    public void Filter_allows_the_calls_of_the_native_classes_that_the_proxy_uses()
+    {
+        const BindingFlags all = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static;
+        Type[] classes = [typeof(Sockets), typeof(UnixSockets), typeof(DatagramBatch), typeof(Pipe), typeof(Epoll), typeof(PollSet)];
+        string[] onlyInNode = ["listen"];
+        string[] wrappers = ["send", "recv"];
+
+        var imported = classes.SelectMany(type => type.GetMethods(all)).Select(method => method.GetCustomAttribute<DllImportAttribute>())
+            .OfType<DllImportAttribute>().Select(import => import.EntryPoint).ToList();
+
+        Assert.Contains("sendmmsg", imported);
+        Assert.Empty(imported.Except(AllowedCalls.ForProcess(1).Select(call => call.Name)).Except(onlyInNode).Except(wrappers));
+    }
 
     private static void AssertConfined(Dictionary<string, string> facts, string may)
     {

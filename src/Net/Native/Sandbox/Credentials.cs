@@ -9,10 +9,17 @@ internal static unsafe partial class Credentials
     private const int SetDumpable = 4;              // PR_SET_DUMPABLE
     private const int SetKeepCapabilities = 8;      // PR_SET_KEEPCAPS
     private const int SetName = 15;                 // PR_SET_NAME
+    private const int GetSecureBits = 27;           // PR_GET_SECUREBITS
     private const int SetNoNewPrivileges = 38;      // PR_SET_NO_NEW_PRIVS
     private const int Ambient = 47, Raise = 2;      // PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE
 
     private const uint CapabilityVersion = 0x2008_0522;     // _LINUX_CAPABILITY_VERSION_3
+
+    // SECBIT_NOROOT, SECBIT_NO_SETUID_FIXUP and SECBIT_KEEP_CAPS_LOCKED, linux/securebits.h.
+    private const int BitsThatChangeRoot = 0x1 | 0x4 | 0x20;
+
+    /// <summary>Whether this is root with its usual rules: programs get its capabilities, and a change of the user drops them.</summary>
+    public static bool IsRoot => Environment.IsPrivilegedProcess && (prctl(GetSecureBits, 0, 0, 0, 0) & BitsThatChangeRoot) == 0;
 
     /// <summary>No program that the calling thread starts can have more privileges than the thread, even as root or by setuid.</summary>
     public static void ForbidNewPrivileges() => Check(prctl(SetNoNewPrivileges, 1, 0, 0, 0), "PR_SET_NO_NEW_PRIVS");
