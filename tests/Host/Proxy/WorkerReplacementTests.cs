@@ -91,8 +91,8 @@ public sealed class WorkerReplacementTests : WorkerTest
 
     [Theory]
     [InlineData("echo cannot run; exit 1", "it failed: cannot run")]
-    [InlineData(@"printf '\2\0\0\0\0\0\0\0{}' >&3; exec sleep 100", "it sent an invalid reply to Start")]
-    [InlineData(@"printf '\377\377\377\177\0\0\0\0' >&3; exec sleep 100", "it sent an invalid reply to Start (a message has")]
+    [InlineData(@"printf '\2\0\0\0\0\0\0\0{}' >&3; read line", "it sent an invalid reply to Start")]
+    [InlineData(@"printf '\377\377\377\177\0\0\0\0' >&3; read line", "it sent an invalid reply to Start (a message has")]
     public async Task Program_that_is_no_worker_fails_the_start(string script, string reason)
     {
         using var proxy = new WorkerProxy(Options with { Command = ["/bin/sh", "-c", script] }, new TestLogger(_ => { }));
