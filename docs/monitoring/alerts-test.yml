@@ -110,14 +110,6 @@ tests:
       - eval_time: 9m
         alertname: HaActorsAdvertsRefused
         exp_alerts: [{ exp_labels: { instance: "a", area: "adverts", kind: "dropped", reason: "BadPassword", severity: "warning" }, exp_annotations: { summary: "a refuses adverts: BadPassword" } }]
-  - interval: 1m
-    input_series:
-      - { series: 'haactors_node_drained{instance="a",node="h1"}', values: '1x1600' }
-    alert_rule_test:
-      - { eval_time: 20h, alertname: HaActorsDrainForgotten }
-      - eval_time: 25h
-        alertname: HaActorsDrainForgotten
-        exp_alerts: [{ exp_labels: { instance: "a", node: "h1", severity: "warning" }, exp_annotations: { summary: "h1 has been drained for a day" } }]
   - interval: 10s
     input_series:
       - { series: 'haactors_certificate_end_timestamp_seconds{instance="a",key="www",file="/etc/www.pem"}', values: '86400x60' }

@@ -100,11 +100,13 @@ public sealed class MonitoringTests
         prometheus.Kill(entireProcessTree: true);
     }
 
-    [SkippableFact]
-    public void Alert_rules_pass_their_promtool_tests()
+    [SkippableTheory]
+    [InlineData("alerts-test.yml")]
+    [InlineData("alerts-day-test.yml")]
+    public void Alert_rules_pass_their_promtool_tests(string file)
     {
         RequireProgram("/usr/bin/promtool", "prometheus");
-        var (status, output, error) = Shell.Try("promtool", "test", "rules", Path.Combine(Folder, "alerts-test.yml"));
+        var (status, output, error) = Shell.Try("promtool", "test", "rules", Path.Combine(Folder, file));
         Assert.True(status == 0, output + error);
         Assert.Contains("SUCCESS", output);
     }

@@ -13,7 +13,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Lab.Tests.Health;
 
 /// <summary>
-/// A server from a Debian package, running on loopback with its own folder, ports and certificate. It is removed when the test ends.
+/// A server from a Debian package, running on loopback with its own folder and ports. It is removed when the test ends.
 /// </summary>
 internal sealed class RealService : IDisposable
 {
@@ -21,6 +21,9 @@ internal sealed class RealService : IDisposable
     private const int SigContinue = 18;
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>All services share one certificate, because generating an RSA key takes longer than most of them need to start.</summary>
+    private static readonly Lazy<(string Certificate, string Key)> Pem = new(CreateCertificate);
 
     private Process? _process;
     private Action _start = () => throw new InvalidOperationException("never started");
@@ -30,7 +33,8 @@ internal sealed class RealService : IDisposable
         Folder = Directory.CreateTempSubdirectory($"ha-{name}-").FullName;
         // The server's unprivileged users need access.
         Shell.Run("chmod", "755", Folder);
-        WriteCertificate();
+        File.WriteAllText(CertificateFile, Pem.Value.Certificate);
+        File.WriteAllText(KeyFile, Pem.Value.Key);
     }
 
     public string Folder { get; }
@@ -39,7 +43,7 @@ internal sealed class RealService : IDisposable
 
     public string KeyFile => Path.Combine(Folder, "key.pem");
 
-    /// <summary>TLS settings that trust only this server's certificate.</summary>
+    /// <summary>TLS settings that trust only the server's certificate.</summary>
     public TlsSettings Tls => new(null, true, CertificateFile, TimeSpan.Zero);
 
     private string Log => Path.Combine(Folder, "log");
@@ -203,11 +207,10 @@ internal sealed class RealService : IDisposable
         }
     }
 
-    private void WriteCertificate()
+    private static (string Certificate, string Key) CreateCertificate()
     {
         using var key = RSA.Create(2048);
         using var certificate = TestCa.SelfSigned("lab.test", TimeSpan.FromDays(30), key);
-        File.WriteAllText(CertificateFile, certificate.ExportCertificatePem());
-        File.WriteAllText(KeyFile, key.ExportPkcs8PrivateKeyPem());
+        return (certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 }
