@@ -142,7 +142,8 @@ publish() {
     echo "$3" >"$stamp"
 }
 
-# build_earlier COMMIT: builds that version with its own ./ha and caches it in artifacts/earlier. Sets $earlier to the folder name.
+# build_earlier COMMIT [WRAPPER...]: builds that version with its own ./ha, run through WRAPPER, and caches it in artifacts/earlier. Sets
+# $earlier to the folder name.
 build_earlier() {
     local commit folder tree
     commit=$(git rev-parse --verify --quiet "$1^{commit}" 2>/dev/null) \
@@ -155,7 +156,7 @@ build_earlier() {
     git archive "$commit" | tar -x -C "$tree"
     # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins.
     env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false \
-        "$tree/ha" build </dev/null \
+        "${@:2}" "$tree/ha" build </dev/null \
         || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
     mv "$tree/artifacts/app" "$tree/artifacts/bin" "$folder"

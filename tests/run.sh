@@ -2,8 +2,9 @@
 tests_log=$artifacts/test-results
 in_process=(Net Actors Config Import Host Architecture Embedded Engine Cluster Sim)
 declare -A filters=()
-filter= mode=
-test_options=(--results-directory "$tests_log" --blame-hang-timeout 15min --logger 'console;verbosity=minimal')
+filter= mode= earlier_build=
+priority=()
+test_options=(--results-directory "$tests_log" --blame-hang-timeout 30min --logger 'console;verbosity=minimal')
 if [ $# -ge 2 ] && [ "${*: -2:1}" = --filter ]; then
     filter=${*: -1}
     set -- "${@:1:$#-2}"
@@ -43,6 +44,8 @@ need_debian "the tests in namespaces and against real services" ip=iproute2 '/us
     conntrack=conntrack pebble=pebble hatop=hatop prometheus=prometheus prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd wget=wget \
     chromium=chromium debootstrap=debootstrap /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
 }
+# A shallow clone lacks the commit. The upgrade test then skips itself.
+has_previous_release() { git cat-file -e "$previous_release^{commit}" 2>/dev/null; }
 need_sdk
 choose_packages
 if [ "$mode" = counterparts ]; then
@@ -50,17 +53,24 @@ if [ "$mode" = counterparts ]; then
     build_programs
     build_lab
 elif is_chosen Lab; then
+    # The build of the previous release would install this package itself, and only one apt-get can run at a time.
+    need_debian "the programs" '/usr/lib/*/libpcap.so.0.8=libpcap0.8' || true
     # The installation mostly waits for the network and the disk, so it runs during the build.
     install_packages &
     installation=$!
+    mkdir -p "$artifacts"
+    # Only the Lab tests need the previous release and the Debian tree, so both are prepared with the CPU time that the steps before them
+    # leave. The shared compiler process would not have that low priority. A failed preparation is repeated where its result is needed.
+    if has_previous_release; then
+        build_earlier "$previous_release" env UseSharedCompilation=false nice -n 19 >"$artifacts/earlier.log" 2>&1 &
+        earlier_build=$!
+    fi
     build_programs
     build_lab
-    # A shallow clone lacks the commit. The upgrade test then skips itself.
-    if git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
-        build_earlier "$previous_release"
-        export HA_PREVIOUS_RELEASE=$earlier
-    fi
     wait "$installation"
+    if [ -z "$filter" ] && [ -x /usr/sbin/debootstrap ]; then
+        nice -n 19 sh tests/Lab/Install/tree.sh "$artifacts/debian-12" >"$artifacts/debian-12.log" 2>&1 </dev/null &
+    fi
 elif [ "$mode" != quick ] && { is_chosen Net || is_chosen Host; }; then
     need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables openssl=openssl \
         /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
@@ -91,17 +101,30 @@ run() {
         only=${filter:-${filters[$name]:-}}
         if [ "$mode" = counterparts ]; then only="${only:+($only)&}FullyQualifiedName~Tests.Counterparts"
         elif [ "$name" = Lab ]; then only="${only:+($only)&}FullyQualifiedName!~Tests.Counterparts"; fi
-        isolated "$name" dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build "${test_options[@]}" \
+        isolated "$name" "${priority[@]}" dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build "${test_options[@]}" \
             --logger "trx;LogFileName=$name.trx" ${only:+--filter "$only"} </dev/null || touch "$tests_log/$name.failed"
     done
 }
-# Net and Lab have the machine to themselves: they keep two cores busy, or measure. Actors and Cluster mostly wait.
+# run_beside_lab NAME...: for projects that only compute, and so do not mind waiting while the Lab tests need the processors.
+run_beside_lab() {
+    ! is_chosen Lab || priority=(env VSTEST_CONNECTION_TIMEOUT=1800 "$root/tests/spare-time")
+    run "$@"
+}
+
+# Net keeps two cores busy, and measures. Cluster mostly waits.
 run Net
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-run Actors Architecture Config Import >"$tests_log/Actors.log" | run Host
+run Actors Import >"$tests_log/Actors.log" | run Host
 run Cluster >"$tests_log/Cluster.log" | run Embedded Engine
 cat "$tests_log/Actors.log" "$tests_log/Cluster.log"
-run Sim Lab
+if [ -n "$earlier_build" ]; then
+    say "waiting for the build of the previous release"
+    wait "$earlier_build" || true
+    build_earlier "$previous_release"
+    export HA_PREVIOUS_RELEASE=$earlier
+fi
+run_beside_lab Architecture Config Sim >"$tests_log/Sim.log" | run Lab
+cat "$tests_log/Sim.log"
 
 if [ "$mode" = coverage ]; then
     dotnet tool restore >/dev/null

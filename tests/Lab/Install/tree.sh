@@ -1,9 +1,9 @@
 #!/bin/sh
-# tree.sh FOLDER PACKAGE: creates a minimal Debian 12 tree and downloads the dependencies of PACKAGE into it, without installing them. Its
-# mounts are in a private namespace that ends with this script.
+# tree.sh FOLDER [PACKAGE]: creates a minimal Debian 12 tree and downloads the dependencies of PACKAGE into it, without installing them. Its
+# mounts are in a private namespace that ends with this script. A second call for the same folder waits for the first.
 set -eu
-[ -n "${TREE_MOUNTS:-}" ] || TREE_MOUNTS=own exec unshare --mount --propagation private sh "$0" "$@"
-folder=$1 package=$2
+folder=$1 package=${2:-}
+[ -n "${TREE_MOUNTS:-}" ] || TREE_MOUNTS=own exec flock --close "$folder.lock" unshare --mount --propagation private sh "$0" "$@"
 if [ ! -d "$folder" ]; then
     # Use this machine's first Debian mirror, or the default one.
     mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -Eo 'https?://[^ ]*/debian/?( |$)' | head -n 1) || true
@@ -21,6 +21,7 @@ if [ ! -d "$folder" ]; then
     cp -a "$making/." "$folder.new"
     mv "$folder.new" "$folder"
 fi
+[ -n "$package" ] || exit 0
 
 mount -t proc proc "$folder/proc"
 mount --rbind /dev "$folder/dev"
