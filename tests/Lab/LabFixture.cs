@@ -1,10 +1,5 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
-using HaActors.Tests.Shared;
-
-// Run four classes in parallel, even on two processors: the tests mostly wait for the timers of real services, routers and clusters.
-[assembly: CollectionBehavior(MaxParallelThreads = 4)]
-[assembly: TestCollectionOrderer(LongestFirst.Type, "HaActors.Lab.Tests")]
 
 namespace HaActors.Lab.Tests;
 
@@ -95,11 +90,4 @@ public static class LabFixture
             LabNetwork.Remove();
         }
     }
-}
-
-/// <summary>Tests that measure time or load the machine. They run sequentially after all other tests, which run in parallel.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class LabCollection
-{
-    public const string Name = "lab";
 }

@@ -4,7 +4,7 @@ using HaActors.Lab.Network;
 namespace HaActors.Lab.Tests;
 
 /// <summary>A running node reloads a changed configuration while clients use it.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class ReloadTests
 {
     private const string Host = "a";

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace HaActors.Lab.Tests.Handover;
 
 /// <summary>Tests the kernel side of planned moves with real packets: connections survive moves, and no state is left afterwards.</summary>
+[StartsFirst]
 public sealed class HandoverNetworkTests
 {
     /// <summary>Below the ephemeral range (ip_local_port_range starts at 32768), so no other client uses it.</summary>

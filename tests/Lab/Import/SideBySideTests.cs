@@ -5,6 +5,7 @@ namespace HaActors.Lab.Tests.Import;
 /// configuration as from HAProxy. A line <c># differs: WORDS</c> after a request gives our expected response and the reason for the
 /// difference.
 /// </summary>
+[StartsFirst]
 public sealed class SideBySideTests
 {
     private static string Folder => Path.Combine(AppContext.BaseDirectory, "Import", "Cases");

@@ -1,11 +1,10 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
-using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
 /// <summary>Runs every command in docs/install.md, in order, on two minimal Debian machines.</summary>
-[Collection(LongestFirst.Name)]
+[StartsFirst]
 public sealed class InstallPageTests
 {
     private const string Vip = "10.0.0.100";

@@ -3,6 +3,7 @@ using Xunit.Abstractions;
 namespace HaActors.Lab.Tests.Manual;
 
 /// <summary>Follows the how-to pages on a real node: each command of a console block must succeed and print what the page shows.</summary>
+[StartsFirst]
 public sealed class HowToTests(ITestOutputHelper output)
 {
     [SkippableFact]

@@ -3,7 +3,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Stops a node while it forwards connections in kernel mode.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class KernelStopTests
 {
     [SkippableTheory]

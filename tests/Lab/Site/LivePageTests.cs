@@ -4,7 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Operates the live page in a real browser and compares it with the state of the network.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class LivePageTests
 {
     private const string Login = "alice:secret";

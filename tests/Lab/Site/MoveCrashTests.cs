@@ -4,7 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Kills the previous owner, the new owner or both while the previous owner still serves connections of a moved address.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class MoveCrashTests
 {
     [SkippableTheory]

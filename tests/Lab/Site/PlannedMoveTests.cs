@@ -4,7 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Planned moves of real nodes, with connections through them.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs, StartsFirst]
 public sealed class PlannedMoveTests
 {
     [SkippableFact]

@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Site;
 /// <summary>
 /// Tests an address outside the nodes' subnets, which a router or hosting provider delivers to the node that replies for it.
 /// </summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class RoutedAddressTests
 {
     private const string Address = "203.0.113.7";

@@ -9,7 +9,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Three real nodes serve one address together while clients hold connections to it.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs, StartsFirst]
 public sealed class SpreadTests
 {
     private const int Connections = 60;

@@ -6,7 +6,7 @@ using static HaActors.Lab.Tests.Traffic.Kernel.DirectRoutingSite;
 namespace HaActors.Lab.Tests.Traffic.Kernel;
 
 /// <summary>Tests direct routing through two nodes, with checks, reloads, moves and failures.</summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class DirectRoutingClusterTests
 {
     private const int CheckPort = 81;

@@ -7,7 +7,7 @@ namespace HaActors.Lab.Tests.Traffic.Kernel;
 /// Two nodes forward between clients and servers. The servers see the clients' addresses and use a VIP as their gateway. Clients are
 /// assigned to servers by hash, so connections do not depend on a node's state.
 /// </summary>
-[Collection(LabCollection.Name)]
+[RunsInPairs]
 public sealed class KernelTakeoverTests
 {
     private const string Address = "10.77.0.101";
