@@ -247,6 +247,7 @@ internal static class NodeActors
         yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, shutdown, timings))
             .AsCritical()
             .Handles<GuardianMessages.StopGracefully>()
+            .Handles<GuardianMessages.GetSuccessorOutlook>()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipsReleased>()
             .Receives<TrafficMessages.SessionsDrained>()

@@ -69,7 +69,10 @@ public sealed record NodeServices(
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
 
     /// <summary>The subset of these services that frontends and backends use.</summary>
-    public TrafficServices Traffic => new(DataPlane, Names, HealthStates, Overrides, Notify, Problems, Time);
+    public TrafficServices Traffic => new(DataPlane, Names, HealthStates, Overrides, Notify, Problems, Time) { IsUpgraded = IsUpgraded };
+
+    /// <inheritdoc cref="TrafficServices.IsUpgraded"/>
+    public bool IsUpgraded { get; init; }
 
     /// <summary>The subset of these services that the gossip actor uses.</summary>
     public GossipServices Gossip => new(Memory, Intent, new ReportSources(Redundancy, LocalStatus, Outside, Spread, Moves), Time);

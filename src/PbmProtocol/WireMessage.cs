@@ -11,6 +11,7 @@ namespace HaActors.PbmProtocol;
 [JsonDerivedType(typeof(GetPalettes), "get-palettes")]
 [JsonDerivedType(typeof(Palettes), "palettes")]
 [JsonDerivedType(typeof(RunCommand), "run")]
+[JsonDerivedType(typeof(UpgradeNode), "upgrade")]
 [JsonDerivedType(typeof(Answer), "answer")]
 public abstract record WireMessage;
 
@@ -27,6 +28,13 @@ public sealed record RunCommand(string Palette, string Command, IReadOnlyList<st
     /// <summary>The client's working directory, against which the node resolves relative file names in arguments.</summary>
     public string WorkingDirectory { get; init; } = "";
 }
+
+/// <summary>
+/// Makes the node execute another program. It is not a command, so that no other interface offers it. The response is that of a
+/// <see cref="RunCommand"/>, and the program that runs afterwards sends its last part. A node before 0.3 closes the connection.
+/// </summary>
+/// <param name="Program">The absolute path of the program, followed by the arguments that precede its subcommand.</param>
+public sealed record UpgradeNode(IReadOnlyList<string> Program) : WireMessage;
 
 /// <summary>A part of the response to <see cref="RunCommand"/>.</summary>
 public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMessage

@@ -60,6 +60,9 @@ public sealed record NodeTimings
     /// <summary>How long an open frontend waits for the first check results of a backend that a reload adds to it.</summary>
     public TimeSpan FirstCheckTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>The same after an upgrade, when no server has a result yet and the previous worker serves meanwhile.</summary>
+    public TimeSpan FirstCheckTimeoutAfterUpgrade { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <summary>
     /// When a node with many servers starts, most of its first health checks are deferred until every VIP has an owner. This is the maximum
     /// time for which they are deferred.

@@ -29,6 +29,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private ClusterSnapshot? _snapshot;
     private bool _hasSeenOtherRouter;
     private IActorRef? _requester;
+    private IActorRef? _outlookRequester;
     private TimeSpan _drainTimeout;
     private long? _drainStartedAt;
     private int _vipsReleased;
@@ -42,6 +43,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         _timings = timings;
 
         Receive<GuardianMessages.StopGracefully>(Stop);
+        Receive<GuardianMessages.GetSuccessorOutlook>(_ => SendOutlook(Sender));
         Receive<VipMessages.VipsReleased>(released => OnReleased(released.Count));
         Receive<ReleaseTimedOut>(_ => OnReleased(0));
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -84,6 +86,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
         _snapshot = snapshot;
         _hasSeenOtherRouter = _hasSeenOtherRouter || !snapshot.ExternalMasters().IsEmpty;
+        SendOutlook(_outlookRequester);
         if (_phase == Phase.KeepingVips && MayHaveSuccessor())
             ReleaseVips();
         ClearProblemIfReplaced();
@@ -98,6 +101,13 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
         var report = _snapshot?.Reports.GetValueOrDefault(_settings.Current.Node.Name);
         if (_phase == Phase.Released && report is { Owned.IsEmpty: true } && MayHaveSuccessor())
             _services.Problems.Clear(ServiceProblems.Stopping, "");
+    }
+
+    private void SendOutlook(IActorRef? requester)
+    {
+        _outlookRequester = _snapshot is null ? requester : null;
+        if (_snapshot is not null)
+            requester?.Tell(new GuardianMessages.SuccessorOutlook(MayHaveSuccessor()));
     }
 
     private bool MayHaveSuccessor()

@@ -38,6 +38,12 @@ public static class GuardianMessages
     /// </summary>
     public sealed record StopGracefully(TimeSpan DrainLimit) : INodeMessage;
 
+    /// <summary>Asks for <see cref="SuccessorOutlook"/>, which is sent once this node is a member.</summary>
+    public sealed record GetSuccessorOutlook : INodeMessage;
+
+    /// <summary>Whether another node or router may take this node's VIPs when its adverts stop.</summary>
+    public sealed record SuccessorOutlook(bool MayHaveSuccessor) : INodeMessage;
+
     /// <summary>The reply to <see cref="StopGracefully"/>.</summary>
     public sealed record StoppedGracefully(int VipsReleased, long SessionsKilled) : INodeMessage;
 }

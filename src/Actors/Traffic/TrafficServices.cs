@@ -15,4 +15,8 @@ public sealed record TrafficServices(
     OverrideHolder Overrides,
     NotifyQueues Notify,
     NodeProblems Problems,
-    TimeProvider Time);
+    TimeProvider Time)
+{
+    /// <summary>True if an upgrade started this program. The previous worker serves the ports until the frontends open.</summary>
+    public bool IsUpgraded { get; init; }
+}

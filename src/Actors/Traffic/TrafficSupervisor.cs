@@ -90,15 +90,15 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         // The client lists must be applied before any client can connect.
         _services.DataPlane.Guard.ApplyLists(_settings.Clients);
         _services.DataPlane.Limits.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
-        StartChildren(_settings.Backends);
+        StartChildren(_settings.Backends, areAllPortsOpen: _services.IsUpgraded && _settings.Revision == 1);
     }
 
     /// <summary>Starts the actors of these backends, and the listeners that are missing.</summary>
-    private void StartChildren(IEnumerable<BackendSettings> backends)
+    private void StartChildren(IEnumerable<BackendSettings> backends, bool areAllPortsOpen = false)
     {
         var before = _services.DataPlane.ReadCounters();
         var known = before.Backends.Select(backend => backend.Backend).ToHashSet();
-        _pending.AwaitsLookups = known.Count > 0;
+        _pending.AwaitsLookups = areAllPortsOpen || known.Count > 0;
         foreach (var backend in backends)
         {
             var name = backend.Name;
@@ -117,14 +117,15 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         {
             _results.Remove(frontend.Name);
             _failedFrontends.Remove(frontend.Name);
-            var isPortOpen = open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port));
+            var isPortOpen = areAllPortsOpen || open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port));
             if (!_pending.TryHold(frontend, isPortOpen))
                 StartListener(frontend);
         }
 
         NotifyIfListenersReady();
         _readings = 0;
-        Timers.StartSingleTimer(nameof(FirstCheckTimedOut), FirstCheckTimedOut.Instance, _timings.FirstCheckTimeout);
+        var timeout = areAllPortsOpen ? _timings.FirstCheckTimeoutAfterUpgrade : _timings.FirstCheckTimeout;
+        Timers.StartSingleTimer(nameof(FirstCheckTimedOut), FirstCheckTimedOut.Instance, timeout);
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, _timings.CountersInterval);
     }
 

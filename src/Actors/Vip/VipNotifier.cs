@@ -19,6 +19,9 @@ public sealed class VipNotifier
 
     private readonly ConcurrentDictionary<string, string> _lastNotified = [];
 
+    /// <summary>The last notified state of each VIP. An upgrade passes it on, so that it runs no program for an unchanged state.</summary>
+    public IDictionary<string, string> LastNotified => _lastNotified;
+
     /// <summary>Runs the programs for a transition. A fault also keeps the rest of the VIP's group from starting.</summary>
     public void OnStateChanged(NotifyQueues queues, ServiceSettings settings, VipSettings vip, VipMessages.VipStateChanged changed)
     {

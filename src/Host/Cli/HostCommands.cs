@@ -64,6 +64,8 @@ internal static class HostCommands
             file => ExpandCommand.Run(file, output, errors)));
         root.Add(PbmShortcut.Create("status", "Lists the problems of the running cluster.", ["status"], errors));
         root.Add(PbmShortcut.Create("reload", "Makes the running node read its configuration again.", ["config", "reload"], errors));
+        root.Add(UpgradeCommand.Create(output, errors));
+        root.Add(UpgradeTrialCommand.Create(output, errors));
         root.Add(ExplainCommand.Create(output, errors));
         root.Add(CreateClusterKeyCommand(output, errors));
         var stop = new Argument<string[]>("COMMAND")

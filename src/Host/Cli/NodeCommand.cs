@@ -12,6 +12,7 @@ using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
+using HaActors.Host.Upgrade;
 using HaActors.Net.Connections;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Health.Factory;
@@ -50,6 +51,15 @@ internal static partial class NodeCommand
 
     public static int Run(ConfigSource source, TextWriter errors)
     {
+        var takeover = Takeover.Begin(errors);
+        var status = LoadAndRun(source, takeover, takeover?.Errors ?? errors);
+        takeover?.Abandon();
+        return status;
+    }
+
+    /// <param name="takeover">Null unless an upgrade started this program.</param>
+    private static int LoadAndRun(ConfigSource source, Takeover? takeover, TextWriter errors)
+    {
         var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
         using var loader =
@@ -81,7 +91,7 @@ internal static partial class NodeCommand
             LogConfigWarning(logs.CreateLogger("host"), restriction);
         var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload"));
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
-        return RunNode(reloader, logs, errors);
+        return RunNode(reloader, logs, takeover, errors);
     }
 
     private static int RejectConfiguration(ConfigResult result, TextWriter errors)
@@ -92,8 +102,9 @@ internal static partial class NodeCommand
     }
 
     /// <summary>Creates the services that outlive the actor systems, runs the node, and disposes of the services.</summary>
-    private static int RunNode(Reloader reloader, ProcessLog logs, TextWriter errors)
+    private static int RunNode(Reloader reloader, ProcessLog logs, Takeover? takeover, TextWriter errors)
     {
+        var inherited = takeover?.Handoff;
         var logger = logs.CreateLogger("host");
         LogStarting(logger, VersionInfo.Product, VersionInfo.Commit);
         CrashReport.Install(logger, errors);
@@ -120,18 +131,22 @@ internal static partial class NodeCommand
             var names = new HostNames();
             var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
-            proxy = supervisor.CreateProxy(reloader.Current.Services);
-            var forwarding = new KernelForwarding(driftEvents, logs.CreateLogger("forward"), problems: problems);
+            proxy = supervisor.CreateProxy(reloader.Current.Services, inherited is null ? null : ProxyHandoff.FromJson(inherited.Proxy));
+            takeover?.Proxy = proxy;
+            var forwarding = new KernelForwarding(
+                driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
             supervisor.Watch(proxy, reloader.Current.Services.Node, problems);
             if (!TryOpenLog(proxy, reloader, signals, logger, errors))
                 return ExitStatus.StartFailed;
-            bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"));
-            handover = StartHandover(reloader.Current, arp, driftEvents, logs.CreateLogger("handover"));
+            bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"), inherited?.BanTable ?? -1);
+            handover = StartHandover(reloader.Current, arp, driftEvents, inherited, logs.CreateLogger("handover"));
             var engine = redundancy = StartRedundancy(
-                reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, logs.CreateLogger("redundancy"));
+                reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, inherited, logs.CreateLogger("redundancy"));
+            takeover?.Engine = engine as RedundancyEngine;
             tracks = TrackMonitor.Start(
-                reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail));
+                reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail),
+                inherited?.Tracks);
             using var connections = new ConnectionReplication(reloader.Current.Services, problems, TimeProvider.System);
             reloader.Reloaded += next => connections.Configure(next.Services);
             using var routes = new ProviderRoutes(engine, wire, TimeProvider.System);
@@ -155,7 +170,11 @@ internal static partial class NodeCommand
                 BanStore = banFile,
                 Intent = state.OpenIntent(reloader.Current.Cluster.Name),
                 Logs = logs,
+                IsUpgraded = takeover is not null,
             };
+            var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state);
+            if (inherited is not null)
+                parts.Restore(inherited);
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(() => reloader.Current.Services, services);
             foreach (var ban in banFile?.Load() ?? [])
@@ -168,7 +187,9 @@ internal static partial class NodeCommand
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             Task.WaitAny(firstLookups, signals.StopRequested);
-            return new NodeRunner(reloader, services, signals, rejectedPeers).RunAsync(errors).GetAwaiter().GetResult();
+            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, takeover).RunAsync(errors);
+            takeover?.UnblockSignalsWhenComplete(running);
+            return running.GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is LinkException or WorkerStartException)
         {
@@ -182,6 +203,7 @@ internal static partial class NodeCommand
         }
         finally
         {
+            takeover?.Abandon();
             DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
     }
@@ -216,14 +238,17 @@ internal static partial class NodeCommand
         }
     }
 
-    private static IHandoverNetwork StartHandover(HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, ILogger logger) =>
+    private static IHandoverNetwork StartHandover(
+        HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, NodeHandoff? inherited, ILogger logger) =>
         settings.Services.Vips.IsEmpty
             ? new NullHandoverNetwork()
-            : new HandoverNetwork(settings.Services.Node.Interface, settings.Services.Node.Address, logger, arp, driftEvents);
+            : new HandoverNetwork(
+                settings.Services.Node.Interface, settings.Services.Node.Address, logger, arp, driftEvents,
+                inherited: inherited?.HandoverTables ?? -1);
 
     private static IRedundancyEngine StartRedundancy(
         HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
-        ILogger logger)
+        NodeHandoff? inherited, ILogger logger)
     {
         var node = settings.Services.Node;
         var sourceV4 = Subnets.IsV6(node.Address) ? null : node.Address;
@@ -238,6 +263,7 @@ internal static partial class NodeCommand
                 DriftEvents = driftEvents,
                 Wire = wire,
                 KeptOpen = keptOpen,
+                Inherited = inherited?.Redundancy,
                 Cluster = settings.Cluster.Name,
                 NodeEnded = handover.FailOverSlots,
                 Logger = logger,

@@ -130,6 +130,21 @@ internal sealed class ActorSystemHost
         };
     }
 
+    /// <inheritdoc cref="GuardianMessages.SuccessorOutlook"/>
+    /// <exception cref="TimeoutException">The node is not a member of a cluster yet.</exception>
+    public async Task<bool> MayHaveSuccessorAsync()
+    {
+        try
+        {
+            var query = new GuardianMessages.GetSuccessorOutlook();
+            return (await _guardian.Ask<GuardianMessages.SuccessorOutlook>(query, CommandTimeout)).MayHaveSuccessor;
+        }
+        catch (Exception e) when (e is AskTimeoutException or TaskCanceledException)
+        {
+            throw new TimeoutException("the node is still joining its cluster; try again later", e);
+        }
+    }
+
     /// <summary>Adds a warning to the cluster-wide event log.</summary>
     /// <param name="subject">The subject by which operators can filter for the event.</param>
     public void Warn(string subject, string text) => _guardian.Tell(new EventMessages.WarningRaised(subject, text));

@@ -3,17 +3,22 @@ using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Admin;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Common;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
+using HaActors.Host.Upgrade;
 using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Runs a node until it receives a stop signal. Starts a new actor system whenever the current one terminates.</summary>
-internal sealed partial class NodeRunner(Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers)
+/// <param name="takeover">Null unless an upgrade started this program.</param>
+internal sealed partial class NodeRunner(
+    Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, Takeover? takeover)
+    : IRunningNode
 {
     /// <summary>Timeout for opening all listeners.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
@@ -36,11 +41,16 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
     private readonly ClusterPort _port = new(reloader.Current, services.Logs.CreateLogger("cluster"));
 
+    // Held during an upgrade, which must not overlap another one or the restart of an actor system that it has ended.
+    private readonly SemaphoreSlim _upgrading = new(1, 1);
+
     private volatile ActorSystemHost? _incarnation;
     private Task _joinDelay = Task.CompletedTask;
 
     /// <summary>Whether this node has left its cluster for another one.</summary>
     private bool _isSwitchingCluster;
+
+    bool IRunningNode.IsStopping => signals.StopRequested.IsCompleted;
 
     private HostSettings Settings => reloader.Current;
 
@@ -74,12 +84,15 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         }
 
         admin.AttachNodeToPbm(incarnation.Managed);
-        var started = incarnation.WaitForStartAsync(StartTimeout);
+        var started = WaitForStartAsync(incarnation);
         _ = DiscoverClusterAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);
         if (started.IsCompleted && await started is { } failure)
         {
             errors.WriteLine($"haactors: {failure}");
+
+            // The new worker already accepts clients, so it must not wait for the actors to leave.
+            takeover?.Abandon();
             await Task.WhenAny(incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
             await StartupCatchUp.ReportFailureAsync(reloader.Loaded, Settings, failure, services.Logs);
             return ExitStatus.StartFailed;
@@ -87,15 +100,19 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
         AttachHost(incarnation);
         admin.AttachNode(incarnation.Managed);
+        admin.AcceptUpgrades(UpgradeAsync);
         signals.ReloadRequested += Reload;
         LogStarted(_logger, Settings.Services.Node.Name, Settings.Services.Vips.Length, Settings.Services.Frontends.Length);
         if (Settings.AllowsUnauthenticatedPeers)
             LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
         _systemd.NotifyReady();
+        takeover?.Complete(_logger);
         _ = Rollouts.RunAsync(signals.StopRequested);
         _ = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger).RunAsync(signals.StopRequested);
         while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
         {
+            await _upgrading.WaitAsync();
+            _upgrading.Release();
             if (await RestartAsync() is not { } next)
             {
                 _systemd.NotifyStopping(Settings.ShutdownTimeout + ExitReserve);
@@ -110,6 +127,30 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
         await StopAsync(incarnation);
         return ExitStatus.Success;
+    }
+
+    Task<bool> IRunningNode.MayHaveSuccessorAsync() => _incarnation!.MayHaveSuccessorAsync();
+
+    Task IRunningNode.LeaveClusterAsync() =>
+        _incarnation!.Members.Length > 1 ? Task.WhenAny(_incarnation.LeaveAsync(), Task.Delay(LeaveReserve)) : Task.CompletedTask;
+
+    /// <returns>Null once the node serves, otherwise an error message.</returns>
+    private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation) => takeover is null
+        ? await incarnation.WaitForStartAsync(StartTimeout)
+        : takeover.Commit(parts, await incarnation.WaitForStartAsync(Takeover.ListenTimeout));
+
+    private async Task<string> UpgradeAsync(UpgradeCall call)
+    {
+        if (!await _upgrading.WaitAsync(TimeSpan.Zero))
+            return "another upgrade is in progress";
+        try
+        {
+            return await new NodeUpgrader(parts, this, _logger).RunAsync(call);
+        }
+        finally
+        {
+            _upgrading.Release();
+        }
     }
 
     private void AttachHost(ActorSystemHost incarnation)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Upgrade;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Worker;
@@ -17,9 +18,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     private Timer? _watchdog;
 
     /// <summary>The command that runs this program as a worker, whether it was started directly or through dotnet.</summary>
-    public static ImmutableArray<string> WorkerCommand => Path.GetFileName(Environment.ProcessPath) == "dotnet"
-        ? [Environment.ProcessPath!, typeof(ProxySupervisor).Assembly.Location, WorkerProgram.Subcommand]
-        : [Environment.ProcessPath!, WorkerProgram.Subcommand];
+    public static ImmutableArray<string> WorkerCommand => [.. OwnProgram.Command, WorkerProgram.Subcommand];
 
     /// <summary>Begins to start the worker. <see cref="Watch"/> waits for it.</summary>
     public WorkerProxy CreateProxy(ServiceSettings settings, ProxyHandoff? inherited = null)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Net.Discovery;
@@ -12,6 +13,8 @@ namespace HaActors.Host.State;
 /// <param name="folder">Null if the node has no state folder. Nothing is stored then.</param>
 internal sealed partial class StoredState(string? folder, NodeProblems problems, ILogger logger) : IDisposable
 {
+    private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
+
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
 
@@ -20,20 +23,29 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     // Keeps `haactors restore` from writing to the folder of a running node.
     private IDisposable? _folderLock;
 
+    /// <summary>Returns a message for each file that this release would set aside. Changes nothing.</summary>
+    public static IEnumerable<string> FindUnreadableFiles(string? folder, string cluster) => folder is null ? [] : new[]
+    {
+        TryDecode(Path.Combine(folder, IntentFile), new IntentFormat(cluster)),
+        TryDecode(Path.Combine(folder, BanFile), new BanFormat()),
+        TryDecode(Path.Combine(folder, DiscoveryFile), new DiscoveryFormat()),
+        TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
+    }.OfType<string>();
+
     public IntentHolder OpenIntent(string cluster)
     {
-        var file = Open("intent.json", new IntentFormat(cluster));
+        var file = Open(IntentFile, new IntentFormat(cluster));
         if (file is null)
             LogNoStateFolder(logger, StateFolder.Variable);
         return new IntentHolder { Store = file, Current = file?.Load() ?? OperatorIntent.Empty };
     }
 
-    public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open("bans", new BanFormat());
+    public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open(BanFile, new BanFormat());
 
     public DiscoveredServers OpenDiscoveredServers()
     {
         var lists = new DiscoveredServers();
-        if (Open("discovery.json", new DiscoveryFormat()) is not { } file)
+        if (Open(DiscoveryFile, new DiscoveryFormat()) is not { } file)
             return lists;
         foreach (var list in file.Load() ?? [])
             lists.Set(list);
@@ -43,7 +55,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
 
     public void Attach(TemplateRegistry templates)
     {
-        if (Open("templates", new TemplateFormat()) is not { } file)
+        if (Open(TemplateFile, new TemplateFormat()) is not { } file)
             return;
         foreach (var assignment in file.Load() ?? [])
             templates.Merge(assignment);
@@ -51,11 +63,33 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         templates.Changed += _ => save();
     }
 
+    /// <summary>Completes the pending writes.</summary>
+    public void Flush()
+    {
+        foreach (var action in _onDispose)
+            action();
+    }
+
     public void Dispose()
     {
-        while (_onDispose.TryPop(out var action))
-            action();
+        Flush();
+        _onDispose.Clear();
         _folderLock?.Dispose();
+    }
+
+    private static string? TryDecode<T>(string path, StateFormat<T> format)
+        where T : class
+    {
+        try
+        {
+            if (File.Exists(path))
+                format.Decode(File.ReadAllBytes(path));
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidDataException)
+        {
+            return $"cannot load {path}: {e.Message}";
+        }
     }
 
     private StateFile<T>? Open<T>(string name, StateFormat<T> format)

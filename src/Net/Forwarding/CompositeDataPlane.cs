@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Net.Model;
 using HaActors.Net.Proxy;
@@ -18,6 +19,8 @@ namespace HaActors.Net.Forwarding;
 /// <param name="proxy">Disposed together with this object, as is the kernel forwarder.</param>
 public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel) : IDataPlane
 {
+    private readonly ConcurrentDictionary<string, bool> _hasServers = [];
+
     public ClientGuard Guard => proxy.Guard;
 
     public ILimitRegistry Limits => proxy.Limits;
@@ -62,7 +65,11 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     {
         proxy.ReplacePool(pool);
         kernel.ReplacePool(pool);
+        _hasServers[pool.Name] = !pool.Servers.IsEmpty;
     }
+
+    /// <summary>Whether the last pool of a backend had a server for new connections.</summary>
+    public bool HasServers(string backend) => _hasServers.GetValueOrDefault(backend);
 
     public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed) =>
         proxy.KillSessions(filter, outcome) + kernel.KillConnections(filter);

@@ -31,6 +31,10 @@ internal sealed class DirectRouting(Nft nft)
     /// <summary>The usable servers that the last <see cref="Prepare"/> left out, because packets cannot reach them directly.</summary>
     public ImmutableArray<(string Backend, PoolServer Server)> Excluded { get; private set; } = [];
 
+    /// <summary>True if the last <see cref="Poll"/> found connections to a server or bind that no longer gets new ones.</summary>
+    public bool HasFormerConnections =>
+        ListTargets().Any(each => !each.Script.Serving.Contains(each.Target) && !_finished.Contains(each.Target));
+
     public void Open(FrontendSettings frontend) => _open[frontend.Name] = frontend;
 
     /// <returns>True if the frontend was open.</returns>

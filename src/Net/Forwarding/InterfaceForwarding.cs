@@ -50,14 +50,20 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         return wasOurs;
     }
 
+    /// <summary>Takes over the duty to restore the interfaces that an earlier run has changed.</summary>
+    public void Inherit()
+    {
+        if (nft.TryRun($"list table inet {Table}", out var listing))
+            _changed.UnionWith(ChainRegex().Matches(listing).Select(chain => Decode(chain.Groups[1].Value)));
+    }
+
     /// <summary>
     /// Turns forwarding off where this run or a crashed earlier run enabled it, unless it has since been turned on globally.
     /// </summary>
     public void Restore()
     {
         _ = nft.TryRun($"delete table inet {ObsoleteTable}\n", out _);
-        if (nft.TryRun($"list table inet {Table}", out var listing))
-            _changed.UnionWith(ChainRegex().Matches(listing).Select(chain => Decode(chain.Groups[1].Value)));
+        Inherit();
         (_known, _isShared) = ([], false);
         try
         {

@@ -57,18 +57,21 @@ public sealed partial class KernelForwarding : IDisposable
     /// <param name="driftEvents">Receives reports of kernel state that other programs removed.</param>
     /// <param name="ownsTables">False to act as if nftables did not support table ownership.</param>
     /// <param name="problems">Receives the frontends that the host blocks.</param>
-    public KernelForwarding(KernelDriftEvents driftEvents, ILogger logger, bool ownsTables = true, NodeProblems? problems = null)
+    /// <param name="inherited">The state before an upgrade. Its rules stay in effect until <see cref="ReplaceInherited"/>.</param>
+    public KernelForwarding(
+        KernelDriftEvents driftEvents, ILogger logger, bool ownsTables = true, NodeProblems? problems = null,
+        ForwardingHandoff? inherited = null)
     {
         _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), logger);
-        (_logger, _nft, _states) = (logger, new Nft(ownsTables), new KernelStateMonitor(driftEvents));
+        (_logger, _nft, _states) = (logger, new Nft(ownsTables, inherited?.Nftables ?? -1), new KernelStateMonitor(driftEvents));
         (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.ForLiberalConntrack(_nft));
         _direct = new DirectRouting(_nft);
-        // Open nftables now, while a low descriptor number is available, and remove any state that a previous run left behind.
-        if (!_nft.OwnsTables)
-            DeleteTables();
+        // Open nftables now, while a low descriptor number is available.
         Descriptor = _nft.Descriptor;
-        _forwarding.Restore();
-        _liberal.Restore();
+        if (inherited is { Rules.Length: > 0 })
+            Inherit(inherited.Rules);
+        else
+            RemoveLeftovers();
         _thread = new Thread(Run) { Name = "ha-forward", IsBackground = true };
         _thread.Start();
     }
@@ -169,6 +172,14 @@ public sealed partial class KernelForwarding : IDisposable
         _thread.Join(WorkerTimeout);
     }
 
+    private void RemoveLeftovers()
+    {
+        if (!_nft.OwnsTables)
+            DeleteTables();
+        _forwarding.Restore();
+        _liberal.Restore();
+    }
+
     private void Run()
     {
         while (!_work.IsCompleted)
@@ -207,6 +218,7 @@ public sealed partial class KernelForwarding : IDisposable
     private string? Invoke(Func<string?> work)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var timeout = _hasInheritedRules ? TakeoverTimeout : WorkerTimeout;
         var isQueued = TryPost(() =>
         {
             try
@@ -218,7 +230,7 @@ public sealed partial class KernelForwarding : IDisposable
                 done.SetResult(e.Message);
             }
         });
-        return !isQueued ? "this node is stopping" : done.Task.Wait(WorkerTimeout) ? done.Task.Result : "the kernel did not respond";
+        return !isQueued ? "this node is stopping" : done.Task.Wait(timeout) ? done.Task.Result : "the kernel did not respond";
     }
 
     /// <summary>
@@ -241,6 +253,14 @@ public sealed partial class KernelForwarding : IDisposable
     /// <summary>Loads the current state into the kernel.</summary>
     /// <returns>Null on success. On failure, returns the error and leaves the previous table in place.</returns>
     private string? Apply()
+    {
+        if (!_hasInheritedRules)
+            return LoadState();
+        UpdatePorts();
+        return null;
+    }
+
+    private string? LoadState()
     {
         _isStale = false;
         var script = new ForwardScript(_nft.Flags, _state.OpenFrontends, _state.Pools);
@@ -265,13 +285,13 @@ public sealed partial class KernelForwarding : IDisposable
         UpdateCrashGuard();
         if ((error ?? Load(script, direct)) is { } problem)
         {
-            if (_script is null)
+            if (_script is null && !_hasInheritedRules)
                 RestoreKernelState();
             return problem;
         }
 
         _script = script;
-        Ports = [.. OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
+        UpdatePorts();
         _usesNat |= startsNat;
         if (_usesNat)
             _states.Add(_forwarding.State);
@@ -290,6 +310,8 @@ public sealed partial class KernelForwarding : IDisposable
         RunConntrackAction(Poll);
         return null;
     }
+
+    private void UpdatePorts() => Ports = [.. OpenFrontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port)];
 
     private void EnableLiberalTracking()
     {

@@ -49,6 +49,9 @@ internal sealed class SysctlSwitch(Nft nft, string name, string table)
         }
     }
 
+    /// <summary>Takes over the duty to restore the setting from the program before an upgrade.</summary>
+    public void Inherit() => _isOurs = nft.HasTable("inet", table);
+
     /// <summary>Turns the setting off if this run turned it on, or if a previous run turned it on and could not restore it.</summary>
     public void Restore()
     {

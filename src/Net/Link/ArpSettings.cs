@@ -66,6 +66,16 @@ public sealed class ArpSettings
             return null;
         });
 
+    /// <summary>Takes the original values from the program before an upgrade, whose settings are still in effect.</summary>
+    internal void Inherit(string interfaceName, IEnumerable<(string Name, int Value)> original)
+    {
+        lock (_gate)
+        {
+            _known.TryAdd(KeyOf(interfaceName), new SharedSettings());
+            RestoreLeftovers(interfaceName, original);
+        }
+    }
+
     /// <summary>Restores the values recorded by a previous run. If the settings are in use, they are restored on release.</summary>
     internal void RestoreLeftovers(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -68,11 +69,20 @@ public sealed class CrashGuard : IDisposable
 
     private static readonly string[] Folders = ["/usr/sbin", "/sbin", "/usr/bin", "/bin", "/usr/local/sbin", "/usr/local/bin"];
 
+    private static readonly ConcurrentDictionary<CrashGuard, GuardProcess> Running = [];
+
     private readonly ChildProcess _child;
     private readonly Dictionary<string, int> _numbers = [];     // item numbers, starting at 1
     private readonly Stack<int> _free = [];
 
-    private CrashGuard(ChildProcess child) => _child = child;
+    private CrashGuard(ChildProcess child)
+    {
+        _child = child;
+        Running[this] = new GuardProcess(child.Id, (int)child.Output.Handle);
+    }
+
+    /// <summary>The guards of this process. They go on guarding across execve(2) if their descriptors stay open.</summary>
+    public static IEnumerable<GuardProcess> All => Running.Values;
 
     /// <summary>Process id of the child.</summary>
     public int ChildId => _child.Id;
@@ -103,6 +113,9 @@ public sealed class CrashGuard : IDisposable
             return null;
         }
     }
+
+    /// <summary>Makes a guard of the program before an upgrade exit without cleanup.</summary>
+    public static void Dismiss(GuardProcess guard) => new CrashGuard(ChildProcess.Adopt(guard.Id, guard.Descriptor)).Dispose();
 
     /// <summary>The cleanup items that remove a VIP's addresses from its interface.</summary>
     public static IEnumerable<string> AddressItems(VipSettings vip) =>
@@ -143,6 +156,7 @@ public sealed class CrashGuard : IDisposable
     /// <summary>Makes the child exit without cleanup, and waits briefly for it.</summary>
     public void Dispose()
     {
+        Running.TryRemove(this, out _);
         Write("done\n");
         if (!_child.Completion.Wait(TimeSpan.FromSeconds(2)))
             _child.SignalGroup(ChildProcess.SigKill);
@@ -152,6 +166,7 @@ public sealed class CrashGuard : IDisposable
     /// <summary>Simulates a crash by closing the child's input, and waits for the cleanup to finish.</summary>
     internal void SimulateCrash()
     {
+        Running.TryRemove(this, out _);
         _child.Output.Dispose();
         _child.Completion.Wait();
         _child.Dispose();
@@ -172,3 +187,6 @@ public sealed class CrashGuard : IDisposable
     private static string? FindProgram(string command) =>
         Folders.Select(folder => Path.Combine(folder, command)).FirstOrDefault(File.Exists);
 }
+
+/// <summary>The process of a <see cref="CrashGuard"/>, and the descriptor whose closing triggers its cleanup.</summary>
+public sealed record GuardProcess(int Id, int Descriptor);

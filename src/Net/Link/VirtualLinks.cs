@@ -24,18 +24,29 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
         [("addr_gen_mode", 1), ("accept_ra", 0), ("autoconf", 0), ("mldv2_unsolicited_report_interval", 10)];
 
     private readonly Dictionary<string, CreatedLink> _created = [];
+    private HashSet<string> _inherited = [];
 
     /// <summary>Names of the links in this namespace that any run of this program has created.</summary>
     public static IEnumerable<string> ListNames() => Macvlan.ListLinks().Where(IsOurs).Select(link => link.Name);
 
     /// <summary>Removes links left by a previous run, and restores the settings of their parents.</summary>
-    public void RemoveLeftovers()
+    /// <param name="inherited">The links that carry traffic since before an upgrade. <see cref="TryCreate"/> adopts them.</param>
+    public void RemoveLeftovers(params IEnumerable<string> inherited)
     {
-        foreach (var link in Macvlan.ListLinks().Where(IsOurs))
+        _inherited = [.. inherited];
+        foreach (var link in Macvlan.ListLinks().Where(IsOurs).OrderByDescending(link => _inherited.Contains(link.Name)))
         {
+            var isInherited = _inherited.Contains(link.Name);
             if (link.Alias.Split(' ') is [_, var parent, .. var settings])
-                arp.RestoreLeftovers(parent, settings.Select(ParseSetting));
-            _ = Macvlan.Delete(link.Index);
+            {
+                if (isInherited && settings.Length > 0)
+                    arp.Inherit(parent, settings.Select(ParseSetting));
+                else if (settings.Length > 0)
+                    arp.RestoreLeftovers(parent, settings.Select(ParseSetting));
+            }
+
+            if (!isInherited)
+                _ = Macvlan.Delete(link.Index);
         }
     }
 
@@ -52,15 +63,16 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
         if (known is not null && index == known.Index)
             return true;
         ReleaseResources(name);
-        if (found is { } other && IsOurs(other))
-            _ = Macvlan.Delete(other.Index);
-        else if (found is not null)
+        var isAdopted = _inherited.Remove(name) && found is not null;
+        if (found is { } other && !IsOurs(other))
             error = $"interface {name} already exists and was not created by HaActors";
+        else if (found is not null && !isAdopted)
+            _ = Macvlan.Delete(index);
         try
         {
             if (error is null && InterfaceInfo.Find(vip.Interface) is null)
                 error = "";
-            error ??= Create(vip, name, out index);
+            error ??= Create(vip, name, isAdopted, out index);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or LinuxException or SocketException)
         {
@@ -94,13 +106,13 @@ internal sealed class VirtualLinks(ArpSettings arp, KernelStateMonitor states)
         ReleaseResources(name);
     }
 
-    private string? Create(VipSettings vip, string name, out int index)
+    private string? Create(VipSettings vip, string name, bool exists, out int index)
     {
         index = 0;
         var parent = InterfaceInfo.Find(vip.Interface)!;
         var carriesV4 = vip.Addresses.Any(address => !IsV6(address));
         var original = carriesV4 ? arp.ReadOriginal(vip.Interface) : [];
-        var errno = Macvlan.Create(name, parent.Index, vip.RouterMac);
+        var errno = exists ? 0 : Macvlan.Create(name, parent.Index, vip.RouterMac);
         if (errno != 0)
             return new LinuxException($"{Macvlan.Kind} {name} on {vip.Interface}", errno).Message;
         index = Macvlan.Find(name)?.Index ?? throw new IOException($"interface {name} disappeared after it was created");

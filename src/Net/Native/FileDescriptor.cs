@@ -50,6 +50,16 @@ internal static unsafe partial class FileDescriptor
         _ = fcntl(fd, setFlags, closeOnExec);
     }
 
+    /// <summary>Lets the next program of this process inherit a descriptor.</summary>
+    public static void KeepOnExec(int fd)
+    {
+        const int setFlags = 2;                     // F_SETFD
+        _ = fcntl(fd, setFlags, 0);
+    }
+
+    /// <summary>Makes <paramref name="target"/> refer to the same open file as <paramref name="source"/>.</summary>
+    public static bool TryReplace(int target, int source) => dup3(source, target, CloseOnExec) >= 0;
+
     /// <returns>A duplicate with this number or a higher one; negative if none is available.</returns>
     public static int Duplicate(int fd, int lowest)
     {
@@ -118,6 +128,9 @@ internal static unsafe partial class FileDescriptor
 
     [LibraryImport(Libc, EntryPoint = "write", SetLastError = true)]
     private static partial nint WriteBlocking(int fd, void* buffer, nuint count);
+
+    [LibraryImport(Libc)]
+    private static partial int dup3(int source, int target, int flags);
 
     [LibraryImport(Libc)]
     private static partial int fcntl(int fd, int command, int flags);

@@ -61,6 +61,9 @@ public enum RedundancyEventKind
 
     /// <summary>An effect failed in the operating system. The remaining effects were skipped.</summary>
     EffectFailed,
+
+    /// <summary>Replaces Startup for a VIP that this process has owned since before an upgrade.</summary>
+    Resume,
 }
 
 /// <summary>The timers of a state machine. Each has at most one instance, and starting a running timer restarts it.</summary>

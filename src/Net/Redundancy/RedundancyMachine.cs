@@ -79,6 +79,7 @@ public static class RedundancyMachine
         return e.Kind switch
         {
             RedundancyEventKind.Startup => s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.Startup, ref effects) : s,
+            RedundancyEventKind.Resume => s.State == VipState.Initialize ? StartAsMaster(p, s, TransitionCause.Startup, ref effects) : s,
             RedundancyEventKind.LinkUp => s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.LinkUp, ref effects) : s,
             RedundancyEventKind.FaultCleared =>
                 s.State == VipState.Initialize ? JoinElection(p, s, TransitionCause.FaultCleared, ref effects) : s,
@@ -112,16 +113,21 @@ public static class RedundancyMachine
     private static RedundancyState JoinElection(
         in RedundancyParameters p, in RedundancyState s, TransitionCause cause, ref EffectList effects)
     {
-        effects.Add(StopTimers);
         if (s.Priority == AddressOwnerPriority)
-        {
-            effects.Add(SendAdvert, s.Priority);
-            return MasterState.BecomeMaster(p, s, cause, ref effects);
-        }
+            return StartAsMaster(p, s, cause, ref effects);
 
+        effects.Add(StopTimers);
         effects.Add(RemoveAddresses);
         effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, p.Interval));
         return RedundancyState.Initial(s.Priority, p.Interval) with { State = VipState.Backup, Failures = s.Failures, Cause = cause };
+    }
+
+    private static RedundancyState StartAsMaster(
+        in RedundancyParameters p, in RedundancyState s, TransitionCause cause, ref EffectList effects)
+    {
+        effects.Add(StopTimers);
+        effects.Add(SendAdvert, s.Priority);
+        return MasterState.BecomeMaster(p, s, cause, ref effects);
     }
 
     private static RedundancyState LeaveElection(in RedundancyState s, TransitionCause cause, ref EffectList effects)

@@ -41,16 +41,19 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     /// <param name="arp">Shared with other users of the ARP settings in this process; null if there are none.</param>
     /// <param name="driftEvents">Receives reports of kernel state that other programs removed.</param>
     /// <param name="ownsTables">False to act as if nftables did not support table ownership.</param>
+    /// <param name="inherited">The <see cref="Descriptor"/> before an upgrade, or negative.</param>
     public HandoverNetwork(
         string interfaceName,
         IPAddress address,
         ILogger logger,
         ArpSettings? arp = null,
         KernelDriftEvents? driftEvents = null,
-        bool ownsTables = true)
+        bool ownsTables = true,
+        int inherited = -1)
     {
         _arp = arp ?? new ArpSettings();
-        _nft = new Nft(ownsTables);
+        _nft = new Nft(ownsTables, inherited);
+        Descriptor = _nft.Descriptor;
         _states = new KernelStateMonitor(driftEvents ?? new KernelDriftEvents());
         _suppression = new ArpSuppression(_nft, _arp, _states);
         _relay = new KernelRelay(_nft, _suppression, _states, AddressesOn, UpdateCrashGuard);
@@ -60,6 +63,9 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         _ = InvokeAsync(Initialize, false);
         _thread.Start();
     }
+
+    /// <summary>The descriptor that owns the tables, or a negative value.</summary>
+    public int Descriptor { get; }
 
     public Task<Neighbour?> KeepAddressesAsync(VipSettings vip, TimeSpan lifetime) => InvokeAsync(() => KeepAddresses(vip, lifetime), null);
 

@@ -43,11 +43,26 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
     /// Receives each new effect before any subscriber does, starting with the effect that a track has before its first probe. Must not
     /// block.
     /// </param>
-    public static TrackMonitor Start(ImmutableArray<TrackSettings> tracks, TimeProvider time, Action<TrackState> applyEffect)
+    /// <param name="inherited">The <see cref="Effects"/> before an upgrade, which apply until the first probes.</param>
+    public static TrackMonitor Start(
+        ImmutableArray<TrackSettings> tracks, TimeProvider time, Action<TrackState> applyEffect,
+        IReadOnlyDictionary<string, TrackEffect>? inherited = null)
     {
         var board = new TrackMonitor(time, applyEffect);
-        board.StartTrackers(tracks, InitialEffect);
+        board.StartTrackers(tracks, track => FindInherited(track) ?? InitialEffect(track), inherited is not null);
         return board;
+
+        TrackEffect? FindInherited(TrackSettings track) => inherited?.TryGetValue(track.Name, out var effect) == true ? effect : null;
+    }
+
+    /// <summary>The current effect of each track.</summary>
+    public Dictionary<string, TrackEffect> Effects
+    {
+        get
+        {
+            lock (_gate)
+                return _states.Values.ToDictionary(state => state.Name, state => state.Effect);
+        }
     }
 
     public void Reconfigure(ImmutableArray<TrackSettings> tracks)
@@ -95,15 +110,16 @@ public sealed class TrackMonitor : ITrackMonitor, IDisposable
         _interfaces?.Dispose();
     }
 
-    private void StartTrackers(ImmutableArray<TrackSettings> tracks, Func<TrackSettings, TrackEffect> before)
+    private void StartTrackers(ImmutableArray<TrackSettings> tracks, Func<TrackSettings, TrackEffect> before, bool isResumed = false)
     {
         foreach (var track in tracks.Where(track => !_trackers.ContainsKey(track.Name)))
         {
             PublishState(new TrackState(track, true, before(track), "not checked yet", _time.GetTimestamp()));
             if (track.Target is not InterfaceTarget)
             {
-                _trackers[track.Name] =
-                    new Tracker(track, TrackProbes.Create(track, _time), _time, (effect, detail) => SetResult(track, effect, detail));
+                _trackers[track.Name] = new Tracker(
+                    track, TrackProbes.Create(track, _time), _time, (effect, detail) => SetResult(track, effect, detail),
+                    wasPassing: isResumed ? before(track) == default : null);
             }
         }
 

@@ -19,12 +19,16 @@ internal sealed class Tracker : IDisposable
     private HealthCounter _counter;
 
     /// <param name="onResult">Receives the effect and a description after every probe that has a result.</param>
+    /// <param name="wasPassing">The state before an upgrade; null at a normal start.</param>
     public Tracker(
-        TrackSettings track, Func<CancellationToken, Task<TrackReading>> probe, TimeProvider time, Action<TrackEffect, string> onResult)
+        TrackSettings track, Func<CancellationToken, Task<TrackReading>> probe, TimeProvider time, Action<TrackEffect, string> onResult,
+        bool? wasPassing = null)
     {
         (_track, _probe, _time, _onResult) = (track, probe, time, onResult);
         _thresholds = new CheckSettings(new TcpProbeSettings(), default, default, default, default, track.Rise, track.Fall);
         _counter = track.InitFail ? new HealthCounter(HealthState.Down, 0) : HealthCounter.Initial;
+        if (wasPassing is { } isUp)
+            _counter = new HealthCounter(isUp ? HealthState.Up : HealthState.Down, 0);
         _ = Task.Run(RunAsync);
     }
 

@@ -38,6 +38,7 @@ public sealed class MachineTableTests
     [
         // RFC 9568 section 6.4.1; INIT.
         (Initialize, "Startup", Backup, "stop remove MasterDown={down}"),
+        (Initialize, "Resume", Master, "stop advert:100 add garp GarpRound=10000 Advert={every}"),
         (Initialize, "Shutdown", Initialize, "stop"),
         (Initialize, "LinkUp", Backup, "stop remove MasterDown={down}"),
         (Initialize, "MacChanged", Initialize, "-"),
@@ -73,6 +74,7 @@ public sealed class MachineTableTests
         // Section 6.4.2; BACKUP. Preemption and takeover after a release both wait for the skew time, so that the best of several Backups
         // goes first.
         (Backup, "Startup", Backup, "-"),
+        (Backup, "Resume", Backup, "-"),
         (Backup, "Shutdown", Initialize, "stop"),
         (Backup, "LinkUp", Backup, "-"),
         (Backup, "MacChanged", Backup, "-"),
@@ -110,6 +112,7 @@ public sealed class MachineTableTests
 
         // Section 6.4.3; MASTER.
         (Master, "Startup", Master, "-"),
+        (Master, "Resume", Master, "-"),
         (Master, "Shutdown", Master, "Handover={handover} advert:1 Advert={every1}"),
         (Master, "LinkUp", Master, "-"),
         (Master, "MacChanged", Master, "garp GarpRound=10000"),

@@ -20,6 +20,13 @@ public sealed class BanRegistry
     /// <summary>All active and lifted bans, unordered.</summary>
     public IReadOnlyCollection<Ban> All => _bans.Values;
 
+    /// <summary>A copy of <see cref="All"/>. Unlike the other members, any thread may call it.</summary>
+    public Ban[] Copy()
+    {
+        lock (_bans)
+            return [.. _bans.Values];
+    }
+
     public Ban? Find(IPNetwork network) => _bans.GetValueOrDefault(network);
 
     /// <summary>Creates a ban entry whose timestamp is later than that of the network's current entry.</summary>
@@ -55,7 +62,8 @@ public sealed class BanRegistry
             return true;
         }
 
-        _bans[network] = ban with { KeptUnixMs = Math.Max(ban.KeptUnixMs, known?.KeptUnixMs ?? 0) };
+        lock (_bans)
+            _bans[network] = ban with { KeptUnixMs = Math.Max(ban.KeptUnixMs, known?.KeptUnixMs ?? 0) };
         table.Set(network, ban.IsLifted ? 0 : ban.EndUnixMs);
         return true;
     }
@@ -65,7 +73,8 @@ public sealed class BanRegistry
     {
         foreach (var (network, _) in _bans.Where(entry => entry.Value.KeptUnixMs <= now.ToUnixTimeMilliseconds()).ToList())
         {
-            _bans.Remove(network);
+            lock (_bans)
+                _bans.Remove(network);
             table.Set(network, 0);
         }
     }

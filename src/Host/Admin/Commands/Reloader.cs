@@ -142,6 +142,20 @@ internal sealed partial class Reloader
         }
     }
 
+    /// <summary>Runs an action that no reload overlaps.</summary>
+    public async Task<T> WithoutReloadsAsync<T>(Func<Task<T>> action)
+    {
+        await _reloadLock.WaitAsync();
+        try
+        {
+            return await action();
+        }
+        finally
+        {
+            _reloadLock.Release();
+        }
+    }
+
     /// <summary>Creates a configuration reader for this machine.</summary>
     public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName);
 

@@ -31,6 +31,10 @@ internal sealed class AccessControl(PbmSettings settings)
         return $"{command} is restricted to root{members}. Your level is {level.ToString().ToLowerInvariant()} (ha.admin.pbm.{key}).";
     }
 
+    /// <summary>True for root and the node's own account, on the socket file. On the port, such a client may be a proxy.</summary>
+    public static bool IsOwner(Socket client) =>
+        client.AddressFamily == AddressFamily.Unix && Caller.Identify(client).User is { } user && (user == 0 || user == OwnUser);
+
     /// <summary>True for root, the node's own account and members of the configured group.</summary>
     public bool IsPrivileged(Caller caller) =>
         caller.User is { } user

@@ -49,6 +49,8 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
                     await WriteAsync(new PbmProtocol.Palettes(server.Help));
                 else if (request is RunCommand run && !run.Arguments.Contains(null!))
                     await RespondAsync(run, next);
+                else if (request is UpgradeNode upgrade && !upgrade.Program.Contains(null!))
+                    await WriteAsync(new Answer(await UpgradeAsync([.. upgrade.Program]), Final: true, AnswerKind.Failed));
                 else
                     return;
             }
@@ -83,6 +85,22 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private static bool IsDisconnect(Exception e) =>
         e is IOException or SocketException or InvalidDataException or ObjectDisposedException or TimeoutException;
+
+    private async Task<string> UpgradeAsync(string[] program)
+    {
+        if (!AccessControl.IsOwner(socket))
+            return "an upgrade is restricted to root and the node's own account, using ha.admin.pbm.socket";
+        if (program is not [['/', ..], ..])
+            return "the path of the program must be absolute";
+        if (server.Upgrade is not { } upgrade)
+            return "the node is still starting; try again later";
+
+        Volatile.Write(ref _idleSince, Busy);
+        var failure = await upgrade(
+            new UpgradeCall(program, (int)socket.Handle, line => WriteAsync(new Answer(line, Final: false, AnswerKind.Output))));
+        Volatile.Write(ref _idleSince, TimeProvider.System.GetTimestamp());
+        return failure;
+    }
 
     private async Task RespondAsync(RunCommand request, Task nextRequest)
     {

@@ -78,6 +78,13 @@ public sealed class NotifyQueues(IProgramRunner programs) : IDisposable
         }
     }
 
+    /// <summary>Completes when the programs that are queued now have finished.</summary>
+    public Task WhenIdle()
+    {
+        lock (_gate)
+            return Task.WhenAll(_queues.Values.Select(queue => queue.Running));
+    }
+
     /// <summary>Waits up to 2 s for the remaining programs, and then kills them.</summary>
     public void Dispose()
     {

@@ -33,6 +33,9 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private readonly byte[] _in = new byte[8192];
     private int _acknowledged;      // messages of the last batch that succeeded and were acknowledged
 
+    /// <summary>The lifetime that addresses get from now on, in seconds. It is longer only while an upgrade replaces the program.</summary>
+    public uint Lifetime { get; set; } = LifetimeSeconds;
+
     public int Add(ReadOnlySpan<InterfaceAddress> addresses) =>
         Send(addresses, NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace | NetlinkMessage.Acknowledge);
 
@@ -128,7 +131,7 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         {
             end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaAddress, address.Address);
             // struct ifa_cacheinfo: preferred, valid, created, updated.
-            ReadOnlySpan<uint> lifetime = [v6 ? 0 : LifetimeSeconds, LifetimeSeconds, 0, 0];
+            ReadOnlySpan<uint> lifetime = [v6 ? 0 : Lifetime, Lifetime, 0, 0];
             end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaCacheInfo, MemoryMarshal.AsBytes(lifetime));
             ReadOnlySpan<uint> flags = [FlagsOf(address)];
             if (flags[0] != 0)

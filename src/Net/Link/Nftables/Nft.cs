@@ -10,7 +10,8 @@ namespace HaActors.Net.Link.Nftables;
 /// there. Not thread-safe; uses the calling thread's network namespace.
 /// </summary>
 /// <param name="owns">False to behave as if ownership were unsupported.</param>
-internal sealed class Nft(bool owns = true) : IDisposable
+/// <param name="inherited">The <see cref="Descriptor"/> before an upgrade, or negative. The caller closes it after the first use.</param>
+internal sealed class Nft(bool owns = true, int inherited = -1) : IDisposable
 {
     /// <summary>The name prefix of all tables that this program creates.</summary>
     public const string TablePrefix = "haactors_";
@@ -82,7 +83,7 @@ internal sealed class Nft(bool owns = true) : IDisposable
             return false;
         try
         {
-            _library = new NftLibrary();
+            _library = new NftLibrary(inherited);
             _owns = owns && _library.TryRun($"add table inet {Probe} {{ flags owner; }}\ndelete table inet {Probe}", out _);
             return true;
         }

@@ -22,8 +22,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 
     private nint _context;
 
+    /// <param name="inherited">The socket of this process's previous program, whose tables this object then owns; or negative.</param>
     /// <exception cref="LinuxException">No low descriptor is available, or the kernel lacks nftables.</exception>
-    public NftLibrary()
+    public NftLibrary(int inherited = -1)
     {
         lock (Gate)
         {
@@ -41,6 +42,9 @@ internal sealed unsafe partial class NftLibrary : IDisposable
             _context = nft_ctx_new(0);      // NFT_CTX_DEFAULT, nftables/libnftables.h
             Descriptor = FindNetfilterSockets().Except(others).DefaultIfEmpty(-1).First();
             FileDescriptor.SetCloseOnExec(Descriptor);
+            // The library neither binds its socket nor keeps any state about it, so it works with another one under the same number.
+            if (inherited >= 0)
+                _ = FileDescriptor.TryReplace(Descriptor, inherited);
             _ = nft_ctx_buffer_output(_context);
             _ = nft_ctx_buffer_error(_context);
         }
@@ -54,6 +58,13 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 
     /// <summary>Whether the library is installed.</summary>
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Library, out _);
+
+    /// <summary>Runs an action while no transaction is in progress, so that no socket has unread replies.</summary>
+    public static void WhileIdle(Action action)
+    {
+        lock (Gate)
+            action();
+    }
 
     /// <summary>Runs a script as one kernel transaction.</summary>
     /// <param name="output">The output of nft, including errors.</param>

@@ -24,6 +24,9 @@ internal sealed unsafe partial class ChildProcess : IDisposable
     private static readonly PosixSignalRegistration SigChildRegistration =
         PosixSignalRegistration.Create((PosixSignal)SigChild, _ => ReapAll());
 
+    // Starts share this lock, and WhileNoneStarts excludes them.
+    private static readonly ReaderWriterLockSlim Starts = new();
+
     private readonly TaskCompletionSource<int> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private bool _isReaped;
@@ -53,6 +56,44 @@ internal sealed unsafe partial class ChildProcess : IDisposable
         bool connectInput = false,
         int inherited = -1,
         Action? restrict = null)
+    {
+        Starts.EnterReadLock();
+        try
+        {
+            return Spawn(program, arguments, environment, connectInput, inherited, restrict);
+        }
+        finally
+        {
+            Starts.ExitReadLock();
+        }
+    }
+
+    /// <summary>Runs an action with the complete list of children. Other threads wait meanwhile if they start one.</summary>
+    public static void WhileNoneStarts(Action<IEnumerable<ChildProcess>> action)
+    {
+        Starts.EnterWriteLock();
+        try
+        {
+            action(Running.Values);
+        }
+        finally
+        {
+            Starts.ExitWriteLock();
+        }
+    }
+
+    /// <summary>Kills a child of this process's previous program, with its group, and waits for it.</summary>
+    public static void KillInherited(int id)
+    {
+        var info = stackalloc int[32];
+        if (waitid(ByProcessId, id, info, Exited | NoHang | NoReap) != 0)
+            return;
+        kill(-id, SigKill);
+        waitpid(id, null, 0);
+    }
+
+    private static ChildProcess Spawn(
+        string program, IEnumerable<string> arguments, IEnumerable<string> environment, bool connectInput, int inherited, Action? restrict)
     {
         GC.KeepAlive(SigChildRegistration);
         (var output, var childEnd) = SpawnCalls.OutputPair();

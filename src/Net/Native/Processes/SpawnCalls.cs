@@ -133,7 +133,7 @@ internal static unsafe partial class SpawnCalls
     }
 
     /// <summary>Builds a null-terminated string array for execve(2).</summary>
-    private static nint* ToNativeStrings(string[] texts)
+    public static nint* ToNativeStrings(string[] texts)
     {
         var array = (nint*)NativeMemory.AllocZeroed((nuint)texts.Length + 1, (nuint)sizeof(nint));
         for (var i = 0; i < texts.Length; i++)
@@ -141,7 +141,7 @@ internal static unsafe partial class SpawnCalls
         return array;
     }
 
-    private static void Free(nint* texts)
+    public static void Free(nint* texts)
     {
         for (var each = texts; *each != 0; each++)
             Marshal.FreeCoTaskMem(*each);

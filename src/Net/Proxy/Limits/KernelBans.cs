@@ -25,7 +25,7 @@ public sealed partial class KernelBans : IDisposable
     // The maximum number of elements per transaction.
     private const int MaxBatchSize = 1000;
 
-    private readonly Nft _nft = new();
+    private readonly Nft _nft;
     private readonly ClientGuard _guard;
     private readonly KernelStateMonitor _states;
     private readonly ILogger _logger;
@@ -37,8 +37,10 @@ public sealed partial class KernelBans : IDisposable
     private bool _hasTable;
     private bool _isDisabled;
 
-    public KernelBans(ClientGuard guard, KernelDriftEvents news, ILogger logger)
+    /// <param name="inherited">The <see cref="Descriptor"/> before an upgrade, or negative. Its table stays until it is replaced.</param>
+    public KernelBans(ClientGuard guard, KernelDriftEvents news, ILogger logger, int inherited = -1)
     {
+        _nft = new Nft(inherited: inherited);
         (_guard, _logger, _states) = (guard, logger, new KernelStateMonitor(news));
         // Open nftables now, before clients connect: libnftables uses select(2), so it needs a descriptor number below 1024.
         if (!_nft.OwnsTables)
@@ -47,6 +49,9 @@ public sealed partial class KernelBans : IDisposable
         _thread = new Thread(Run) { Name = "ha-bans", IsBackground = true };
         _thread.Start();
     }
+
+    /// <summary>The descriptor that owns the table, or a negative value.</summary>
+    public int Descriptor => _nft.Descriptor;
 
     public void Dispose()
     {

@@ -22,6 +22,10 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// </summary>
 public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 {
+    // An opening VIP passes between the two threads for its drop rules and again for its virtual MAC link.
+    private const int RoundsToOpen = 3;
+
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
 
     private readonly RedundancyOptions _options;
@@ -33,7 +37,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     private readonly RedundancyLoop _loop;
     private readonly CrashCleanupList _cleanup;
     private readonly LinkManager _links;
-    private readonly Nft _nft = new();
+    private readonly Nft _nft;
     private readonly AcceptFilter _acceptFilter;
     private readonly ArpFilter _arpFilter;
     private readonly VirtualMacManager _virtualMacs;
@@ -44,6 +48,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     private RedundancyEngine(RedundancyOptions options)
     {
         _options = options;
+        _nft = new Nft(inherited: options.Inherited?.Nftables ?? -1);
         _notifierThread = new NotifierThread(options.Logger);
         _notifier = _notifierThread.Notifier;
         _loop = new RedundancyLoop(_table, _notifier, _drops, this, new LoopEnvironment
@@ -84,9 +89,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
                 engine._links.Open(link);
             if (engine._options.CrashGuard)
                 engine._cleanup.StartGuard(engine._options.KeptOpen);
-            engine._notifier.Post(engine._acceptFilter.RemoveLeftovers);
-            engine._notifier.Post(engine._arpFilter.RemoveLeftovers);
-            engine._notifier.Post(engine._virtualMacs.RemoveLeftovers);
+            engine._notifier.Post(engine.RemoveLeftovers);
             engine._notifier.Post(engine.CheckKernelState);
             WarmUp.Run(engine._notifier);
         }
@@ -162,6 +165,38 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         return added;
     }
 
+    /// <summary>Makes the owned addresses outlast this program by a limited time. The engine keeps running.</summary>
+    /// <exception cref="TimeoutException">A thread of the engine hangs.</exception>
+    public RedundancyHandoff HoldAddresses(TimeSpan lifetime)
+    {
+        var owned = SetLifetime((uint)lifetime.TotalSeconds);
+        var links = _cleanup.OpenVips.Where(vip => owned.ContainsKey(vip.Name)).Select(vip => vip.VirtualMac?.Link).OfType<string>();
+        return new RedundancyHandoff(Call(_notifier.Post, () => _nft.Descriptor), owned, [.. links]);
+    }
+
+    /// <summary>Reverts <see cref="HoldAddresses"/>.</summary>
+    public void StopHolding() => SetLifetime(NetlinkAddressTable.LifetimeSeconds);
+
+    /// <summary>
+    /// Opens the VIPs of <see cref="RedundancyOptions.Inherited"/> as Master. Call it after setting the tracks and before subscribing. The
+    /// actors then find them as they do after a restart of the actor system.
+    /// </summary>
+    public void ResumeInherited(IEnumerable<VipSettings> configured)
+    {
+        var owned = _options.Inherited?.Owned ?? [];
+        var vips = configured.Where(vip => owned.ContainsKey(vip.Name)).ToList();
+        _loop.Post(() => _loop.Vips.Inherited.UnionWith(owned.Keys));
+
+        // The first update of the drop rules must already cover all VIPs.
+        vips.ForEach(_cleanup.Add);
+        vips.ForEach(vip => Open(vip, owned[vip.Name]));
+        for (var round = 0; round < RoundsToOpen; round++)
+        {
+            Call(_notifier.Post, () => _nft.Descriptor);
+            Call(_loop.Post, () => 0);
+        }
+    }
+
     /// <summary>
     /// Hands over or releases every VIP (within <see cref="RedundancyMachine.MaxHandoverTime"/>), notifies the subscribers and stops the
     /// threads.
@@ -205,6 +240,31 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     void IBackgroundWork.DeleteLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Delete(machine));
 
     void IBackgroundWork.SetLinkDown(VipMachine machine) => _notifier.Post(() => _virtualMacs.SetDown(machine));
+
+    private Dictionary<string, byte> SetLifetime(uint seconds) => Call(_loop.Post, () =>
+    {
+        _table.Lifetime = seconds;
+        return _loop.Vips.RenewOwned();
+    });
+
+    private static T Call<T>(Action<Action> post, Func<T> function)
+    {
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        post(() => result.SetResult(function()));
+        return result.Task.Wait(CallTimeout) ? result.Task.Result : throw new TimeoutException("the redundancy engine does not respond");
+    }
+
+    private void RemoveLeftovers()
+    {
+        // The rules for inherited VIPs stay until this engine replaces them.
+        if (_options.Inherited is not { Owned.Count: > 0 })
+        {
+            _acceptFilter.RemoveLeftovers();
+            _arpFilter.RemoveLeftovers();
+        }
+
+        _virtualMacs.RemoveLeftovers(_options.Inherited?.Links ?? []);
+    }
 
     private void CheckKernelState()
     {

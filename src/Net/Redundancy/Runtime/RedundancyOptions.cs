@@ -13,6 +13,12 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// <param name="NeedsV4">Whether the interface must have such an address; false if it has only IPv6 VIPs.</param>
 public sealed record RedundancyLink(string Interface, IPAddress? Address, bool NeedsV4 = true);
 
+/// <summary>What the redundancy engine passes to the next program of this process.</summary>
+/// <param name="Nftables">The descriptor that owns the engine's tables; negative for none.</param>
+/// <param name="Owned">The planned priority of each VIP whose addresses stay assigned.</param>
+/// <param name="Links">The virtual MAC links of those VIPs.</param>
+public sealed record RedundancyHandoff(int Nftables, Dictionary<string, byte> Owned, string[] Links);
+
 /// <summary>Startup options of the redundancy engine.</summary>
 public sealed record RedundancyOptions
 {
@@ -33,6 +39,9 @@ public sealed record RedundancyOptions
     /// them.
     /// </summary>
     public int KeptOpen { get; init; } = -1;
+
+    /// <summary>The state of the engine before an upgrade; null at a normal start.</summary>
+    public RedundancyHandoff? Inherited { get; init; }
 
     /// <summary>The cluster name. Nodes with the same name monitor each other.</summary>
     public string Cluster { get; init; } = "";

@@ -16,6 +16,9 @@ internal sealed class VipControl(
     /// <summary>The VIPs that are waiting for their startup delay.</summary>
     public StartDelay Delays { get; } = new(vips, stepper, notifier);
 
+    /// <summary>The VIPs that start as Master when they are first opened; see <see cref="VipMachine.IsInherited"/>.</summary>
+    public HashSet<string> Inherited { get; } = [];
+
     public void Open(VipSettings vip, byte priority, EngineLink link)
     {
         var machine = vips.Find(vip.Name);
@@ -76,6 +79,17 @@ internal sealed class VipControl(
             Close(machine.Vip.Name, cause);
     }
 
+    /// <summary>Releases the closing VIPs now, and renews the addresses of the others.</summary>
+    /// <returns>The planned priority of each VIP that this node owns.</returns>
+    public Dictionary<string, byte> RenewOwned()
+    {
+        foreach (var machine in vips.All.Where(machine => machine.IsClosing).ToArray())
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Shutdown));
+        _ = addresses.TryRenew();
+        return vips.All.Where(machine => machine.State.State == VipState.Master)
+            .ToDictionary(machine => machine.Vip.Name, machine => machine.PlannedPriority);
+    }
+
     public void Subscribe(Subscription subscription, Action? onSnapshotComplete = null)
     {
         notifier.Post(() => notifier.Add(subscription));
@@ -106,7 +120,9 @@ internal sealed class VipControl(
         Opened();
         if (vip.IsV6 || (machine.IsDualStack && vip.Protocol == RedundancyProtocol.Carp))
             background.FindLinkLocal(link);
-        Delays.Begin(machine);
+        machine.IsInherited = Inherited.Remove(vip.Name);
+        if (!machine.IsInherited)
+            Delays.Begin(machine);
         _tracks.Apply(machine);
         if (vip.VirtualMac is not null)
             background.CreateLink(machine);

@@ -215,6 +215,9 @@ internal sealed class VipMachine
     /// <summary>A bit mask of the probes that have no reply.</summary>
     public ulong Unanswered { get; set; }
 
+    /// <summary>True until the state machine starts, if the program before an upgrade was Master and has left the addresses.</summary>
+    public bool IsInherited { get; set; }
+
     /// <summary>True after a close request. The VIP is removed once it reaches Initialize.</summary>
     public bool IsClosing { get; set; }
 

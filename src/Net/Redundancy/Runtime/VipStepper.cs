@@ -33,6 +33,8 @@ internal sealed class VipStepper(
 
     public void Step(VipMachine machine, in RedundancyEvent e)
     {
+        if (machine.IsInherited && TryResume(machine, e.Kind))
+            return;
         EffectList effects = default;
         var before = machine.State;
         _stepStartedAt = vips.Now;
@@ -50,6 +52,25 @@ internal sealed class VipStepper(
             Remove(machine);
         else if (before.State == VipState.Master && machine.State.State != VipState.Master)
             DropOwnerPriority(machine);
+    }
+
+    /// <summary>Starts an inherited VIP as Master, or removes its addresses if it cannot start.</summary>
+    /// <returns>True if the event has been handled.</returns>
+    private bool TryResume(VipMachine machine, RedundancyEventKind kind)
+    {
+        switch (kind)
+        {
+            case RedundancyEventKind.Startup:
+                machine.IsInherited = false;
+                Step(machine, RedundancyEvent.From(RedundancyEventKind.Resume));
+                return true;
+            case RedundancyEventKind.Fault or RedundancyEventKind.LinkDown or RedundancyEventKind.Shutdown:
+                machine.IsInherited = false;
+                addresses.Remove(machine);
+                return false;
+            default:
+                return false;
+        }
     }
 
     /// <summary>

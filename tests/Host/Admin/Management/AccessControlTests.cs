@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using HaActors.Config;
+using HaActors.Host.Cli;
+using HaActors.PbmProtocol;
 using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Admin.Management;
@@ -13,6 +15,7 @@ public sealed class AccessControlTests : IDisposable
         my ($place, $command, $stays) = @ARGV;
         my $node = $place =~ m{/} ? IO::Socket::UNIX->new(Peer => $place) : IO::Socket::INET->new(PeerAddr => "127.0.0.1:$place") or die $!;
         my $request = qq({"type":"run","palette":"test","command":"$command","arguments":[]});
+        $request = qq({"type":"upgrade","program":["/bin/true"]}) if $command eq "upgrade";
         syswrite $node, pack("N", length $request) . $request;
         exit unless $stays;
         my $answer = "";
@@ -54,6 +57,23 @@ public sealed class AccessControlTests : IDisposable
         var group = File.ReadLines("/etc/group").Select(line => line.Split(':')).First(fields => fields[0] == "adm")[2];
         Assert.Contains("no luck", RunAsOtherAccount(SocketFile, "fail", $"--groups={group}"));
         Assert.Contains($"through {SocketFile}, members of the group adm", RunAsOtherAccount(SocketFile, "fail"));
+    }
+
+    [SkippableFact]
+    public async Task Upgrade_is_refused_on_the_port_and_to_every_account_but_root_and_that_of_the_node()
+    {
+        const string Refusal = "an upgrade is restricted to root";
+        await using var node = Start(PbmLevel.Admin, group: "adm");
+        var group = File.ReadLines("/etc/group").Select(line => line.Split(':')).First(fields => fields[0] == "adm")[2];
+        Assert.Contains(Refusal, RunAsOtherAccount(SocketFile, "upgrade", $"--groups={group}"));
+
+        using var port = new FrameStream(await node.ConnectAsync());
+        await port.WriteAsync(new UpgradeNode(["/bin/true"]), default);
+        Assert.StartsWith(Refusal, Assert.IsType<Answer>(await port.ReadAsync(FrameStream.MaxResponseBytes, default)).Text);
+
+        var errors = new StringWriter();
+        await UpgradeCommand.RunAsync(SocketFile, ["/bin/true"], TextWriter.Null, errors);
+        Assert.Contains("the node is still starting", errors.ToString());
     }
 
     // The kernel reports a socket that no process holds any longer as owned by root.

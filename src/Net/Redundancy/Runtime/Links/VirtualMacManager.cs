@@ -24,8 +24,8 @@ internal sealed class VirtualMacManager(
     private long _loweredAt;
     private bool _isLowering;
 
-    /// <summary>Removes links left by a previous run.</summary>
-    public void RemoveLeftovers() => _links.RemoveLeftovers();
+    /// <inheritdoc cref="VirtualLinks.RemoveLeftovers"/>
+    public void RemoveLeftovers(IEnumerable<string> inherited) => _links.RemoveLeftovers(inherited);
 
     public void Create(VipMachine machine, string lastError = "")
     {

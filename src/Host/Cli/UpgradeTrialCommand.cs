@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.Reflection;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Common;
+using HaActors.Host.Lifecycle;
+using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
+using HaActors.Host.State;
+using HaActors.Host.Upgrade;
+using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Worker;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Host.Cli;
+
+/// <summary>
+/// The new program's side of <see cref="UpgradeTrial"/>. It does as much of a start as is possible beside the running node, and changes
+/// nothing.
+/// </summary>
+internal static class UpgradeTrialCommand
+{
+    public static Command Create(TextWriter output, TextWriter errors)
+    {
+        var format = new Argument<string>("FORMAT");
+        var config = CommonOptions.CreateConfig();
+        var command = new Command(UpgradeTrial.Subcommand) { format, config };
+        command.Hidden = true;
+        command.SetAction(parsed =>
+        {
+            var problems = FindProblems(parsed.GetValue(format)!, parsed.GetValue(config)!);
+            problems.ForEach(errors.WriteLine);
+            if (problems.Count > 0)
+                return ExitStatus.StartFailed;
+            output.WriteLine(UpgradeTrial.Success);
+            return ExitStatus.Success;
+        });
+        return command;
+    }
+
+    private static List<string> FindProblems(string format, string file)
+    {
+        if (format != NodeHandoff.Formats)
+            return [$"the node passes on its state in format {format}, and this release reads {NodeHandoff.Formats}; restart the node"];
+        if (FindDamagedAssembly() is { } damaged)
+            return [damaged];
+
+        using var loader = NodeLoader.CreateReadOnly(file, StateFolder.PathOf(""));
+        var result = loader.Load(new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName));
+        if (result.Settings is not { } settings)
+            return [.. result.Errors.Select(error => $"{error}")];
+
+        List<string> problems =
+        [
+            .. TlsValidation.BuildContexts(settings.Services),
+            .. Privileges.OfThisProcess().FindMissing(settings),
+            .. StoredState.FindUnreadableFiles(StateFolder.PathOf(""), settings.Cluster.Name),
+        ];
+        if (TryWorker(settings) is { } failure)
+            problems.Add(failure);
+        return problems;
+    }
+
+    private static string? TryWorker(HostSettings settings)
+    {
+        using var supervisor = new ProxySupervisor(NullLogger.Instance);
+        using var proxy = supervisor.CreateProxy(settings.Services);
+        try
+        {
+            proxy.Started.GetAwaiter().GetResult();
+            return null;
+        }
+        catch (WorkerStartException e)
+        {
+            return e.Message;
+        }
+    }
+
+    /// <summary>The runtime loads an assembly only when it is needed, so an incomplete installation would otherwise fail later.</summary>
+    private static string? FindDamagedAssembly()
+    {
+        try
+        {
+            foreach (var name in typeof(UpgradeTrialCommand).Assembly.GetReferencedAssemblies())
+                Assembly.Load(name);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or BadImageFormatException)
+        {
+            return $"the installation is damaged: {e.Message.Trim()}";
+        }
+    }
+}

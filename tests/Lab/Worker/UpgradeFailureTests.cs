@@ -1,0 +1,117 @@
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Lab.Measure;
+using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
+using HaActors.Lab.Tests.Site;
+using static HaActors.Lab.Tests.Worker.UpgradeSite;
+
+namespace HaActors.Lab.Tests.Worker;
+
+/// <summary>Upgrades that fail, are interrupted or are refused.</summary>
+[RunsInPairs]
+public sealed class UpgradeFailureTests
+{
+    private const string PassTrial = """[ "$1" = node ] || { echo ready to take over; exit; }""" + "\n";
+
+    [SkippableFact]
+    public void Node_keeps_serving_if_the_program_or_the_configuration_is_broken()
+    {
+        using var site = new UpgradeSite();
+        site.Start("""ha.frontends.tcp { bind = "*:81", backend = app, timeout-client = 10m }""");
+        var client = new LongConnection("c", Vip, 81);
+        var probe = Probe(Vip, 80);
+        var settings = File.ReadAllText(Programs.SharedConfig);
+
+        AssertFails("no such library", UpgradeToScript("echo no such library >&2; exit 127"));
+        AssertFails("cannot take over (exit status 0)", UpgradeToScript("exit 0"));
+        AssertFails("format 0", UpgradeToScript("exec $real upgrade-trial 0"));
+
+        File.WriteAllText(Programs.SharedConfig, $"{settings}ha.frontends.www.colour = blue");
+        AssertFails("ha.frontends.www.colour", UpgradeToScript("""exec $real "$@" """));
+        File.WriteAllText(Programs.SharedConfig, $"{settings}ha.node.max-descriptors = 900");
+        AssertFails("ha.node.max-descriptors", UpgradeToScript(PassTrial));
+        File.WriteAllText(Programs.SharedConfig, settings);
+
+        // These programs pass the trial. One fails before it has taken anything over, the other when it has the VIP and a worker.
+        var other = PathOf("other.conf");
+        AssertFails("did not start: cannot read the configuration", UpgradeToScript($"{PassTrial}exec $real node --config {other}"));
+        File.WriteAllText(other, $$"""
+            include "{{site.Node.Config}}"
+            ha.frontends.taken { bind = "127.0.0.1:7000", backend = app }
+            """);
+        using var taken = Occupy(7000);
+        AssertFails("127.0.0.1:7000", UpgradeToScript($"{PassTrial}exec $real node --config {other}"));
+
+        Assert.Equal(0, probe.Stop().Requests.Lost);
+        Assert.Equal("s1", client.CompleteRequest());
+        Assert.Equal(0, site.Node.Stop());
+        Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+    }
+
+    [SkippableFact]
+    public void Signals_between_the_two_programs_take_effect_after_the_upgrade()
+    {
+        using var site = new UpgradeSite();
+        site.Start("");
+
+        Assert.Equal((0, ""), UpgradeToScript($"""{PassTrial}kill -HUP $$; kill -TERM $$; exec $real "$@" """));
+
+        Until(() => !site.Node.IsRunning, "the node has stopped");
+        var log = File.ReadAllText(site.Node.Log).Split("upgrading: executing")[1];
+        Assert.Contains("matches the active configuration", log);
+        Assert.EndsWith("stopped", log.Trim());
+    }
+
+    [SkippableFact]
+    public void Nothing_is_left_if_the_new_program_dies()
+    {
+        using var site = new UpgradeSite();
+        var before = ReadKernelState();
+        site.Start($$"""ha.frontends.nat { mode = kernel, bind = "{{Vip}}:81", backend = app }""");
+
+        AssertFails("the node ended during the upgrade", UpgradeToScript($"{PassTrial}kill -KILL $$"));
+
+        Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+        Assert.Equal(before, ReadKernelState());
+    }
+
+    [SkippableFact]
+    public void Node_of_a_pair_is_upgraded_only_after_a_drain()
+    {
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        var (node, peer) = site.StartAndPickPair();
+        var load = LabSite.StartLoad(site.Lab.Addresses, 4, lifetime: TimeSpan.FromSeconds(1));
+
+        var refused = Upgrade(node);
+        AssertFails($"pbm node drain {node.Name} --wait", (refused.Status, refused.Error));
+        Assert.Equal(0, node.Pbm("node", "drain", node.Name, "--wait").Status);
+        var own = ConnectProbe.Start(LabSite.Client, node.Address, 80, LabFixture.ResponseTimeout);
+        var upgraded = Upgrade(node);
+        Assert.Equal((0, ""), (upgraded.Status, upgraded.Error));
+        Assert.Contains("Upgraded. The node runs haactors ", upgraded.Output);
+        site.Await("the node has rejoined", () => LabSite.IsOneCluster([node, peer]));
+        Assert.Equal(0, peer.Pbm("node", "undrain", node.Name).Status);
+        site.Await("it has a VIP again", () => site.Lab.IsBalanced([node, peer]));
+
+        Assert.Equal(0, own.Stop().Requests.Lost);
+        Assert.Empty(load.Stop().Errors);
+    }
+
+    private static void AssertFails(string reason, (int Status, string Error) result)
+    {
+        Assert.True(result.Error.Contains(reason), $"expected {reason} in: {result.Error}");
+        Assert.Equal(3, result.Status);
+    }
+
+    private static TcpListener Occupy(int port)
+    {
+        TcpListener? listener = null;
+        NamespaceThread.Start("a", () =>
+        {
+            listener = new TcpListener(IPAddress.Loopback, port);
+            listener.Start();
+        }).Join();
+        return listener!;
+    }
+}
