@@ -9,6 +9,12 @@ namespace HaActors.Net.Native.Tls;
 /// </summary>
 internal unsafe partial struct TlsSocket
 {
+    /// <summary>The maximum plaintext of one record (RFC 8446 section 5.1).</summary>
+    public const int MaxRecordText = 16384;
+
+    /// <summary>The maximum by which a record exceeds its plaintext (RFC 5246 section 6.2.3).</summary>
+    public const int MaxRecordOverhead = 5 + 2048;
+
     private const string Crypto = "libcrypto.so.3";
 
     // include/openssl/bio.h
@@ -20,12 +26,17 @@ internal unsafe partial struct TlsSocket
 
     private int _fd;
     private bool _hasEnded;
+    private byte* _batch;       // where the next record goes instead of the socket; null outside Encrypt
+    private int _batchRoom;
 
     /// <summary>Set by the owner: records are sent with MSG_MORE, so that later ones can share their packet.</summary>
     public bool HoldsBack { get; set; }
 
     /// <summary>True if the last record was sent with MSG_MORE. The owner clears it when it flushes the socket.</summary>
     public bool IsCorked { get; set; }
+
+    /// <summary>Set by the owner while it has records to send first. OpenSSL then finds the socket full.</summary>
+    public bool IsBlocked { get; set; }
 
     /// <summary>
     /// True if the last read returned fewer bytes than requested. The owner clears this flag on each socket event, because more data may
@@ -48,6 +59,60 @@ internal unsafe partial struct TlsSocket
 
     /// <summary>The state of a BIO from <see cref="CreateBio"/>.</summary>
     public static TlsSocket* FromBio(nint bio) => (TlsSocket*)BIO_get_data(bio);
+
+    /// <summary>Sends records. Returns the bytes sent, or a negative value with errno set.</summary>
+    /// <param name="more">See <see cref="Sockets.Send"/>.</param>
+    public int Send(ReadOnlySpan<byte> records, bool more)
+    {
+        var sent = Sockets.Send(_fd, records, more);
+        if (sent > 0)
+            IsCorked = more;
+        return sent;
+    }
+
+    /// <summary>Encrypts as much text as fits into a buffer, and sends nothing.</summary>
+    /// <param name="connection">The connection that uses this socket.</param>
+    /// <returns>The result of the last write.</returns>
+    public TlsResult Encrypt(nint connection, ReadOnlySpan<byte> text, Span<byte> records, out int consumed, out int produced)
+    {
+        var result = TlsResult.Done;
+        consumed = 0;
+        fixed (byte* start = records)
+        {
+            _batch = start;
+            _batchRoom = records.Length;
+            while (result == TlsResult.Done && consumed < text.Length)
+            {
+                var part = text.Slice(consumed, Math.Min(text.Length - consumed, MaxRecordText));
+                if (_batchRoom < part.Length + MaxRecordOverhead)
+                    break;
+                result = OpenSsl.Write(connection, part, out var written);
+                consumed += Math.Max(written, 0);
+            }
+
+            _batch = null;
+        }
+
+        produced = records.Length - _batchRoom;
+        return result;
+    }
+
+    private int Write(ReadOnlySpan<byte> bytes)
+    {
+        if (IsBlocked || (_batch is not null && _batchRoom == 0))
+        {
+            Marshal.SetLastSystemError(Errno.Again);
+            return -1;
+        }
+
+        if (_batch is null)
+            return Send(bytes, HoldsBack);
+        var count = Math.Min(bytes.Length, _batchRoom);
+        bytes[..count].CopyTo(new Span<byte>(_batch, count));
+        _batch += count;
+        _batchRoom -= count;
+        return count;
+    }
 
     private static nint CreateMethod()
     {
@@ -75,11 +140,8 @@ internal unsafe partial struct TlsSocket
     [UnmanagedCallersOnly]
     private static int OnWrite(nint bio, byte* buffer, int size)
     {
-        var socket = FromBio(bio);
-        var sent = Sockets.Send(socket->_fd, new Span<byte>(buffer, size), socket->HoldsBack);
+        var sent = FromBio(bio)->Write(new ReadOnlySpan<byte>(buffer, size));
         SetRetry(bio, sent, RetryWrite);
-        if (sent > 0)
-            socket->IsCorked = socket->HoldsBack;
         return sent;
     }
 

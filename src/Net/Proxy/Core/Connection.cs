@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
@@ -15,16 +14,11 @@ internal class Connection(EventLoop loop)
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
-    private const int MaxTlsRecord = 16384;     // RFC 8446 section 5.1
 
     private bool _watchesWritable;
-    private bool _isCorked;        // the kernel is holding bytes back to send them with more data or the FIN
-    private bool _awaitsFirstTlsData;   // set for a TLS client until its first data, whose read also completes the handshake
-    private bool _hasSentCloseNotify;
-    private nint _tls;          // 0 without TLS
-    private TlsSocketHandle _tlsSocket;      // valid while _tls is not 0
-    private ITlsContext? _tlsContext;
-    private TlsMemory _tlsMemory;
+    private bool _isCorked;        // without TLS: the kernel is holding bytes back to send them with more data or the FIN
+    private TlsLayer? _tls;        // null without TLS
+    private TlsLayer? _reusedTls;  // created for the first socket with TLS
     private ulong _token;       // valid while the socket is registered
     private IStreamChannel? _stream;
     private Connection? _transport;   // the connection that carries the stream
@@ -65,7 +59,7 @@ internal class Connection(EventLoop loop)
     public int Undelivered { get; private set; }
 
     /// <summary>True during the TLS handshake, and while a record is partly received or sent.</summary>
-    public bool HoldsTlsBuffers => _tlsMemory.Held != TlsBuffers.None;
+    public bool HoldsTlsBuffers => _tls is { HoldsBuffers: true };
 
     /// <summary>
     /// Like <see cref="LastActive"/>, but includes data that the kernel has sent from a full socket. It serves a slow reader for a long
@@ -94,37 +88,24 @@ internal class Connection(EventLoop loop)
     /// <summary>Starts TLS. Returns false if out of memory.</summary>
     public bool TryStartTls(ITlsContext context)
     {
-        _tls = context.Start(Fd);
-        if (_tls == 0)
+        _reusedTls ??= new TlsLayer(this);
+        if (!_reusedTls.TryBegin(context))
             return false;
-        _tlsContext = context;
-        _tlsMemory.Begin(loop.Memory);
-        _tlsSocket = OpenSsl.SocketOf(_tls);
-        _awaitsFirstTlsData = context.IsServer;
-        _hasSentCloseNotify = false;
+        _tls = _reusedTls;
         return true;
     }
 
     /// <summary>The reason for the handshake failure that has just occurred.</summary>
-    public string HandshakeError => OpenSsl.DescribeHandshakeError(_tls);
+    public string HandshakeError => OpenSsl.DescribeHandshakeError(Tls);
 
     /// <summary>True if the connection has just failed because TLS negotiation failed, rather than because the peer disconnected.</summary>
-    public bool TlsHandshakeFailed => _tls != 0 && OpenSsl.HasProtocolError && !OpenSsl.IsHandshakeComplete(_tls);
+    public bool TlsHandshakeFailed => _tls is not null && OpenSsl.HasProtocolError && !OpenSsl.IsHandshakeComplete(_tls.Handle);
 
     /// <summary>
     /// Continues the TLS handshake. Reads and writes also advance the handshake; call this method when the handshake must complete before
     /// any data is transferred.
     /// </summary>
-    public TlsResult Handshake()
-    {
-        var result = OpenSsl.Handshake(_tls);
-        _tlsMemory.TrackHandshake(loop.Memory, _tls, result);
-        if (result == TlsResult.Broken)
-            HandshakeCallbacks.ThrowPending();
-        if (result == TlsResult.WantsWrite)
-            WaitForWritable();
-        return result;
-    }
+    public TlsResult Handshake() => _tls!.Handshake();
 
     /// <summary>
     /// Registers the socket with epoll. Writability is watched only after a write would block, which saves one event per session.
@@ -159,16 +140,18 @@ internal class Connection(EventLoop loop)
             HungUp = true;
         if ((events & EpollEvents.Error) != 0)
             IsBroken = true;
+        if (_tls is null)
+            return;
         // With TLS, a read may be waiting for writability and a write for readability.
-        if (_tls != 0)
-            (Readable, Writable, _tlsSocket.State.IsDrained) = (true, true, false);
+        Readable = Writable = true;
+        _tls.OnEvent();
     }
 
     /// <summary>True if the payload is sent unchanged, so splice can move it.</summary>
-    public bool IsPlain => _tls == 0 && _stream is null;
+    public bool IsPlain => _tls is null && _stream is null;
 
     /// <summary>True if each write is encrypted and sent at once, so that large writes are cheaper.</summary>
-    public bool Encrypts => _tls != 0;
+    public bool Encrypts => _tls is not null;
 
     /// <summary>True if the connection, or the transport of a stream, uses TLS.</summary>
     public bool IsSecure => Tls != 0;
@@ -183,10 +166,10 @@ internal class Connection(EventLoop loop)
     public ReadOnlySpan<byte> TlsCipher => IsSecure ? PeerCertificate.GetCipherName(Tls) : default;
 
     /// <summary>The protocol that the TLS handshake has selected by ALPN, or empty.</summary>
-    public ReadOnlySpan<byte> NegotiatedProtocol => _tls != 0 ? OpenSsl.SelectedProtocol(_tls) : default;
+    public ReadOnlySpan<byte> NegotiatedProtocol => _tls is not null ? OpenSsl.SelectedProtocol(_tls.Handle) : default;
 
     /// <summary>The TLS configuration of the connection, or of the transport of a stream; null without TLS.</summary>
-    public ITlsContext? TlsContext => (_transport ?? this)._tlsContext;
+    public ITlsContext? TlsContext => (_transport ?? this)._tls?.Context;
 
     /// <summary>True for a stream, which carries a single request.</summary>
     public bool IsStream => _stream is not null;
@@ -195,7 +178,7 @@ internal class Connection(EventLoop loop)
     public IStreamChannel? Channel => _stream;
 
     /// <summary>OpenSSL's connection, which for a stream is that of the transport; 0 without TLS.</summary>
-    public nint Tls => _transport is null ? _tls : _transport._tls;
+    public nint Tls => (_transport ?? this)._tls?.Handle ?? 0;
 
     /// <summary>Reads payload. All payload that is not spliced passes through here.</summary>
     /// <returns>The bytes received, 0 at end of stream, or a negative value with errno set.</returns>
@@ -203,7 +186,7 @@ internal class Connection(EventLoop loop)
     {
         loop.Memory.FaultInjector?.Invoke();
         if (!IsPlain)
-            return _stream is null ? ReceiveTls(buffer) : ReceiveStream(_stream, buffer);
+            return _stream is null ? _tls!.Receive(buffer) : ReceiveStream(_stream, buffer);
         var received = Sockets.Receive(Fd, buffer);
         // A short read means that a stream socket is drained (epoll(7), Q9), unless end of stream follows the data.
         if (received < buffer.Length && !(received > 0 && HungUp))
@@ -221,12 +204,12 @@ internal class Connection(EventLoop loop)
     /// <param name="more">
     /// True if more data follows at once and may share a packet. If no data follows after all, the caller must call <see cref="Uncork"/>.
     /// </param>
-    /// <returns>The bytes accepted, or a negative value with errno set.</returns>
+    /// <returns>The bytes accepted, or a negative value with errno set. The next call must begin with all of the rest.</returns>
     public int Send(ReadOnlySpan<byte> buffer, bool last = false, bool more = false)
     {
         loop.Memory.FaultInjector?.Invoke();
         if (!IsPlain)
-            return _stream is null ? SendTls(buffer, last || more) : SendStream(_stream, buffer, last);
+            return _stream is null ? _tls!.Send(buffer, last || more) : SendStream(_stream, buffer, last);
         _isCorked = last || more;
         var sent = Sockets.Send(Fd, buffer, _isCorked);
         if (sent > 0)
@@ -239,6 +222,7 @@ internal class Connection(EventLoop loop)
     /// </summary>
     public void Uncork()
     {
+        _tls?.Uncork();
         if (!_isCorked)
             return;
         _isCorked = false;
@@ -283,14 +267,7 @@ internal class Connection(EventLoop loop)
             return;
         }
 
-        if (_tls != 0)
-        {
-            // Send the close_notify alert in the same packet as the FIN.
-            _tlsSocket.State.HoldsBack = _hasSentCloseNotify = true;
-            OpenSsl.SendCloseNotify(_tls);
-            _tlsSocket.State.HoldsBack = false;
-        }
-
+        _tls?.SendCloseNotify();
         Sockets.ShutdownSend(Fd);
         _isCorked = false;
     }
@@ -335,23 +312,15 @@ internal class Connection(EventLoop loop)
             return;
         }
 
-        if (_tls != 0)
-        {
-            // Omitting close_notify signals truncation to the peer.
-            if (!abort && !_hasSentCloseNotify)
-                ShutdownSend();
-            _tlsContext!.OnClosing(_tls);
-            OpenSsl.Free(_tls);
-            _tlsMemory.End(loop.Memory);
-            (_tls, _tlsContext) = (0, null);
-        }
-
-        if (IsRegistered)
-            loop.Handlers.Remove(_token);
-
-        // A reset would drop the corked data.
+        // A reset would drop the corked data. Omitting close_notify signals truncation to the peer.
         if (abort)
             Uncork();
+        else if (_tls is { HasSentCloseNotify: false })
+            ShutdownSend();
+        _tls?.End();
+        _tls = null;
+        if (IsRegistered)
+            loop.Handlers.Remove(_token);
         if (abort)
             Sockets.Abort(Fd);
         else
@@ -393,78 +362,5 @@ internal class Connection(EventLoop loop)
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
-    }
-
-    /// <summary>
-    /// Reads the first application data from a TLS client. If the request has already arrived, the TLS 1.3 session tickets are held back,
-    /// so that they share a packet with the response.
-    /// </summary>
-    private TlsResult ReadFirstTlsData(Span<byte> buffer, out int received)
-    {
-        (_tlsSocket.State.HoldsBack, _tlsSocket.State.IsCorked) = (true, _isCorked);
-        var result = OpenSsl.Read(_tls, buffer, out received);
-        (_tlsSocket.State.HoldsBack, _isCorked) = (false, _tlsSocket.State.IsCorked);
-        _awaitsFirstTlsData = result != TlsResult.Done;
-        // Only TLS 1.3 session tickets may be held back. Any other handshake message must be sent now, because the client is waiting for
-        // it.
-        if (_awaitsFirstTlsData || OpenSsl.GetTlsVersion(_tls) != (int)TlsVersion.Tls13)
-            Uncork();
-        return result;
-    }
-
-    private int ReceiveTls(Span<byte> buffer)
-    {
-        var result = _awaitsFirstTlsData
-            ? ReadFirstTlsData(buffer, out var received)
-            : OpenSsl.Read(_tls, buffer, out received);
-        var hasBuffered = OpenSsl.HasBufferedInput(_tls);
-        _tlsMemory.TrackHandshake(loop.Memory, _tls, result);
-        _tlsMemory.Set(loop.Memory, TlsBuffers.Read, hasBuffered);
-        if (result == TlsResult.Done)
-        {
-            // As without TLS, a short read has drained the socket. But OpenSSL may have buffered more data, which epoll cannot see.
-            if (_tlsSocket.State.IsDrained && !HungUp && !hasBuffered)
-                Readable = false;
-            LastActive = loop.Now;
-            return received;
-        }
-
-        Readable = false;
-        if (result == TlsResult.WantsWrite)
-            WaitForWritable();
-        if (result == TlsResult.Broken)
-            HandshakeCallbacks.ThrowPending();
-        return result == TlsResult.Ended ? 0 : FailWithErrno(result);
-    }
-
-    // Sends records until the data is sent or the socket is full. OpenSSL writes only one record per call, and callers would mistake such a
-    // short send for a full socket.
-    private int SendTls(ReadOnlySpan<byte> buffer, bool holdsBack)
-    {
-        var all = 0;
-        while (all < buffer.Length)
-        {
-            (_tlsSocket.State.HoldsBack, _tlsSocket.State.IsCorked) = (holdsBack || buffer.Length - all > MaxTlsRecord, _isCorked);
-            var result = OpenSsl.Write(_tls, buffer[all..], out var sent);
-            (_tlsSocket.State.HoldsBack, _isCorked) = (false, _tlsSocket.State.IsCorked);
-            _tlsMemory.Set(loop.Memory, TlsBuffers.Write, result != TlsResult.Done);
-            // The write may have produced handshake messages. They must not be held back, because the peer is waiting for them.
-            if (result != TlsResult.Done)
-                Uncork();
-            if (result is TlsResult.WantsRead or TlsResult.WantsWrite && all > 0)
-                break;
-            if (result != TlsResult.Done)
-                return FailWithErrno(result);
-            all += sent;
-        }
-
-        LastActive = loop.Now;
-        return all;
-    }
-
-    private static int FailWithErrno(TlsResult result)
-    {
-        Marshal.SetLastSystemError(result is TlsResult.WantsRead or TlsResult.WantsWrite ? Errno.Again : Errno.ConnectionReset);
-        return -1;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class LoopMemory : IDisposable
     /// <summary>Size of a pipe in bytes; /proc/sys/fs/pipe-max-size is 1 MiB by default.</summary>
     public const int PipeSize = 1024 * 1024;
 
-    /// <summary>The size of a buffer for bulk data that must be encrypted: four TLS records.</summary>
+    /// <summary>The size of a buffer for bulk data that cannot be spliced: four TLS records.</summary>
     public const int BulkBufferSize = 64 * 1024;
 
     /// <summary>The maximum number of bulk buffers. Each slow reader holds one, and further sessions use ordinary buffers.</summary>
@@ -36,6 +36,7 @@ internal sealed class LoopMemory : IDisposable
     private readonly Stack<Pipe> _pipes = new(MaxPooledPipes);
     private readonly byte[] _input;
     private readonly byte[] _head;
+    private readonly byte[] _records = GC.AllocateUninitializedArray<byte>(BulkBufferSize + BufferMargin, pinned: true);
     private long _reported;
     private long _unreported;
 
@@ -70,6 +71,9 @@ internal sealed class LoopMemory : IDisposable
 
     /// <summary>The buffer in which HTTP heads are written.</summary>
     public Span<byte> HeadBuffer => _head;
+
+    /// <summary>The buffer in which a <see cref="RecordBatch"/> is assembled.</summary>
+    public Span<byte> RecordBuffer => _records;
 
     /// <summary>The bytes that are charged to this loop.</summary>
     public long Charged => _reported + _unreported;

@@ -183,7 +183,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var isRejected = isDenied || _record.Status is >= 400 and < 500;
         var isError = !isRejected && FailureRecorder.IsFailure(_record.Status, outcome);
         // The time of the response body is left out, because it depends on the client.
-        var latency = _record.IsLocal ? 0 : (_responseAt >= 0 ? _responseAt : Loop.Now) - _headAt;
+        var respondedAt = _responseAt >= 0 ? _responseAt : Loop.Now;
+        var latency = _record.IsLocal ? 0 : respondedAt - _headAt;
         var counts = new TopCounts(1, isError ? 1 : 0, isRejected ? 1 : 0, latency, latency);
         Loop.Messages.Top.Record(_path, session.Endpoints.Source.AddressBytes, counts);
     }

@@ -20,6 +20,7 @@ internal sealed class FrameWriter(LoopMemory memory)
 
     private PooledBuffer _bytes;
     private int _start, _end;
+    private bool _isBulk;
 
     public bool IsEmpty => _start == _end;
 
@@ -29,7 +30,7 @@ internal sealed class FrameWriter(LoopMemory memory)
     /// <summary>The buffer space, including frame headers, that is still available for frames that may be delayed, such as DATA.</summary>
     public int Available => Limit - (_end - _start);
 
-    private int Limit => memory.BufferSize + Margin;
+    private int Limit => _isBulk ? LoopMemory.BulkBufferSize : memory.BufferSize + Margin;
 
     /// <summary>Returns space for the next frames. Call <see cref="Advance(int)"/> with the number of bytes written.</summary>
     /// <param name="count">The minimum size.</param>
@@ -40,6 +41,20 @@ internal sealed class FrameWriter(LoopMemory memory)
         if (_bytes.Span.Length - _end < count)
             MakeRoom(count);
         return _bytes.Span[_end..];
+    }
+
+    /// <summary>Moves the pending frames to a bulk buffer if one is available, so that a large body takes fewer packets.</summary>
+    public void Enlarge()
+    {
+        if (_isBulk || IsEmpty || IsBackedUp || !memory.CanRentBulkBuffer)
+            return;
+        var bulk = memory.RentBulkBuffer();
+        var length = _end - _start;
+        _bytes.Span[_start.._end].CopyTo(bulk.Span);
+        Clear();
+        _bytes = bulk;
+        _end = length;
+        _isBulk = true;
     }
 
     public void Advance(int count) => _end += count;
@@ -109,6 +124,7 @@ internal sealed class FrameWriter(LoopMemory memory)
     {
         _bytes.Return();
         _start = _end = 0;
+        _isBulk = false;
     }
 
     // The buffer may have to grow, because thousands of streams may end in one iteration, or while the peer is not reading, and each adds a

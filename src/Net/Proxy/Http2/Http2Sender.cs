@@ -147,6 +147,8 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     /// <summary>Returns true if the bytes fit into the output buffer, flushing it first if necessary.</summary>
     public bool TryMakeRoom(int count)
     {
+        if (Output.Available < count && Socket.Writable)
+            Output.Enlarge();
         if (Output.Available < count && !Output.IsEmpty)
         {
             // The kernel collects these frames until the scheduled flush, so a batch that exceeds the buffer still takes few packets.

@@ -1,5 +1,4 @@
 using HaActors.Net.Model;
-using HaActors.Net.Native;
 using HaActors.Net.Proxy.Core;
 using HaActors.Net.Proxy.Messages;
 using HaActors.Net.Wire.Http1;
@@ -9,7 +8,7 @@ namespace HaActors.Net.Proxy.Relay;
 /// <summary>
 /// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
 /// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
-/// no parsing are spliced through a pipe, or read into a large buffer if the sink uses TLS.
+/// no parsing are spliced through a pipe, or read into a large buffer if either side has TLS or HTTP/2.
 /// </summary>
 internal sealed class Pump
 {
@@ -26,38 +25,15 @@ internal sealed class Pump
     private const int MinSpliceLength = 2 * NodeSettings.MinBufferSize;
     private const int MinSpliceResult = NodeSettings.MinBufferSize / 2;
 
-    /// <summary>How the body arrives, and how its end is recognized.</summary>
-    private enum Input : byte
-    {
-        None,
-        Length,
-
-        /// <summary>In chunked coding, which is forwarded as it is unless a filter or the sink needs the plain content.</summary>
-        Chunks,
-
-        /// <summary>As plain content, until the source's protocol reports the end.</summary>
-        Frames,
-        UntilClose,
-
-        /// <summary>From memory instead of a connection.</summary>
-        Content,
-    }
-
-    private Connection _source = null!;
+    private BodyInput _input;
+    private Backlog _backlog;
     private Connection? _sink;
-    private Input _input;
     private bool _isOutputChunked;
-    private long _remaining;            // the rest of a known length, or of the limit for an unknown one
     private BodyFilterChain? _filters;
     private ReadOnlyMemory<byte> _content;
     private IContentSource? _moreContent;
-    private ChunkedBody? _chunked;      // created for the first chunked body
-    private PooledBuffer _buffer;              // rented while it holds bytes, which lie between _start and _end
-    private int _start, _end;
-    private Pipe? _pipe;
     private int _fullReads;
     private int _moved;
-    private bool _allRead;
     private bool _promisedMore;         // the sink holds bytes back for the next read
 
     public PumpState State { get; private set; }
@@ -66,10 +42,10 @@ internal sealed class Pump
     public bool IsDone => State >= PumpState.Finished;
 
     /// <summary>True if the pump holds bytes that the sink has not accepted yet.</summary>
-    public bool IsBlocked => _end > _start || _pipe is { Length: > 0 };
+    public bool IsBlocked => !_backlog.IsEmpty;
 
     /// <summary>True once the whole body has been read from the source.</summary>
-    public bool IsAllRead => _allRead;
+    public bool IsAllRead => _input.IsAllRead;
 
     /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
     public bool IsLast { get; set; }
@@ -78,7 +54,7 @@ internal sealed class Pump
     public BodyReplay? Replay { get; set; }
 
     /// <summary>True if all data has been forwarded, and the sink waits for the source's trailers or end.</summary>
-    public bool AwaitsTrailers => _allRead && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
+    public bool AwaitsTrailers => _input.IsAllRead && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
 
     /// <summary>True if the pump needs the next part from its <see cref="IContentSource"/>.</summary>
     public bool AwaitsContent => _moreContent is { IsComplete: false } && _content.IsEmpty;
@@ -102,26 +78,15 @@ internal sealed class Pump
     /// <param name="length">The length for <see cref="BodyKind.Length"/>.</param>
     public void Begin(BodyKind kind, long length, Connection source, Connection? sink)
     {
-        _input = kind switch
-        {
-            BodyKind.None => Input.None,
-            BodyKind.Length => Input.Length,
-            BodyKind.Chunked => source.Protocol.UsesChunkedCoding ? Input.Chunks : Input.Frames,
-            _ => Input.UntilClose,
-        };
-        _source = source;
+        _input.Begin(kind, length, source, sink);
         _sink = sink;
-        _remaining = kind == BodyKind.Length ? length : long.MaxValue;
         _isOutputChunked = kind == BodyKind.Chunked;
-        _allRead = kind == BodyKind.None;
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
         _moved = ExcessLength = 0;
         _promisedMore = false;
         Replay = null;
         State = PumpState.Waiting;
         IsLast = false;
-        if (_input == Input.Chunks)
-            (_chunked ??= new ChunkedBody()).Begin(decodes: sink?.Protocol.UsesChunkedCoding == false);
     }
 
     /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
@@ -129,10 +94,11 @@ internal sealed class Pump
     public void BeginContent(ReadOnlyMemory<byte> content, Connection sink, IContentSource? more = null)
     {
         Begin(BodyKind.None, 0, sink, sink);
-        _input = Input.Content;
-        _content = content;
+        _input.UseContent();
+        // A first part that is ready shares a packet with the head.
+        _content = content.IsEmpty && more is { IsComplete: false } ? more.TakeNext() : content;
         _moreContent = more;
-        _allRead = IsContentComplete;
+        _input.IsAllRead = IsContentComplete;
     }
 
     /// <summary>Passes the body through filters, or changes its framing. Call it before any input is consumed.</summary>
@@ -141,17 +107,16 @@ internal sealed class Pump
     {
         _isOutputChunked = kind == BodyKind.Chunked;
         _filters = filters.IsEmpty ? null : filters;
-        if (_input == Input.Chunks && (_filters is not null || !_isOutputChunked))
-            _chunked!.Filter.Decodes = true;
+        if (_filters is not null || !_isOutputChunked)
+            _input.DecodeChunks();
     }
 
     /// <summary>Limits the content of a chunked body. Call it before the first <see cref="Run"/>.</summary>
     public void Limit(long maxLength)
     {
-        if (_input is not (Input.Chunks or Input.Frames))
-            return;
-        _remaining = maxLength;
-        CheckLimit();
+        _input.Limit(maxLength);
+        if (_input.IsTooLarge)
+            State = PumpState.TooLarge;
     }
 
     /// <summary>Sets the sink of a body that began without one.</summary>
@@ -160,7 +125,7 @@ internal sealed class Pump
     public int SetSink(Connection sink, Span<byte> consumed)
     {
         _sink = sink;
-        return ForwardsChunks && !sink.Protocol.UsesChunkedCoding ? _chunked!.StartDecoding(consumed) : consumed.Length;
+        return sink.Protocol.UsesChunkedCoding ? consumed.Length : _input.DecodeChunks(consumed);
     }
 
     /// <summary>Prepares to send the body to another sink. What was read so far must be in <see cref="Replay"/>.</summary>
@@ -180,63 +145,44 @@ internal sealed class Pump
     /// <returns>The bytes to forward, in the same buffer.</returns>
     public ReadOnlySpan<byte> ConsumeInput(int at, int count)
     {
-        (var consumed, var start, var length) = (0, at, 0);
-        switch (_input)
-        {
-            case Input.UntilClose:
-                consumed = length = count;
-                break;
-            case Input.Length:
-                consumed = length = (int)Math.Min(count, _remaining);
-                _remaining -= consumed;
-                _allRead = _remaining == 0;
-                break;
-            case Input.Frames:
-                consumed = length = count;
-                _remaining -= consumed;
-                _allRead = SourceEnd == MessageEnd.Complete;
-                CheckLimit();
-                break;
-            case Input.Chunks:
-                consumed = _chunked!.Filter.Process(Memory.InputWithMargin, at, count, out start, out length);
-                _allRead = _chunked.Filter.IsComplete;
-                CheckLimit();
-                if (_chunked.Filter.IsMalformed)
-                    State = PumpState.Malformed;
-                break;
-        }
-
+        var consumed = _input.Consume(Memory.InputWithMargin, at, count, out var output);
+        if (_input.IsMalformed)
+            State = PumpState.Malformed;
+        else if (_input.IsTooLarge)
+            State = PumpState.TooLarge;
         _moved += consumed;
-        (ExcessStart, ExcessLength) = ((ushort)(at + consumed), (ushort)(count - consumed));
-        return Memory.InputWithMargin.Slice(start, length);
+        ExcessStart = (ushort)(at + consumed);
+        ExcessLength = (ushort)(count - consumed);
+        return output;
     }
 
     /// <summary>Sends the next part of the message, or buffers it until the sink is writable.</summary>
     /// <param name="head">The message's head, with its first part.</param>
     public void Deliver(ReadOnlySpan<byte> data, ReadOnlySpan<byte> head = default)
     {
-        var isLastData = _allRead && Replay is not { HasUnsent: true };
+        var isLastData = _input.IsAllRead && Replay is not { HasUnsent: true };
         var protocol = _sink!.Protocol;
         // Chunked coding cannot add an end later, so it does not wait for trailers after a body of known length.
-        var isEnd = isLastData && (protocol.UsesChunkedCoding || SourceEnd == MessageEnd.Complete);
+        var isEnd = isLastData && (protocol.UsesChunkedCoding || _input.End == MessageEnd.Complete);
         var part = new MessagePart
         {
             Head = head,
             Data = _filters is null ? data : _filters.Transform(data, isLastData),
-            Trailers = isEnd ? Trailers : default,
+            Trailers = isEnd ? _input.Trailers : default,
             IsEnd = isEnd,
-            NeedsFraming = _isOutputChunked && !ForwardsChunks,
+            NeedsFraming = _isOutputChunked && !_input.ForwardsChunks,
         };
-        Write(protocol.Encode(part, _source.Loop), IsLast && isLastData);
+        Write(protocol.Encode(part, Source.Loop), IsLast && isLastData);
     }
 
     /// <summary>Sends the next part of a body that began with <see cref="BeginContent"/>. Call <see cref="Run"/> afterwards.</summary>
     /// <param name="head">The message's head, with its first part.</param>
     public void DeliverContent(ReadOnlySpan<byte> head = default)
     {
-        var data = _content.Span[..Math.Min(_content.Length, Memory.BufferSize)];
+        var isBulk = head.IsEmpty && IsVerbatim && _sink!.Encrypts && Memory.CanRentBulkBuffer;
+        var data = _content.Span[..Math.Min(_content.Length, isBulk ? LoopMemory.BulkBufferSize : Memory.BufferSize)];
         _content = _content[data.Length..];
-        _allRead = IsContentComplete;
+        _input.IsAllRead = IsContentComplete;
         _moved += data.Length;
         _promisedMore = !_content.IsEmpty && _filters is null;
         Deliver(data, head);
@@ -261,11 +207,7 @@ internal sealed class Pump
 
         if (sent == bytes.Length)
             return;
-        if (_buffer.IsRented)
-            throw new InvalidOperationException("The pump still holds earlier bytes.");
-        _buffer = Memory.Rent(bytes.Length - sent);
-        _end = bytes.Length - sent;
-        bytes[sent..].CopyTo(_buffer.Span);
+        _backlog.Store(Memory, bytes[sent..]);
         if (_sink.Writable)
             _sink.WaitForWritable();
     }
@@ -292,26 +234,21 @@ internal sealed class Pump
                 break;
             if (IsBlocked || Replay?.TryReplay(this) == true)
                 continue;
-            if (_allRead)
+            if (_input.IsAllRead)
             {
                 State = ForwardEnd();
                 break;
             }
 
-            if (!_source.Readable && _input != Input.Content)
+            if (!Source.Readable && _input.Framing != BodyFraming.Content)
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
             if (AwaitsContent && !TryTakeContent())
                 break;
-            var isBulk = _fullReads >= BulkAfterFullReads && SpliceableBytes >= MinSpliceLength && _source.IsPlain && IsVerbatim;
-            if (_input == Input.Content)
+            if (_input.Framing == BodyFraming.Content)
                 SendContent();
-            else if (isBulk && _sink!.IsPlain && (_pipe ??= Memory.RentPipe()) is { } pipe)
-                OnBulkRead(pipe.Fill(_source.Fd, (int)Math.Min(SpliceableBytes, LoopMemory.PipeSize)));
-            else if (isBulk && _sink!.Encrypts && Memory.CanRentBulkBuffer)
-                ReadIntoBulkBuffer();
-            else
+            else if (!TryReadInBulk())
                 Copy();
         }
 
@@ -323,48 +260,28 @@ internal sealed class Pump
     /// <summary>Releases the buffer and the pipe.</summary>
     public void Release()
     {
-        ReleaseBuffer();
+        _backlog.Release(Source);
         _filters = null;
         _content = default;
         _moreContent = null;
-        ReleasePipe();
     }
 
-    private LoopMemory Memory => _source.Loop.Memory;
+    private Connection Source => _input.Source;
+
+    private LoopMemory Memory => Source.Loop.Memory;
 
     private bool IsContentComplete => _content.IsEmpty && _moreContent is not { IsComplete: false };
 
-    private bool ForwardsChunks => _input == Input.Chunks && !_chunked!.Filter.Decodes;
-
     /// <summary>True if content reaches the sink without being filtered or framed.</summary>
-    private bool IsVerbatim => _filters is null && (!_isOutputChunked || ForwardsChunks);
-
-    private MessageEnd SourceEnd => HasSeparateEnd ? _source.Protocol.InputEnd : MessageEnd.Complete;
-
-    private bool HasSeparateEnd => _input != Input.Content && !_source.Protocol.UsesChunkedCoding;
-
-    private ReadOnlySpan<byte> Trailers => _input switch
-    {
-        Input.Chunks => _chunked!.Trailers[..^2],
-        _ => HasSeparateEnd ? _source.Protocol.InputTrailers : default,
-    };
-
-    /// <summary>The number of bytes that can be forwarded without parsing.</summary>
-    private long SpliceableBytes => _input == Input.Chunks ? _chunked!.Filter.DataRemaining : _remaining;
-
-    private void CheckLimit()
-    {
-        if (_remaining < (_input == Input.Chunks ? _chunked!.Filter.ContentLength : 0))
-            State = PumpState.TooLarge;
-    }
+    private bool IsVerbatim => _filters is null && (!_isOutputChunked || _input.ForwardsChunks);
 
     private PumpState ForwardEnd()
     {
         if (!AwaitsTrailers)
             return PumpState.Finished;
-        if (SourceEnd != MessageEnd.Complete)
-            return SourceEnd == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
-        _sink!.Protocol.WriteEnd(Trailers);
+        if (_input.End != MessageEnd.Complete)
+            return _input.End == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
+        _sink!.Protocol.WriteEnd(_input.Trailers);
         return PumpState.Finished;
     }
 
@@ -373,7 +290,7 @@ internal sealed class Pump
         _content = _moreContent!.TakeNext();
         State = _moreContent.HasFailed ? PumpState.SourceBroken : PumpState.Waiting;
         if (!_content.IsEmpty)
-            _sink!.LastActive = _source.Loop.Now;
+            _sink!.LastActive = Source.Loop.Now;
         return !_content.IsEmpty;
     }
 
@@ -385,7 +302,7 @@ internal sealed class Pump
             _promisedMore = _moreContent is { IsComplete: false };
             var sent = Math.Max(_sink.Send(_content.Span, more: _promisedMore), 0);
             _content = _content[sent..];
-            _allRead = IsContentComplete;
+            _input.IsAllRead = IsContentComplete;
             _moved += sent;
             if (_content.IsEmpty)
                 return;
@@ -398,8 +315,8 @@ internal sealed class Pump
     {
         // Request one byte more than the body has. A short read then proves that nothing follows, which saves a system call before the next
         // message.
-        var max = _input == Input.Length ? (int)Math.Min(_remaining + 1, Memory.BufferSize) : Memory.BufferSize;
-        var received = _source.Receive(Memory.Input[..max]);
+        var max = _input.Framing == BodyFraming.Length ? (int)Math.Min(_input.OpaqueBytes + 1, Memory.BufferSize) : Memory.BufferSize;
+        var received = Source.Receive(Memory.Input[..max]);
         if (received <= 0)
         {
             OnEmptyRead(received);
@@ -414,24 +331,35 @@ internal sealed class Pump
         // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
         // kB instead of 16 kB.
         if (!data.IsEmpty)
-            _promisedMore = _fullReads > 0 && !_allRead && _filters is null;
+            _promisedMore = _fullReads > 0 && !_input.IsAllRead && _filters is null;
         // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
-        if (_input == Input.UntilClose && IsVerbatim)
-            Write(data, IsLast && _source.HungUp && received < max && _source.IsPlain);
+        if (_input.Framing == BodyFraming.UntilClose && IsVerbatim)
+            Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
         else
             Deliver(data);
     }
 
-    // Each read may send a window update to the source, so large reads save packets as well as system calls.
-    private void ReadIntoBulkBuffer()
+    /// <summary>Reads a long run of bytes that need no parsing into the backlog. Returns false if the pump must copy instead.</summary>
+    private bool TryReadInBulk()
     {
-        _buffer = Memory.RentBulkBuffer();
-        _end = _source.Receive(_buffer.Span[..(int)Math.Min(SpliceableBytes, LoopMemory.BulkBufferSize)]);
-        OnBulkRead(_end);
-        if (_end > 0)
-            _promisedMore = !_allRead;
-        else
-            ReleaseBuffer();
+        if (_fullReads < BulkAfterFullReads || _input.OpaqueBytes < MinSpliceLength || !IsVerbatim || Source.IsStream || Replay is not null)
+            return false;
+        if (Source.IsPlain && _sink!.IsPlain)
+        {
+            if (!_backlog.TryRentPipe(Memory))
+                return false;
+            OnBulkRead(_backlog.FillPipe(Source, _input.OpaqueBytes));
+            return true;
+        }
+
+        // Each read may send a window update to the source, so large reads save packets as well as system calls.
+        if (!Memory.CanRentBulkBuffer)
+            return false;
+        var received = _backlog.FillBulkBuffer(Source, _input.OpaqueBytes);
+        OnBulkRead(received);
+        if (received > 0)
+            _promisedMore = !_input.IsAllRead;
+        return true;
     }
 
     private void OnBulkRead(int received)
@@ -444,24 +372,23 @@ internal sealed class Pump
 
         if (received < MinSpliceResult)
             _fullReads = 0;
-        _source.LastActive = _source.Loop.Now;
+        Source.LastActive = Source.Loop.Now;
         _moved += received;
-        if (_input == Input.Length)
-            _allRead = (_remaining -= received) == 0;
-        else if (_input == Input.Chunks)
-            _chunked!.Filter.SkipData(received);
+        _input.Skip(received);
     }
 
     private void OnEmptyRead(int received)
     {
-        if (received < 0 && Connection.WouldBlock())
+        var wouldBlock = received < 0 && Connection.WouldBlock();
+        _backlog.Release(Source);
+        if (wouldBlock)
         {
             State = PumpState.Waiting;
             _sink!.Uncork();
         }
-        else if (received == 0 && _input is Input.UntilClose or Input.Frames)
+        else if (received == 0 && _input.Framing is BodyFraming.UntilClose or BodyFraming.Frames)
         {
-            _allRead = true;
+            _input.IsAllRead = true;
             if (!IsVerbatim)
                 Deliver(default);
         }
@@ -470,8 +397,7 @@ internal sealed class Pump
             State = PumpState.SourceBroken;
         }
 
-        _source.Readable = false;
-        ReleasePipe();
+        Source.Readable = false;
     }
 
     /// <summary>Sends the buffered bytes. Returns false if the sink is full or has failed.</summary>
@@ -480,8 +406,7 @@ internal sealed class Pump
         State = PumpState.Waiting;
         if (!_sink!.Writable)
             return false;
-        var left = _pipe is { Length: > 0 } ? _pipe.Length : _end - _start;
-        var sent = _pipe is { Length: > 0 } ? _pipe.Drain(_sink.Fd) : _sink.Send(_buffer.Span[_start.._end], more: _promisedMore);
+        var sent = _backlog.SendTo(_sink, _promisedMore);
         if (sent < 0)
         {
             if (Connection.WouldBlock())
@@ -491,32 +416,16 @@ internal sealed class Pump
             return false;
         }
 
-        _sink.LastActive = _source.Loop.Now;
-        if (_buffer.IsRented && (_start += sent) == _end)
-            ReleaseBuffer();
+        _sink.LastActive = Source.Loop.Now;
 
         // The proxy did not read from the source while the sink was full, so restart the source's timeout now.
         if (!IsBlocked)
-            _source.LastActive = _source.Loop.Now;
+            Source.LastActive = Source.Loop.Now;
 
         // A short send means that the socket is full; a short splice may only mean that one more call is needed.
-        if (sent == left || _pipe is { Length: > 0 })
+        if (_backlog.IsEmpty || _backlog.IsInPipe)
             return true;
         _sink.WaitForWritable();
         return false;
-    }
-
-    private void ReleaseBuffer()
-    {
-        _buffer.Return();
-        _start = _end = 0;
-    }
-
-    private void ReleasePipe()
-    {
-        if (_pipe is not { } pipe)
-            return;
-        _pipe = null;
-        Memory.Return(pipe);
     }
 }
