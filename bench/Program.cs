@@ -17,7 +17,7 @@ var programs = Path.GetFullPath(Path.Combine("artifacts", "bin"));
 
 try
 {
-    if (args is ["proxy" or "first-minute" or "failover" or "capacity" or "idle" or "site" or "pool" or "health", ..])
+    if (args is ["first-minute" or "failover" or "capacity" or "idle" or "site" or "pool" or "health", ..])
         Machine.WaitUntilIdle();
     switch (args)
     {
@@ -54,9 +54,11 @@ try
         default:
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
-                  proxy [SCENARIO...] [--rounds N] [--seconds N]
-                                                     a node vs. HAProxy, nginx and a bare relay: CPU time, latencies, memory; SCENARIO filters by
-                                                     a part of the name (tcp, http, h2, tls, site, idle) or adds one ("2 cores", limit, steady)
+                  proxy [SCENARIO...] [--rounds N] [--seconds N] [--latency]
+                                                     a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
+                                                     calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,
+                                                     cache, file, first, idle) or adds one ("2 cores", limit, steady); --latency adds runs
+                                                     at a fixed rate
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
@@ -84,7 +86,7 @@ try
             return args.Length == 0 ? 0 : 2;
     }
 }
-catch (Exception error) when (error is BenchException or LabException)
+catch (Exception error) when (error is BenchException or LabException or TimeoutException)
 {
     Console.Error.WriteLine($"bench: {error.Message}");
     return 1;

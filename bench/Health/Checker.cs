@@ -74,7 +74,7 @@ internal sealed class Checker : IDisposable
 
     /// <summary>The CPU time used so far.</summary>
     public TimeSpan Cpu =>
-        _process.HasExited ? throw new BenchException($"{Name} ended: {_errors.Trim()}") : CpuTime.ReadForProcess(_process.Id);
+        _process.HasExited ? throw new BenchException($"{Name} ended: {_errors.Trim()}") : new ProcessTree(_process.Id).ReadCpuTime();
 
     public void Dispose()
     {

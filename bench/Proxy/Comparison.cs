@@ -6,13 +6,16 @@ internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<s
 {
     public string Name => FixedRate == 0 ? Scenario.Name : $"{Scenario.Name} at {FixedRate}/s";
 
+    /// <summary>The system calls per request of each contender, from a run of their own; empty at a fixed rate.</summary>
+    public Dictionary<string, double> SystemCalls { get; init; } = [];
+
     /// <summary>The median of a contender's rounds; null if it did not take part.</summary>
     public double? Median(string contender, Func<RunResult, double> value) =>
         Runs.TryGetValue(contender, out var runs) ? ProxyReport.Median(runs.Select(value)) : null;
 
     /// <summary>The name of HAProxy or nginx, whichever has the lower median.</summary>
     public string BestCompetitor(Func<RunResult, double> value) =>
-        Median(Contender.NginxName, value) < Median(Contender.HaProxyName, value) ? Contender.NginxName : Contender.HaProxyName;
+        new[] { Contender.HaProxyName, Contender.NginxName }.Where(Runs.ContainsKey).MinBy(name => Median(name, value))!;
 
     /// <summary>
     /// Returns the ratio of HaActors' value to another contender's for each round. Runs are compared within a round because consecutive

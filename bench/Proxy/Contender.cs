@@ -1,7 +1,8 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
 
 namespace HaActors.Bench.Proxy;
 
@@ -10,55 +11,61 @@ internal sealed class Contender : IDisposable
 {
     public const string Ours = "haactors", HaProxyName = "haproxy", NginxName = "nginx", RelayName = "relay";
 
-    // The name of the runtime's background compiler thread, truncated to the kernel's limit of 15 characters.
-    private const string CompilerThread = ".NET Tiered Com";
-
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
     // The first port of the next proxy under test. Each proxy gets 100 ports, all below the ephemeral range.
     private static int _nextPort = 10_000;
 
-    private readonly Process _process;
-    private readonly int _firstPort;
+    private readonly IPEndPoint _first;
     private readonly Service[] _services;
-    private string _output = "";
+    private readonly int _process;
+    private readonly Action _stop;
 
-    private Contender(string name, int firstPort, int cores, Service[] services, params string[] command)
+    private Contender(string name, IPEndPoint first, Service[] services, int process, Action stop)
     {
-        (Name, _firstPort, _services) = (name, firstPort, services);
-        _process = Tools.StartOnCpus($"0-{cores - 1}", command);
-        // A full pipe would block the process.
-        _process.OutputDataReceived += (_, line) => _output += line.Data + "\n";
-        _process.ErrorDataReceived += (_, line) => _output += line.Data + "\n";
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
-        AwaitService();
+        Name = name;
+        _first = first;
+        _services = services;
+        _process = process;
+        _stop = stop;
+        Processes = new ProcessTree(process);
     }
 
     public string Name { get; }
 
-    /// <summary>Starts a complete node. It has one event loop for each of its cores.</summary>
+    /// <summary>For HaActors, the owner of the VIP with its child processes. The other node is not counted.</summary>
+    public ProcessTree Processes { get; }
+
+    /// <summary>The name of the proxy's host in the <see cref="BenchNetwork"/>.</summary>
+    public string Host => Name == Ours ? BenchNetwork.Owner : BenchNetwork.Peer;
+
+    /// <summary>Starts two nodes with a VIP. The owner has one event loop for each of its cores.</summary>
     public static Contender StartHaActors(Workspace workspace, int cores = 1)
     {
-        var port = _nextPort += 100;
-        var file = workspace.WriteFile("node.conf", new ContenderConfigs(workspace, port, cores).HaActors);
-        return new Contender(Ours, port, cores, Enum.GetValues<Service>(), workspace.Node, "node", "--config", file);
+        var first = new IPEndPoint(BenchNetwork.Vip, _nextPort += 100);
+        var cluster = workspace.Cluster;
+        var owner = cluster.GetNode(BenchNetwork.Owner);
+        cluster.Configure(new ContenderConfigs(workspace, first, cores).HaActors);
+        foreach (var node in cluster.Nodes)
+            node.Start("taskset", "-c", node == owner ? $"0-{cores - 1}" : Origin.OtherCpus);
+        cluster.Await(
+            $"{owner.Name} owns the VIP of the cluster",
+            () => LabSite.IsOneCluster(cluster.Nodes) && LabNetwork.ReadAddresses(owner.Name).Contains($"{BenchNetwork.Vip}"));
+        return new Contender(Ours, first, Enum.GetValues<Service>(), owner.ProcessId, () => StopNodes(cluster)).AwaitService(owner.Log);
     }
 
     public static Contender StartHaProxy(Workspace workspace, int cores = 1)
     {
-        var port = _nextPort += 100;
-        var file = workspace.WriteFile("haproxy.cfg", new ContenderConfigs(workspace, port, cores).HaProxy);
-        return new Contender(
-            HaProxyName, port, cores, Enum.GetValues<Service>(), "sh", "-c", "exec haproxy -db -f \"$0\" >>\"$0.log\"", file);
+        var first = NextPeerEndpoint();
+        var file = workspace.WriteFile("haproxy.cfg", new ContenderConfigs(workspace, first, cores).HaProxy);
+        return StartPeer(workspace, HaProxyName, first, cores, AllServicesBut(Service.Files), "haproxy", "-db", "-f", file);
     }
 
     public static Contender StartNginx(Workspace workspace)
     {
-        var port = _nextPort += 100;
-        var file = workspace.WriteFile("nginx.conf", new ContenderConfigs(workspace, port, 1).Nginx);
-        Service[] services = [.. Enum.GetValues<Service>().Where(service => service != Service.Limited)];
-        return new Contender(NginxName, port, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
+        var first = NextPeerEndpoint();
+        var file = workspace.WriteFile("nginx.conf", new ContenderConfigs(workspace, first, 1).Nginx);
+        return StartPeer(workspace, NginxName, first, 1, AllServicesBut(Service.Limited), "nginx", "-p", workspace.Folder, "-c", file);
     }
 
     /// <summary>
@@ -66,73 +73,50 @@ internal sealed class Contender : IDisposable
     /// </summary>
     public static Contender StartRelay(Workspace workspace)
     {
-        var (port, server) = (_nextPort += 100, Endpoints.Web[0]);
-        return new Contender(RelayName, port, 1, [Service.Tcp], workspace.Relay, $"{port}", $"{server.Address}", $"{server.Port}");
+        var (first, server) = (NextPeerEndpoint(), Endpoints.Web[0]);
+        string[] command = [workspace.Relay, $"{first.Port}", $"{server.Address}", $"{server.Port}"];
+        return StartPeer(workspace, RelayName, first, 1, [Service.Tcp], command);
     }
 
-    public IPEndPoint EndpointOf(Service service) => new(IPAddress.Loopback, _firstPort + (Name == RelayName ? 0 : (int)service));
+    public bool CanRun(Scenario scenario) => Name == RelayName ? scenario.HasRelay : _services.Contains(scenario.Service);
 
-    /// <summary>Resident memory in bytes: proc_pid_status(5), VmRSS.</summary>
-    public long ReadResidentBytes()
+    public IPEndPoint EndpointOf(Service service) => new(_first.Address, _first.Port + (Name == RelayName ? 0 : (int)service));
+
+    /// <summary>The packets that the proxy's host has sent to clients and servers.</summary>
+    public long ReadSentPackets() => BenchNetwork.ReadSentPackets(_process);
+
+    public void Dispose() => _stop();
+
+    private static IPEndPoint NextPeerEndpoint() => new(BenchNetwork.PeerAddress, _nextPort += 100);
+
+    private static Service[] AllServicesBut(Service missing) => [.. Enum.GetValues<Service>().Where(service => service != missing)];
+
+    private static Contender StartPeer(
+        Workspace workspace, string name, IPEndPoint first, int cores, Service[] services, params string[] command)
     {
-        var line = File.ReadLines($"/proc/{_process.Id}/status").First(each => each.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+        var log = Path.Combine(workspace.Folder, $"{name}.out");
+        var process = Shell.Start(log, "taskset", ["-c", $"0-{cores - 1}", .. BenchNetwork.OnHost(BenchNetwork.Peer, command)]);
+        return new Contender(name, first, services, process.Id, () => Tools.Stop(process)).AwaitService(log);
     }
 
-    /// <summary>
-    /// Starts measuring CPU time. The returned function gives the CPU time used since then, by all threads and by the JIT compiler's
-    /// thread.
-    /// </summary>
-    public Func<(TimeSpan All, TimeSpan Compiler)> StartCpuClock()
+    private static void StopNodes(LabCluster cluster)
     {
-        var before = Threads().ToDictionary(thread => thread.Folder, thread => thread.Cpu);
-        return () => Threads().Aggregate((All: TimeSpan.Zero, Compiler: TimeSpan.Zero), (sum, thread) =>
-        {
-            var used = thread.Cpu - before.GetValueOrDefault(thread.Folder);
-            return (sum.All + used, thread.Name == CompilerThread ? sum.Compiler + used : sum.Compiler);
-        });
+        foreach (var process in cluster.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)))
+            LabNative.Signal(process, LabNative.SigKill);
+        cluster.Await("the nodes have ended", () => !cluster.Nodes.Any(node => LabNetwork.ListProcesses(node.Name).Any()));
     }
 
-    public void Dispose()
-    {
-        Tools.Stop(_process);
-        _process.Dispose();
-    }
-
-    // Reads each thread's CPU time from schedstat, which counts nanoseconds. The stat file counts 10 ms ticks, which are too coarse for a
-    // one-second run at partial load.
-    private List<(string Folder, string Name, TimeSpan Cpu)> Threads()
-    {
-        var threads = new List<(string, string, TimeSpan)>();
-        foreach (var folder in Directory.GetDirectories($"/proc/{_process.Id}/task"))
-        {
-            try
-            {
-                var nanoseconds = long.Parse(File.ReadAllText($"{folder}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture);
-                threads.Add((folder, File.ReadAllText($"{folder}/comm").TrimEnd(), TimeSpan.FromMicroseconds(nanoseconds / 1000)));
-            }
-            catch (IOException)
-            {
-                // The thread has ended, which it does only after being idle for seconds.
-            }
-        }
-
-        return threads;
-    }
-
-    private void AwaitService()
+    private Contender AwaitService(string log)
     {
         var waited = Stopwatch.StartNew();
         while (!_services.All(service => IsReady(EndpointOf(service), sendsRequest: service is Service.Tcp or Service.Http)))
         {
-            if (_process.HasExited || waited.Elapsed > StartTimeout)
-            {
-                Tools.Stop(_process);
-                throw new BenchException($"{Name} does not serve: {_output.Trim()}");
-            }
-
+            if (!Directory.Exists($"/proc/{_process}") || waited.Elapsed > StartTimeout)
+                throw new BenchException($"{Name} does not serve: {File.ReadAllText(log).Trim()}");
             Thread.Sleep(20);
         }
+
+        return this;
     }
 
     // A node listens before its servers are up, so only a response shows that it is ready.

@@ -1,21 +1,23 @@
+using System.Net;
+
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
 /// Builds equivalent configurations for all proxies under test. All reuse server connections and add X-Forwarded-For. Only
 /// <see cref="Service.Site"/> writes an access log, to a file.
 /// </summary>
-/// <param name="firstPort">The port of the first <see cref="Service"/>.</param>
+/// <param name="first">The endpoint of the first <see cref="Service"/>.</param>
 /// <param name="cores">The number of HAProxy's threads. nginx always has one process.</param>
-internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int cores)
+internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, int cores)
 {
     // A rate limit, in requests per ten seconds, that is too high for any benchmark to reach.
     private const int UnreachableLimit = 1_000_000_000;
 
     public string HaActors => $$"""
         ha {
-          node { name = bench, interface = lo }
-          cluster.port = {{firstPort + 50}}
-          admin.pbm { socket = "", host = "" }
+          cluster.seeds = {{workspace.Cluster.Seeds}}
+          placement.return-home = true
+          vips.web { id = 51, addresses = ["{{first.Address}}/{{BenchNetwork.PrefixLength}}"], home = {{BenchNetwork.Owner}} }
           log { level = warning, sessions.to = "{{workspace.Folder}}/haactors.log" }
           frontend-defaults {
             mode = http, log = false, maxconn = {{Tools.MaxConnections() / 2}}
@@ -23,11 +25,16 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
           }
           frontends {
             tcp { bind = "{{AddressOf(Service.Tcp)}}", mode = tcp, backend = tcp }
-            bulk { bind = "{{AddressOf(Service.Bulk)}}", mode = tcp, backend = bulk }
+            bulk { bind = "{{AddressOf(Service.Bulk)}}", mode = tcp, backend = tcp }
             http { bind = "{{AddressOf(Service.Http)}}", {{NodeHttp}}, backend = web }
             h2 { bind = "{{AddressOf(Service.Http2)}}", {{NodeHttp}}, backend = web }
             close { bind = "{{AddressOf(Service.HttpClose)}}", {{NodeHttp}}, backend = close }
             https { bind = "{{AddressOf(Service.Https)}}", {{NodeHttp}}, backend = web, tls.certificates = ["{{workspace.Certificate}}"] }
+            reencrypt {
+              bind = "{{AddressOf(Service.Reencrypt)}}", {{NodeHttp}}, backend = secure, tls.certificates = ["{{workspace.Certificate}}"]
+            }
+            cache { bind = "{{AddressOf(Service.Cache)}}", {{NodeHttp}}, backend = cache }
+            files { bind = "{{AddressOf(Service.Files)}}", {{NodeHttp}}, backend = files }
             limited {
               bind = "{{AddressOf(Service.Limited)}}", {{NodeHttp}}, backend = web
               limits.requests { over = "src http-req-rate {{UnreachableLimit}}/10s", then = "deny 429" }
@@ -51,8 +58,10 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
           }
           backends {
             tcp { {{FormatNodeServers()}} }
-            bulk { servers.s0.address = "{{Endpoints.Bulk}}" }
             web { http-reuse = always, {{FormatNodeServers()}} }
+            secure { http-reuse = always, tls { enabled = true, verify = none }, servers.s0.address = "{{Endpoints.SecureWeb}}" }
+            cache { cache.enabled = on, {{FormatNodeServers()}} }
+            files { root = "{{workspace.Files}}" }
             close { http-server-close = true, {{FormatNodeServers()}} }
             site { http-reuse = always, cookie.name = server, {{FormatNodeServers(hasCookies: true)}} }
           }
@@ -77,7 +86,7 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
         listen bulk
             bind {{AddressOf(Service.Bulk)}}
             option splice-auto
-            server s0 {{Endpoints.Bulk}}
+        {{FormatHaProxyServers()}}
         defaults
             mode http
             balance roundrobin
@@ -93,6 +102,18 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
             bind {{AddressOf(Service.Http)}}
             bind {{AddressOf(Service.Http2)}} proto h2
             bind {{AddressOf(Service.Https)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
+        {{FormatHaProxyServers()}}
+        listen reencrypt
+            bind {{AddressOf(Service.Reencrypt)}} ssl crt {{workspace.Certificate}}
+            server s0 {{Endpoints.SecureWeb}} ssl verify none
+        cache pages
+            total-max-size 64
+            max-object-size 4000000
+            max-age 3600
+        listen cache
+            bind {{AddressOf(Service.Cache)}}
+            http-request cache-use pages
+            http-response cache-store pages
         {{FormatHaProxyServers()}}
         listen close
             bind {{AddressOf(Service.HttpClose)}}
@@ -136,13 +157,13 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
         daemon off;
         master_process off;
         pcre_jit on;
-        pid {{workspace.Folder}}/nginx-{{firstPort}}.pid;
+        pid {{workspace.Folder}}/nginx-{{first.Port}}.pid;
         error_log stderr;
         events { worker_connections {{Tools.MaxConnections()}}; }
         stream {
             upstream tcp { {{NginxServers}} }
             server { listen {{AddressOf(Service.Tcp)}}; proxy_pass tcp; }
-            server { listen {{AddressOf(Service.Bulk)}}; proxy_buffer_size 256k; proxy_pass {{Endpoints.Bulk}}; }
+            server { listen {{AddressOf(Service.Bulk)}}; proxy_buffer_size 256k; proxy_pass tcp; }
         }
         http {
             access_log off;
@@ -165,6 +186,16 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
                 listen {{AddressOf(Service.Https)}} ssl http2;
                 location / { proxy_pass http://web; }
             }
+            upstream secure { server {{Endpoints.SecureWeb}}; keepalive 2048; keepalive_requests 100000000; }
+            proxy_ssl_protocols TLSv1.3;
+            server { listen {{AddressOf(Service.Reencrypt)}} ssl; location / { proxy_pass https://secure; } }
+            proxy_cache_path {{workspace.Folder}}/cache keys_zone=pages:1m use_temp_path=off;
+            server {
+                listen {{AddressOf(Service.Cache)}};
+                {{NginxFiles}}
+                location / { proxy_buffering on; proxy_cache pages; proxy_pass http://web; }
+            }
+            server { listen {{AddressOf(Service.Files)}}; {{NginxFiles}} root {{workspace.Files}}; }
             server { listen {{AddressOf(Service.HttpClose)}}; location / { proxy_pass http://close; } }
             server {
                 listen {{AddressOf(Service.Site)}} ssl http2;
@@ -191,6 +222,8 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
     private static string NginxHeaders =>
         """proxy_set_header Connection ""; proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;""";
 
+    private static string NginxFiles => "sendfile on; tcp_nopush on; open_file_cache max=10;";
+
     private static string NginxServers => string.Join(' ', Endpoints.Web.Select(server => $"server {server};"));
 
     private static string FormatNodeServers(bool hasCookies = false) => string.Join(
@@ -199,5 +232,5 @@ internal sealed class ContenderConfigs(Workspace workspace, int firstPort, int c
     private static string FormatHaProxyServers(bool hasCookies = false) =>
         string.Join('\n', Endpoints.Web.Select((server, i) => $"    server s{i} {server}{(hasCookies ? $" cookie s{i}" : "")}"));
 
-    private string AddressOf(Service service) => $"127.0.0.1:{firstPort + (int)service}";
+    private string AddressOf(Service service) => $"{first.Address}:{first.Port + (int)service}";
 }

@@ -9,7 +9,7 @@ internal enum Service
     /// <summary>Mode tcp, to the web servers.</summary>
     Tcp,
 
-    /// <summary>Mode tcp, to the server that sends an endless stream.</summary>
+    /// <summary>Mode tcp, with the settings that the other proxies need for large transfers.</summary>
     Bulk,
 
     Http,
@@ -27,19 +27,27 @@ internal enum Service
 
     /// <summary>TLS, HTTP/2, ten rules, a sticky cookie and an access log.</summary>
     Site,
+
+    /// <summary>TLS to the client and to the server.</summary>
+    Reencrypt,
+
+    Cache,
+
+    /// <summary>Serves a folder.</summary>
+    Files,
 }
 
-/// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network namespace.</summary>
+/// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network.</summary>
 internal static class Endpoints
 {
     /// <summary>
     /// The endpoints of one web server. It has several addresses, because the ephemeral port range limits the number of connections between
     /// two addresses.
     /// </summary>
-    public static IPEndPoint[] Web { get; } = [.. Enumerable.Range(2, 8).Select(host => IPEndPoint.Parse($"127.0.0.{host}:8000"))];
+    public static IPEndPoint[] Web { get; } = [.. Enumerable.Range(21, 8).Select(host => IPEndPoint.Parse($"10.77.0.{host}:8000"))];
 
-    /// <summary>The server that sends an endless stream.</summary>
-    public static IPEndPoint Bulk { get; } = new(IPAddress.Loopback, 8001);
+    /// <summary>The same server with TLS.</summary>
+    public static IPEndPoint SecureWeb { get; } = new(Web[0].Address, 8443);
 
     public static IPEndPoint FindFreeEndpoint()
     {

@@ -10,8 +10,12 @@ internal static class FirstMinuteBench
 
     public static int Run(string programs)
     {
-        using var workspace = new Workspace(programs);
-        using var origin = new Origin(workspace.Folder);
+        Workspace.Run(programs, Measure);
+        return 0;
+    }
+
+    private static void Measure(Workspace workspace)
+    {
         using var node = Contender.StartHaActors(workspace);
         var site = Scenario.All.Single(scenario => scenario.Service == Service.Site);
         Console.WriteLine($"{site.Name}, {Rate} requests/s");
@@ -26,6 +30,5 @@ internal static class FirstMinuteBench
         }
 
         Console.WriteLine($"load average: {ProxyReport.LoadAverage}");
-        return 0;
     }
 }

@@ -47,9 +47,9 @@ internal static class IdleConnections
         {
             // Open some connections before measuring, so that the proxy's one-time allocations are not counted.
             Open(clients, target, count / 20, request);
-            var before = proxy.ReadResidentBytes();
+            var before = proxy.Processes.ReadResidentBytes();
             Open(clients, target, count, request);
-            return (double)(proxy.ReadResidentBytes() - before) / (count - (count / 20));
+            return (double)(proxy.Processes.ReadResidentBytes() - before) / (count - (count / 20));
         }
         catch (SocketException e)
         {

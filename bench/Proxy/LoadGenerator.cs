@@ -1,23 +1,14 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using System.Text.RegularExpressions;
 
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// The load generators: wrk and h2load for saturation, Programs/client.c for fixed rates and TLS handshakes, and an in-process reader for
-/// bulk transfers. A failed request invalidates the run and throws <see cref="BenchException"/>.
+/// The load generators: wrk and h2load for saturation, and Programs/client.c for fixed rates and TLS handshakes. A failed request
+/// invalidates the run and throws <see cref="BenchException"/>.
 /// </summary>
 internal sealed partial class LoadGenerator(Workspace workspace)
 {
-    private const int Connections = 64;
-    private const int StreamConnections = 16;
-    private const int HandshakeConnections = 16;
-    private const int ReadBytes = 512 * 1024;
-    private const int StallMilliseconds = 5000;
-    private const int BulkMegabytes = 1000;
-
     private static readonly double[] Percentiles = [0.5, 0.99, 0.999];
 
     /// <summary>
@@ -26,22 +17,16 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     public Dictionary<string, string> Negotiated { get; } = [];
 
     /// <summary>Sends requests as fast as responses arrive.</summary>
-    public RunResult Saturate(Scenario scenario, Contender proxy, int seconds)
-    {
-        if (scenario is { UsesTls: true, Reconnects: true })
-            return RunClient(scenario, proxy, seconds, 1, rate: 0).Single().Run with { Latencies = [] };
-        var (clock, started) = (proxy.StartCpuClock(), TimeProvider.System.GetTimestamp());
-        var target = proxy.EndpointOf(scenario.Service);
-        if (scenario.Service == Service.Bulk)
-        {
-            Download(target, BulkMegabytes * 1_000_000L);
-            var elapsed = TimeProvider.System.GetElapsedTime(started);
-            return new RunResult(clock().All.TotalMicroseconds / BulkMegabytes, BulkMegabytes / elapsed.TotalSeconds, []);
-        }
+    public RunResult Saturate(Scenario scenario, Contender proxy, int seconds) => Saturate(scenario, proxy, seconds, wrapper: []);
 
-        var url = $"{(scenario.UsesTls ? "https" : "http")}://{target}{scenario.Path}";
-        var requests = scenario.Streams > 0 ? RunH2load(scenario, url, seconds) : RunWrk(scenario, url, seconds);
-        return new RunResult(clock().All.TotalMicroseconds / requests, (double)requests / seconds, []);
+    /// <summary>Returns the system calls per request at saturation. Counting slows each call, so this run measures no time.</summary>
+    public double CountSystemCalls(Scenario scenario, Contender proxy)
+    {
+        const string Event = "raw_syscalls:sys_enter";
+        var file = Path.Combine(workspace.Folder, "calls.csv");
+        string[] perf = ["perf", "stat", "-x,", "-o", file, "-e", Event, "-p", string.Join(',', proxy.Processes.ListProcesses()), "--"];
+        var requests = Saturate(scenario, proxy, seconds: 1, perf).Rate;
+        return ParseNumber(File.ReadLines(file).First(line => line.Contains(Event, StringComparison.Ordinal)).Split(',')[0]) / requests;
     }
 
     /// <summary>
@@ -49,28 +34,33 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     /// </summary>
     /// <param name="seconds">The length of one interval.</param>
     /// <param name="rate">Requests per second; 0 for as many as possible.</param>
+    /// <param name="wrapper">A program and its arguments through which to start the client.</param>
     public IEnumerable<(RunResult Run, TimeSpan Compiler)> RunClient(
-        Scenario scenario, Contender proxy, int seconds, int intervals, int rate)
+        Scenario scenario, Contender proxy, int seconds, int intervals, int rate, params string[] wrapper)
     {
+        BenchNetwork.SetCongestionControl(proxy.Host, scenario.CongestionControl);
+        var target = proxy.EndpointOf(scenario.Service);
         (string Flag, bool IsSet)[] flags =
             [("-t", scenario.UsesTls), ("-2", scenario.Streams > 0), ("-n", scenario.Reconnects), ("-s", scenario.Resumes)];
         using var process = Origin.StartOnOtherCpus(
         [
-            workspace.Client, $"-p{proxy.EndpointOf(scenario.Service).Port}", $"-u{scenario.Path}", $"-d{seconds}", $"-i{intervals}",
-            $"-r{rate}", $"-c{(scenario.Reconnects ? HandshakeConnections : Connections)}",
+            .. wrapper, workspace.Client, $"-a{target.Address}", $"-p{target.Port}", $"-u{scenario.Path}", $"-d{seconds}", $"-i{intervals}",
+            $"-r{rate}", $"-c{scenario.Connections}",
             .. flags.Where(each => each.IsSet).Select(each => each.Flag), .. HeaderArguments(scenario),
         ]);
         var parameters = ReadLine();
         if (scenario.UsesTls)
             Negotiated[proxy.Name] = parameters;
-        for (var (i, clock) = (0, proxy.StartCpuClock()); i < intervals; i++)
+        for (var i = 0; i < intervals; i++)
         {
+            var packetsBefore = proxy.ReadSentPackets();
+            var clock = proxy.Processes.StartCpuClock();
             var line = ReadLine();
             var (all, compiler) = clock();
-            clock = proxy.StartCpuClock();
+            var packets = proxy.ReadSentPackets() - packetsBefore;
             double[] sorted = [.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(each => (double)ParseNumber(each)).Order()];
             double[] latencies = [.. Percentiles.Select(share => sorted[(int)(share * sorted.Length)])];
-            yield return (new RunResult(all.TotalMicroseconds / sorted.Length, (double)sorted.Length / seconds, latencies), compiler);
+            yield return (PerRequest(sorted.Length, seconds, all, packets) with { Latencies = latencies }, compiler);
         }
 
         process.WaitForExit();
@@ -79,20 +69,36 @@ internal sealed partial class LoadGenerator(Workspace workspace)
             ?? throw new BenchException($"{scenario.Name}, {proxy.Name}: {process.StandardError.ReadToEnd().Trim()}");
     }
 
-    private static long RunWrk(Scenario scenario, string url, int seconds)
+    private RunResult Saturate(Scenario scenario, Contender proxy, int seconds, string[] wrapper)
+    {
+        if (scenario is { UsesTls: true, Reconnects: true })
+            return RunClient(scenario, proxy, seconds, 1, rate: 0, wrapper).Single().Run with { Latencies = [] };
+        BenchNetwork.SetCongestionControl(proxy.Host, scenario.CongestionControl);
+        var url = $"{(scenario.UsesTls ? "https" : "http")}://{proxy.EndpointOf(scenario.Service)}{scenario.Path}";
+        var packetsBefore = proxy.ReadSentPackets();
+        var clock = proxy.Processes.StartCpuClock();
+        var requests = scenario.Streams > 0 ? RunH2load(scenario, url, seconds, wrapper) : RunWrk(scenario, url, seconds, wrapper);
+        return PerRequest(requests, seconds, clock().All, proxy.ReadSentPackets() - packetsBefore);
+    }
+
+    private static RunResult PerRequest(double requests, int seconds, TimeSpan cpu, long packets) =>
+        new(cpu.TotalMicroseconds / requests, requests / seconds, packets / requests, []);
+
+    private static long RunWrk(Scenario scenario, string url, int seconds, string[] wrapper)
     {
         string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
-        var report = RunAndReadOutput(["wrk", "-t1", $"-c{Connections}", $"-d{seconds}s", "--timeout=10s", .. close, url]);
+        string[] options = ["-t1", $"-c{scenario.Connections}", $"-d{seconds}s", "--timeout=10s", .. close];
+        var report = RunAndReadOutput([.. wrapper, "wrk", .. options, url]);
         // wrk prints its error counters only if there were errors, so a report without them means success.
         return WrkLineRegex().Match(report) is { Success: true } match && !report.Contains("Socket errors") && !report.Contains("Non-2xx")
             ? ParseNumber(match.Groups[1].Value)
             : throw new BenchException($"wrk saw errors: {report}");
     }
 
-    private static long RunH2load(Scenario scenario, string url, int seconds)
+    private static long RunH2load(Scenario scenario, string url, int seconds, string[] wrapper)
     {
-        var report = RunAndReadOutput(
-            ["h2load", "-t1", $"-c{StreamConnections}", $"-m{scenario.Streams}", $"-D{seconds}", .. HeaderArguments(scenario), url]);
+        string[] options = ["-t1", $"-c{scenario.Connections}", $"-m{scenario.Streams}", $"-D{seconds}", .. HeaderArguments(scenario)];
+        var report = RunAndReadOutput([.. wrapper, "h2load", .. options, url]);
         return H2loadLineRegex().Match(report) is { Success: true } match
             ? ParseNumber(match.Groups[1].Value)
             : throw new BenchException($"h2load saw errors: {report}");
@@ -101,23 +107,6 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     private static IEnumerable<string> HeaderArguments(Scenario scenario) => scenario.Headers.Select(header => $"-H{header}");
 
     private static long ParseNumber(string text) => long.Parse(text, CultureInfo.InvariantCulture);
-
-    /// <summary>Reads a number of bytes as fast as they come.</summary>
-    private static void Download(IPEndPoint target, long bytes)
-    {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { ReceiveTimeout = StallMilliseconds };
-        socket.Connect(target);
-        var buffer = new byte[ReadBytes];
-        for (var left = bytes; left > 0;)
-        {
-            var got = socket.Receive(buffer, SocketFlags.None, out var error);
-            if (got <= 0)
-                throw new BenchException($"{target} stopped with {left} bytes missing: {error}");
-            left -= got;
-        }
-
-        socket.LingerState = new LingerOption(enable: true, seconds: 0);
-    }
 
     private static string RunAndReadOutput(string[] command)
     {

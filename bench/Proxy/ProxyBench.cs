@@ -1,8 +1,8 @@
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
-/// Compares a complete node with HAProxy, nginx and a bare relay, in interleaved runs with the same servers and clients. The CPU time is
-/// that of the whole process, including the kernel's work for it.
+/// Compares the owner of a VIP in a cluster of two nodes with HAProxy, nginx and a bare relay, in interleaved runs with the same servers
+/// and clients. The CPU time is that of all of a proxy's processes, including the kernel's work for them.
 /// </summary>
 /// <param name="programs">The folder of the built <c>haactors</c>.</param>
 internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
@@ -18,8 +18,12 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
 
     public int Run()
     {
-        using var workspace = new Workspace(programs);
-        using var origin = new Origin(workspace.Folder);
+        Workspace.Run(programs, Measure);
+        return 0;
+    }
+
+    private void Measure(Workspace workspace)
+    {
         var (load, report) = (new LoadGenerator(workspace), new ProxyReport());
         report.Notes.Add($"{workspace.Versions}; load average at the start: {ProxyReport.LoadAverage}");
         var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
@@ -35,12 +39,15 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             WarmUp(load, group.First(), ours);
             foreach (var scenario in group)
             {
-                Contender?[] contenders = [haproxy, nginx, ours, scenario.HasRelay ? relay : null];
-                report.Comparisons.AddRange(Compare(load, scenario, [.. contenders.OfType<Contender>()]));
+                Contender?[] contenders = [haproxy, nginx, ours, relay];
+                report.Comparisons.AddRange(
+                    Compare(load, scenario, [.. contenders.OfType<Contender>().Where(each => each.CanRun(scenario))]));
             }
         }
 
         report.Notes.AddRange(load.Negotiated.Select(each => $"{each.Key} negotiated {each.Value}"));
+        foreach (var scenario in FirstSeconds.Scenarios.Where(each => options.IsSelected(each.Name)))
+            report.Notes.Add(FirstSeconds.Measure(workspace, load, scenario));
         if (options.IsSelected(LimitCost.Name, isOptional: true))
         {
             using var haproxy = Contender.StartHaProxy(workspace);
@@ -53,15 +60,14 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         if (options.IsSelected(SteadyLoad.Name, isOptional: true))
             report.Notes.Add(SteadyLoad.Measure(workspace));
         report.Print();
-        return 0;
     }
 
     /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>
-    public static void WarmUp(LoadGenerator load, Scenario scenario, Contender proxy, int quietSeconds = QuietWarmUpSeconds)
+    public static void WarmUp(LoadGenerator load, Scenario scenario, Contender proxy)
     {
-        for (var (seconds, quiet) = (0, 0); seconds < MaxWarmUpSeconds && quiet < quietSeconds; seconds++)
+        for (var (seconds, quiet) = (0, 0); seconds < MaxWarmUpSeconds && quiet < QuietWarmUpSeconds; seconds++)
         {
-            var clock = proxy.StartCpuClock();
+            var clock = proxy.Processes.StartCpuClock();
             load.Saturate(scenario, proxy, 1);
             quiet = clock().Compiler <= MaxCompilerTimeWhenWarm ? quiet + 1 : 0;
         }
@@ -69,12 +75,13 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
 
     private IEnumerable<Comparison> Compare(LoadGenerator load, Scenario scenario, Contender[] contenders)
     {
-        foreach (var proxy in contenders)
-            WarmUp(load, scenario, proxy, quietSeconds: 1);
-        var saturated = new Comparison(scenario, 0, RunRounds(contenders, proxy => load.Saturate(scenario, proxy, options.Seconds)));
+        // These runs also open the server connections and fill the caches.
+        var calls = contenders.ToDictionary(proxy => proxy.Name, proxy => load.CountSystemCalls(scenario, proxy));
+        var runs = RunRounds(contenders, proxy => load.Saturate(scenario, proxy, options.Seconds));
+        var saturated = new Comparison(scenario, 0, runs) { SystemCalls = calls };
         Console.Error.WriteLine($"bench: {ProxyReport.FormatCostRow(saturated)}");
         yield return saturated;
-        if (!scenario.HasFixedRate)
+        if (!scenario.HasFixedRate || !options.MeasuresLatency)
             yield break;
         var capacity = saturated.Median(saturated.BestCompetitor(run => -run.Rate), run => run.Rate)!.Value;
         var rate = Math.Max(1, (int)(PartialLoad * capacity / 10)) * 10;

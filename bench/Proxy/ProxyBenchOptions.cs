@@ -10,6 +10,9 @@ namespace HaActors.Bench.Proxy;
 /// </param>
 internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
 {
+    /// <summary>True to repeat some scenarios at a fixed rate, which shows their latencies.</summary>
+    public bool MeasuresLatency { get; private init; }
+
     /// <summary>Substrings of the scenario names to run; empty to run every scenario that is not optional.</summary>
     private string[] Only { get; init; } = [];
 
@@ -27,6 +30,9 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
                 case "--seconds":
                     parsed = parsed with { Seconds = ParseNumber(options[i++], value, 60) };
                     break;
+                case "--latency":
+                    parsed = parsed with { MeasuresLatency = true };
+                    break;
                 case ['-', ..]:
                     throw new BenchException($"proxy: unknown option {options[i]}");
                 default:
@@ -40,11 +46,16 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
             : parsed;
     }
 
-    public bool IsSelected(string name, bool isOptional = false) =>
-        Only.Length == 0 ? !isOptional : Only.Any(part => name.Contains(part, StringComparison.Ordinal));
+    /// <param name="isOptional">True for a scenario that is selected only by a text that matches no regular one.</param>
+    public bool IsSelected(string name, bool isOptional = false) => Only.Length == 0
+        ? !isOptional
+        : Only.Any(part => name.Contains(part, StringComparison.Ordinal) && !(isOptional && MatchesRegularScenario(part)));
+
+    private static bool MatchesRegularScenario(string part) =>
+        Scenario.All.Any(each => !each.IsOptional && each.Name.Contains(part, StringComparison.Ordinal));
 
     private static IEnumerable<string> Names =>
-        [.. Scenario.All.Select(each => each.Name), LimitCost.Name, "idle memory", SteadyLoad.Name];
+        [.. Scenario.All.Concat(FirstSeconds.Scenarios).Select(each => each.Name), LimitCost.Name, "idle memory", SteadyLoad.Name];
 
     private static int ParseNumber(string option, string value, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max

@@ -34,6 +34,9 @@ internal sealed class ProxyReport
     public void Print()
     {
         PrintTable("µs CPU per request", Comparisons, FormatCostRow, $"{"to relay",10}{"CPU %",8}");
+        var saturated = Comparisons.FindAll(row => row.FixedRate == 0);
+        PrintCounts("packets sent per request", saturated, (row, name) => row.Median(name, run => run.Packets));
+        PrintCounts("system calls per request", saturated, (row, name) => row.SystemCalls.TryGetValue(name, out var calls) ? calls : null);
         var atFixedRate = Comparisons.FindAll(row => row.FixedRate > 0);
         PrintTable("p50 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[0], null));
         PrintTable("p99 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[1], LatencyTarget));
@@ -59,22 +62,35 @@ internal sealed class ProxyReport
         Console.WriteLine();
     }
 
+    private static void PrintCounts(string title, List<Comparison> rows, Func<Comparison, string, double?> count)
+    {
+        if (rows.Count == 0)
+            return;
+        Console.WriteLine($"{title,-30}{string.Concat(Columns.Select(name => $"{name,10}"))}");
+        foreach (var row in rows)
+            Console.WriteLine($"{row.Name,-30}{FormatCells(name => count(row, name))}");
+        Console.WriteLine();
+    }
+
+    private static string FormatCells(Func<string, double?> valueOfContender) =>
+        string.Concat(Columns.Select(name => valueOfContender(name) is { } value ? $"{value,10:0.0}" : $"{"-",10}"));
+
     private static string FormatRow(Comparison row, Func<RunResult, double> value, double? target)
     {
         var ratios = row.RatiosTo(row.BestCompetitor(value), value);
         var ratio = Median(ratios);
         var outcome = target is null ? "-" : $"{target:0.00} {(ratio <= target ? "met" : "missed")}";
-        var medians = Columns.Select(name => row.Median(name, value) is { } median ? $"{median,10:0.0}" : $"{"-",10}");
-        return $"{row.Name,-30}{string.Concat(medians)}{ratio,7:0.00}{$"{ratios.Min():0.00}-{ratios.Max():0.00}",12}{outcome,13}";
+        var medians = FormatCells(name => row.Median(name, value));
+        return $"{row.Name,-30}{medians}{ratio,7:0.00}{$"{ratios.Min():0.00}-{ratios.Max():0.00}",12}{outcome,13}";
     }
 
     private IEnumerable<string> FormatCsv() =>
     [
-        "scenario,fixed_rate,contender,round,cpu_us,requests_per_second,p50_us,p99_us,p999_us",
+        "scenario,fixed_rate,contender,round,cpu_us,requests_per_second,packets,p50_us,p99_us,p999_us",
         .. from row in Comparisons
            from runs in row.Runs
            from run in runs.Value.Index()
            select $"\"{row.Scenario.Name}\",{row.FixedRate},{runs.Key},{run.Index + 1},{run.Item.Cost:0.000},{run.Item.Rate:0},"
-               + (run.Item.Latencies.Length == 0 ? ",," : string.Join(',', run.Item.Latencies)),
+               + $"{run.Item.Packets:0.00}," + (run.Item.Latencies.Length == 0 ? ",," : string.Join(',', run.Item.Latencies)),
     ];
 }

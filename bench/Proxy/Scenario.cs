@@ -1,38 +1,47 @@
 namespace HaActors.Bench.Proxy;
 
 /// <summary>One run of one scenario.</summary>
-/// <param name="Cost">The CPU time in µs per request, or per MB for <see cref="Service.Bulk"/>.</param>
-/// <param name="Rate">Requests or MB per second.</param>
+/// <param name="Cost">The CPU time in µs per request.</param>
+/// <param name="Rate">Requests per second.</param>
+/// <param name="Packets">The packets that the proxy's host sent per request.</param>
 /// <param name="Latencies">The 50th, 99th and 99.9th percentiles in µs; empty unless the rate was fixed.</param>
-internal sealed record RunResult(double Cost, double Rate, double[] Latencies);
+internal sealed record RunResult(double Cost, double Rate, double Packets, double[] Latencies);
 
 /// <summary>A workload that all contenders run.</summary>
 internal sealed record Scenario(string Name, Service Service, string Path = "/100")
 {
+    private const string Megabyte = "/1m";
+
     /// <summary>All scenarios, in the order in which the report lists them.</summary>
     public static IReadOnlyList<Scenario> All { get; } =
     [
-        new("tcp keep-alive", Service.Tcp) { HasRelay = true, HasFixedRate = true },
-        new("tcp new connection", Service.Tcp) { Reconnects = true, HasRelay = true },
-        new("tcp bulk, per MB", Service.Bulk),
+        new("tcp keep-alive", Service.Tcp) { HasRelay = true, HasFixedRate = true, Target = 1 },
+        new("tcp new connection", Service.Tcp) { Reconnects = true, HasRelay = true, Target = 1 },
+        .. WithEachCongestionControl(new("tcp 1 MB", Service.Bulk, Megabyte) { Target = 1 }),
         new("http 100 B", Service.Http) { HasRelay = true, HasFixedRate = true },
         new("http 10 kB", Service.Http, "/10k") { HasRelay = true },
         new("http 100 kB", Service.Http, "/100k") { IsOptional = true },
-        new("http 1 MB", Service.Http, "/1m"),
-        new("http client close", Service.Http) { Reconnects = true },
-        new("http both close", Service.HttpClose) { Reconnects = true, IsOptional = true },
-        new("http server close", Service.HttpClose) { IsOptional = true },
+        .. WithEachCongestionControl(new("http 1 MB", Service.Http, Megabyte)),
+        new("http client close", Service.Http) { Reconnects = true, Target = 1 },
+        new("http both close", Service.HttpClose) { Reconnects = true, IsOptional = true, Target = 1 },
+        new("http server close", Service.HttpClose) { IsOptional = true, Target = 1 },
         new("h2 1 stream", Service.Http2) { Streams = 1, IsOptional = true },
         new("h2 10 streams", Service.Http2) { Streams = 10 },
         new("h2 100 streams", Service.Http2) { Streams = 100, IsOptional = true },
         new("tls 100 B", Service.Https) { HasFixedRate = true },
-        new("tls 1 MB", Service.Https, "/1m") { HasFixedRate = true },
-        new("tls full handshake", Service.Https) { Reconnects = true, HasFixedRate = true },
-        new("tls resumed", Service.Https) { Reconnects = true, Resumes = true },
+        .. WithEachCongestionControl(new("tls 1 MB", Service.Https, Megabyte) { HasFixedRate = true, Target = 0.85 }),
+        new("tls with h2, 1 MB", Service.Https, Megabyte) { Streams = 1, Target = 0.85 },
+        new("tls on both sides, 1 MB", Service.Reencrypt, Megabyte) { Target = 0.85 },
+        new("tls full handshake", Service.Https) { Reconnects = true, HasFixedRate = true, Target = 0.95 },
+        new("tls resumed", Service.Https) { Reconnects = true, Resumes = true, Target = 0.95 },
         new("site", Service.Site, "/10k") { Streams = 4, HasFixedRate = true },
-        new("2 cores: tcp keep-alive", Service.Tcp) { Cores = 2, IsOptional = true },
+        new("cache hit 1 kB", Service.Cache, "/fresh/1k") { Target = null },
+        new("cache hit 100 kB", Service.Cache, "/fresh/100k") { Target = null },
+        new("file 1 kB", Service.Files, "/1k") { Target = null },
+        new("file 100 kB", Service.Files, "/100k") { Target = null },
+        new("2 cores: tcp keep-alive", Service.Tcp) { Cores = 2, IsOptional = true, Target = 1 },
         new("2 cores: http 100 B", Service.Http) { Cores = 2, IsOptional = true },
-        new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true },
+        new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true, Target = 1 },
     ];
 
     /// <summary>True if the client opens a new connection for each request.</summary>
@@ -55,12 +64,18 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
     /// <summary>The CPUs that each contender may use.</summary>
     public int Cores { get; init; } = 1;
 
-    public bool UsesTls => Service is Service.Https or Service.Site;
+    public bool UsesTls => Service is Service.Https or Service.Site or Service.Reencrypt;
+
+    /// <summary>The algorithm with which the proxy sends to the clients.</summary>
+    public string CongestionControl { get; init; } = BenchNetwork.DefaultCongestionControl;
+
+    /// <summary>Slow requests use fewer connections, because the unfinished requests at the end of a run are not counted.</summary>
+    public int Connections => Path == Megabyte || Streams > 0 || (UsesTls && Reconnects) ? 16 : 64;
 
     /// <summary>
     /// The design target: the highest allowed ratio of HaActors' CPU time to that of HAProxy or nginx, whichever uses less.
     /// </summary>
-    public double Target => Reconnects || Service == Service.HttpClose ? 1.0 : 0.85;
+    public double? Target { get; init; } = 0.75;
 
     /// <summary>
     /// The request headers besides Host: typical browser headers for the "site" scenario, and none for the other scenarios.
@@ -82,4 +97,10 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
             "sec-fetch-site: same-origin",
             $"cookie: server=s1; theme=dark; session={new string('a', 160)}",
         ];
+
+    private static Scenario[] WithEachCongestionControl(Scenario scenario) =>
+    [
+        scenario with { Name = $"{scenario.Name}, cubic", CongestionControl = "cubic" },
+        scenario with { Name = $"{scenario.Name}, bbr", CongestionControl = "bbr", HasFixedRate = false },
+    ];
 }

@@ -1,11 +1,11 @@
-using HaActors.Bench.Health;
+using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Bench.Proxy;
 
 /// <summary>
 /// The environment of a proxy benchmark: a temporary folder with the certificate and the compiled C programs, the same TLS parameters for
-/// every program, and a network namespace. The calling thread and the programs that it starts stay in that namespace.
+/// every program, and the hosts of a <see cref="BenchNetwork"/>.
 /// </summary>
 internal sealed class Workspace : IDisposable
 {
@@ -29,17 +29,19 @@ internal sealed class Workspace : IDisposable
     [
         ("haproxy", "haproxy"), ("nginx", "nginx-light"), (NginxStreamModule, "libnginx-mod-stream"), ("wrk", "wrk"),
         ("h2load", "nghttp2-client"), ("openssl", "openssl"), ("taskset", "util-linux"), ("ip", "iproute2"), ("cc", "gcc"),
-        ("/usr/include/stdio.h", "libc6-dev"), ("/usr/include/openssl/ssl.h", "libssl-dev"),
+        ("/usr/include/stdio.h", "libc6-dev"), ("/usr/include/openssl/ssl.h", "libssl-dev"), ("perf", "linux-perf"),
     ];
 
-    private readonly LoopbackNamespace _network;
-
-    /// <param name="programs">The folder of the built <c>haactors</c>.</param>
-    public Workspace(string programs)
+    private Workspace(string programs)
     {
         foreach (var (file, package) in Requirements)
             Tools.EnsureInstalled(file, package);
-        _network = new LoopbackNamespace($"habench-proxy-{Environment.ProcessId}");
+        Cluster = LabCluster.Numbered(programs, 2);
+        // A node's worker may run as another user.
+        File.SetUnixFileMode(Folder, File.GetUnixFileMode(Folder) | UnixFileMode.OtherExecute);
+        Files = Directory.CreateDirectory(Path.Combine(Folder, "files")).FullName;
+        foreach (var (name, size) in new[] { ("1k", 1000), ("10k", 10_000), ("100k", 100_000), ("1m", 1_000_000) })
+            File.WriteAllBytes(Path.Combine(Files, name), new byte[size]);
         Node = Path.Combine(programs, "haactors");
         Environment.SetEnvironmentVariable("OPENSSL_CONF", WriteFile("openssl.cnf", OpenSslConfig));
         using var authority = new TestCa();
@@ -51,6 +53,11 @@ internal sealed class Workspace : IDisposable
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("haactors-bench-").FullName;
+
+    /// <summary>The folder with the response bodies.</summary>
+    public string Files { get; }
+
+    public LabCluster Cluster { get; }
 
     /// <summary>One file with an ECDSA P-256 certificate, its issuer and its key.</summary>
     public string Certificate { get; }
@@ -69,6 +76,16 @@ internal sealed class Workspace : IDisposable
         ReadFirstOutputWords(3, "sh", "-c", "nginx -v 2>&1"),
         ReadFirstOutputWords(2, "openssl", "version"));
 
+    /// <summary>Starts the servers, and runs a benchmark on the clients' host. Programs that it starts run there too.</summary>
+    /// <param name="programs">The folder of the built <c>haactors</c>.</param>
+    public static void Run(string programs, Action<Workspace> measure)
+    {
+        using var workspace = new Workspace(programs);
+        using var network = new BenchNetwork(workspace.Cluster);
+        using var origin = new Origin(workspace);
+        NamespaceThread.Start(BenchNetwork.Client, () => measure(workspace)).Join();
+    }
+
     /// <summary>Writes a file into the folder and returns its path.</summary>
     public string WriteFile(string name, string text)
     {
@@ -79,7 +96,7 @@ internal sealed class Workspace : IDisposable
 
     public void Dispose()
     {
-        _network.Dispose();
+        Cluster.Dispose();
         Directory.Delete(Folder, recursive: true);
     }
 

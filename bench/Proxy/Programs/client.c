@@ -2,7 +2,7 @@
 // Requests are due at random times (a Poisson process with a fixed seed), and latency counts from that time. A stall of the proxy thus
 // counts for every request that it delays. Any failed request ends the program with status 1.
 //
-// usage: client -p PORT -u PATH -c CONNECTIONS -d SECONDS [-i INTERVALS] [-r RATE] [-t] [-2] [-n] [-s] [-H 'name: value']...
+// usage: client -a ADDRESS -p PORT -u PATH -c CONNECTIONS -d SECONDS [-i INTERVALS] [-r RATE] [-t] [-2] [-n] [-s] [-H 'name: value']...
 //   -r  requests per second; without it, each connection sends its next request at once
 //   -t  TLS      -2  HTTP/2 over TLS      -n  a new connection for each request      -s  resume TLS sessions
 // Prints a line with the TLS parameters when the measurement starts, then one line of latencies in microseconds after each interval.
@@ -36,6 +36,7 @@ struct connection {
 static struct connection connections[MAX_CONNECTIONS], *idle[MAX_CONNECTIONS];
 static unsigned idle_first, idle_end;
 static int epoll, port, header_count, samples[MAX_SAMPLES], sample_count;
+static in_addr_t address;
 static bool uses_http2, reconnects, resumes;
 static const char *path = "/", *headers[MAX_HEADERS];
 static char parameters[200] = "plain";
@@ -133,7 +134,7 @@ static bool parse_http2(struct connection *c)
 
 static void open_connection(struct connection *c)
 {
-    struct sockaddr_in target = { AF_INET, htons(port), { htonl(INADDR_LOOPBACK) }, { 0 } };
+    struct sockaddr_in target = { AF_INET, htons(port), { address }, { 0 } };
     int on = 1;
     c->fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     c->stream = 1;
@@ -258,8 +259,9 @@ int main(int argument_count, char **arguments)
 {
     int count = 1, intervals = 1;
     double seconds = 1, rate = 0;
-    for (int option; (option = getopt(argument_count, arguments, "p:u:c:d:i:r:t2nsH:")) != -1;) {
+    for (int option; (option = getopt(argument_count, arguments, "a:p:u:c:d:i:r:t2nsH:")) != -1;) {
         switch (option) {
+        case 'a': address = inet_addr(optarg); break;
         case 'p': port = atoi(optarg); break;
         case 'u': path = optarg; break;
         case 'c': count = fmin(atoi(optarg), MAX_CONNECTIONS); break;

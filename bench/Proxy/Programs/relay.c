@@ -73,7 +73,7 @@ int main(int count, char **arguments)
 {
     if (count != 4)
         errx(2, "usage: relay PORT SERVER_ADDRESS SERVER_PORT");
-    struct sockaddr_in local = { AF_INET, htons(atoi(arguments[1])), { htonl(INADDR_LOOPBACK) }, { 0 } };
+    struct sockaddr_in local = { AF_INET, htons(atoi(arguments[1])), { htonl(INADDR_ANY) }, { 0 } };
     struct sockaddr_in remote = { AF_INET, htons(atoi(arguments[3])), { inet_addr(arguments[2]) }, { 0 } };
     int on = 1, epoll = epoll_create1(0), listener = open_socket();
     setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
