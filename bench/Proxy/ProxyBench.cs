@@ -18,13 +18,23 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
 
     public int Run()
     {
-        Workspace.Run(programs, Measure);
+        var report = new ProxyReport();
+        try
+        {
+            Workspace.Run(programs, workspace => Measure(workspace, report));
+        }
+        finally
+        {
+            // A failed run must not discard the results of the earlier scenarios.
+            report.Print();
+        }
+
         return 0;
     }
 
-    private void Measure(Workspace workspace)
+    private void Measure(Workspace workspace, ProxyReport report)
     {
-        var (load, report) = (new LoadGenerator(workspace), new ProxyReport());
+        var load = new LoadGenerator(workspace);
         report.Notes.Add($"{workspace.Versions}; load average at the start: {ProxyReport.LoadAverage}");
         var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
         foreach (var group in selected.GroupBy(each => each.Cores).Where(group => group.Key <= Environment.ProcessorCount))
@@ -59,7 +69,6 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             report.Notes.AddRange(new[] { Service.Tcp, Service.Http, Service.Http2 }.Select(service => CompareMemory(workspace, service)));
         if (options.IsSelected(SteadyLoad.Name, isOptional: true))
             report.Notes.Add(SteadyLoad.Measure(workspace));
-        report.Print();
     }
 
     /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>
