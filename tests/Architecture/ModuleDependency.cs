@@ -11,10 +11,10 @@ internal sealed record ModuleDependency(string Folder, string From, string To)
     private const string RootNamespace = "HaActors.";
 
     /// <summary>Reads the dependencies from compiled code, each with the pairs of types that cause it.</summary>
+    /// <remarks>Skips type parameters, because the library merges those of the same name, whichever type declares them.</remarks>
     public static ILookup<ModuleDependency, string> Read(params Assembly[] assemblies) =>
         (from type in new ArchLoader().LoadAssemblies(assemblies).Build().Types
          from used in type.Dependencies.Select(dependency => dependency.Target).Distinct()
-         // The library merges type parameters of the same name, whichever type declares them.
          where !used.IsGenericParameter
          let source = type.Namespace.FullName
          let target = used.Namespace?.FullName ?? ""

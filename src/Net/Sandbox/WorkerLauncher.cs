@@ -23,6 +23,14 @@ internal static class WorkerLauncher
         ["DOTNET_STARTUP_HOOKS"] = "",
     };
 
+    // The node's settings delay the optimizing compiler until no new method has been called for a while, which a worker under load may
+    // not reach for a long time. These compile a method after 200 calls. The numbers are hexadecimal, and an operator may override them.
+    private static readonly Dictionary<string, string> DefaultVariables = new()
+    {
+        ["DOTNET_TC_CallCountingDelayMs"] = "0",
+        ["DOTNET_TC_CallCountThreshold"] = "C8",
+    };
+
     /// <param name="command">The program and its leading arguments.</param>
     /// <param name="control">Becomes descriptor 3.</param>
     /// <param name="needsTransparentSockets">Whether a backend has source-client.</param>
@@ -63,15 +71,16 @@ internal static class WorkerLauncher
 
     private static List<string> ListEnvironment()
     {
-        var variables = FixedVariables.Select(variable => $"{variable.Key}={variable.Value}").ToList();
+        var variables = new Dictionary<string, string>(FixedVariables);
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
         {
             var name = (string)variable.Key;
-            var isPassed = PassedNames.Contains(name) || PassedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
-            if (isPassed && !FixedVariables.ContainsKey(name))
-                variables.Add($"{name}={variable.Value}");
+            if (PassedNames.Contains(name) || PassedPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+                variables.TryAdd(name, $"{variable.Value}");
         }
 
-        return variables;
+        foreach (var (name, value) in DefaultVariables)
+            variables.TryAdd(name, value);
+        return [.. variables.Select(variable => $"{variable.Key}={variable.Value}")];
     }
 }

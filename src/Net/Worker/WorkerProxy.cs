@@ -129,7 +129,7 @@ public sealed class WorkerProxy : IDataPlane
     public TopSample TakeTopSample() => Call(TopSample.Empty, new WorkerRequest.TakeTopSample());
 
     public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => Call(
-        [new RouteStep("result", "The proxy's worker has not answered. The node's log has the reason.")], new WorkerRequest.TraceRoute(query));
+        [new RouteStep("result", "The worker has not answered. The node's log has the reason.")], new WorkerRequest.TraceRoute(query));
 
     public void ResetPeaks() => _control.Run(_proxy.Workers.ResetPeaks);
 
