@@ -22,7 +22,7 @@ internal abstract class Invariant(string name, Site site)
         new OneOwner(site, faults),
         new ClientsServed(site, faults),
         new FastFailover(site, faults),
-        new TruthfulStatus(site),
+        new TruthfulStatus(site, faults),
         new CommandsPersist(site, faults),
     ];
 

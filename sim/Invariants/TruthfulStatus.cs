@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
+using HaActors.Lab.Explore.Faults;
 using HaActors.Sim.Model;
 
 namespace HaActors.Sim.Invariants;
@@ -12,14 +13,12 @@ internal sealed class TruthfulStatus : Invariant
     private readonly Dictionary<string, (TimeSpan Since, string Failure)> _outages = [];
     private TimeSpan _nextQuery;
 
-    public TruthfulStatus(Site site)
-        : base("status is never good while clients fail", site) => site.Clients.Requested += (vip, failure) =>
-        {
-            if (failure is null)
-                _outages.Remove(vip.Name);
-            else
-                _outages.TryAdd(vip.Name, (site.Now, failure));
-        };
+    public TruthfulStatus(Site site, FaultInjector faults)
+        : base("status is never good while clients fail", site)
+    {
+        site.Clients.Requested += OnRequested;
+        faults.Began += OnFault;
+    }
 
     public override void Observe()
     {
@@ -29,6 +28,23 @@ internal sealed class TruthfulStatus : Invariant
         _nextQuery = Site.Now + QueryInterval;
         foreach (var machine in Site.Machines)
             machine.Process?.Actors.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance, overview => Check(machine, overview));
+    }
+
+    private void OnRequested(SiteVip vip, string? failure)
+    {
+        if (failure is null)
+            _outages.Remove(vip.Name);
+        else
+            _outages.TryAdd(vip.Name, (Site.Now, failure));
+    }
+
+    // A node may be cut off just before it takes a VIP that had no owner. The clients then fail for a new cause, not yet detectable.
+    private void OnFault(Fault fault)
+    {
+        if (fault.Impact != Impact.Unreachable)
+            return;
+        foreach (var vip in Site.Vips.Where(vip => !Site.Machines.Any(machine => machine.Owns(vip))))
+            _outages.Remove(vip.Name);
     }
 
     private void Check(Machine machine, AdminMessages.Overview overview)

@@ -14,6 +14,9 @@ internal sealed class FaultInjector(Site site)
 
     private TimeSpan _healedAt;
 
+    /// <summary>A fault that lasts for some time has been injected.</summary>
+    public event Action<Fault>? Began;
+
     /// <summary>A command was sent to a node.</summary>
     public event Action<OperatorCommand>? CommandSent;
 
@@ -38,6 +41,7 @@ internal sealed class FaultInjector(Site site)
             return;
 
         Active.Add(step.Fault);
+        Began?.Invoke(step.Fault);
         site.Simulation.After(TimeSpan.FromSeconds(step.Duration), () => Heal(step.Fault));
     });
 

@@ -104,8 +104,10 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         for (var left = machine.Unanswered; left != 0; left &= left - 1)
         {
             var probe = machine.Probes[BitOperations.TrailingZeroCount(left)];
-            if (probe.Neighbour.IsGateway)
-                notifier.Post(Notification.ForSilentGateway(machine, probe, vips.Now));
+            if (!probe.Neighbour.IsGateway)
+                continue;
+            notifier.Post(Notification.ForSilentGateway(machine, probe, vips.Now));
+            machine.Link.Isolation.IsSuspected = true;
         }
 
         machine.Unanswered = 0;

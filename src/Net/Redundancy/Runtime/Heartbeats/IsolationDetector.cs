@@ -22,7 +22,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             // Peers from before a link flap count too. Otherwise the flap would hide that this node receives nothing.
             var peers = link.Peers.Count + link.FormerPeers.Count;
             var silent = CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now);
-            var isSilent = link is { IsUp: true, Heartbeats: not null } && silent * 2 > peers;
+            // A node that starts while it is cut off knows no peers, and has only its gateway as evidence.
+            var isSilent = link is { IsUp: true, Heartbeats: not null } && (peers == 0 ? isolation.IsSuspected : silent * 2 > peers);
             if (isSilent && !isolation.IsProbing)
             {
                 background.FindProbeTargets(link);

@@ -26,8 +26,11 @@ internal sealed class LinkIsolation
     /// <summary>The hosts that this node recently communicated with, gateways first.</summary>
     public NeighbourEntry[] Neighbours { get; set; } = [];
 
-    /// <summary>True while at least half of the nodes are silent.</summary>
+    /// <summary>True while the other hosts are being probed.</summary>
     public bool IsProbing { get; set; }
+
+    /// <summary>True from a takeover that the gateway has not confirmed until any host replies.</summary>
+    public bool IsSuspected { get; set; }
 
     /// <summary>The rounds of probes since the last reply, including the one that is still awaiting replies.</summary>
     public int UnansweredRounds { get; private set; }
@@ -49,6 +52,7 @@ internal sealed class LinkIsolation
     /// <summary>Handles a reply or a heartbeat from any host.</summary>
     public void OnReply(long now)
     {
+        IsSuspected = false;
         if (UnansweredRounds == 0)
             return;
         if (UnansweredRounds > 1)
