@@ -79,6 +79,8 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
         {
             _worker.Restart();
             var text = $"the proxy's {failure.Text}, and its connections were lost";
+            // Gives the problem the time of this failure.
+            _problems.Clear(EndedProblem, "");
             _problems.Raise(EndedProblem, "", text, lifetime: EndedLifetime);
             Warn(text);
         }

@@ -33,7 +33,7 @@ internal sealed record Confinement(string UserName, (uint User, uint Group)? Acc
                 return new Confinement(name, account, kept, Landlock.Version);
         }
 
-        return new Confinement(Environment.UserName, null, kept, Landlock.Version);
+        return new Confinement(Environment.UserName is "" ? "without a name" : Environment.UserName, null, kept, Landlock.Version);
     }
 
     /// <exception cref="InvalidDataException">The arguments are not those of <see cref="ToArguments"/>.</exception>

@@ -22,7 +22,7 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
     public ImmutableHashSet<int> Ports => _binds.Ports;
 
     /// <summary>The names of the frontends that listen.</summary>
-    public HashSet<string> Open => [.. _binds.All.Select(bind => bind.Frontend)];
+    public IEnumerable<string> Open => _binds.All.Select(bind => bind.Frontend);
 
     /// <inheritdoc cref="Proxy.IDataPlane.OpenFrontend"/>
     public void OpenFrontend(FrontendSettings frontend, WorkerProcess? worker)

@@ -15,6 +15,9 @@ public sealed partial record ProxyHandoff(
 
     public int Format { get; init; } = CurrentFormat;
 
+    /// <summary>The counters of the workers that have ended, as a worker would send them; null if none has.</summary>
+    public string? EndedCounters { get; init; }
+
     /// <summary>The descriptors that must stay open.</summary>
     [JsonIgnore]
     public IEnumerable<int> Descriptors => Workers.SelectMany(worker => new[] { worker.Output, worker.Control, worker.Lifeline })

@@ -29,7 +29,10 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         _broker = new ResourceBroker(inherited?.Broker, TimeProvider.System);
         _broker.Grants.Set(PreviousProgram, inherited?.Grants ?? BrokerGrants.None);
         _broker.Start();
-        Workers = new WorkerSet(control, cause => Report(new WorkerFailure(cause, HasRun: true)), logger);
+        Workers = new WorkerSet(control, cause => Report(new WorkerFailure(cause, HasRun: true)), logger)
+        {
+            EndedCounters = inherited?.EndedCounters,
+        };
         Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? []);
         Pools = new PoolState(_broker.Grants);
         Log = new LogState(_broker);
@@ -105,7 +108,10 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         {
             _broker.Pause();
             handoff.SetResult(new ProxyHandoff(
-                _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All));
+                _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All)
+            {
+                EndedCounters = Workers.EndedCounters,
+            });
             _attached.Wait();
             _broker.Start();
         });

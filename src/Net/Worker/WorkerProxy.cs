@@ -136,7 +136,7 @@ public sealed class WorkerProxy : IDataPlane
     public DataPlaneCounters ReadCounters() => _control.Run(() =>
     {
         var counters = _proxy.Workers.ReadCounters();
-        var open = _proxy.Frontends.Open;
+        HashSet<string> open = [.. _proxy.Frontends.Open, .. _proxy.Workers.InheritedFrontends];
         return counters with { Frontends = [.. counters.Frontends.Select(each => each with { IsOpen = open.Contains(each.Frontend) })] };
     });
 

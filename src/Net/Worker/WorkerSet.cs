@@ -1,3 +1,4 @@
+using System.Text.Json;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Proxy;
@@ -28,6 +29,21 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
     public IReadOnlyList<WorkerProcess> Old => _old;
 
     public IEnumerable<WorkerProcess> All => Current is null ? _old : _old.Prepend(Current);
+
+    /// <summary>See <see cref="ProxyHandoff.EndedCounters"/>.</summary>
+    public string? EndedCounters
+    {
+        get => _ended is null ? null : JsonSerializer.Serialize(_ended, WorkerJson.Trusted);
+        init => _ended = value is null ? null : JsonSerializer.Deserialize<DataPlaneCounters>(value, WorkerJson.Untrusted);
+    }
+
+    /// <summary>The frontends for which a worker of the previous program still accepts clients.</summary>
+    public IEnumerable<string> InheritedFrontends =>
+        from worker in _old
+        where !worker.IsRetired
+        from frontend in worker.Counters?.Frontends ?? []
+        where frontend.IsOpen
+        select frontend.Frontend;
 
     public void Adopt(HeldWorker held)
     {

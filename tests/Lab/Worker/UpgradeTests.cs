@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
@@ -45,8 +46,10 @@ public sealed class UpgradeTests
 
         for (var i = 0; i < Upgrades; i++)
         {
+            var sessions = CountSessions();
             var (status, error) = UpgradeTo(Programs.Find("haactors"));
             Assert.True(status == 0, error + string.Join('\n', File.ReadLines(site.Node.Log).TakeLast(30)));
+            Assert.InRange(CountSessions(), sessions, double.MaxValue);
             await streams.AdvanceAsync();
         }
 
@@ -65,5 +68,15 @@ public sealed class UpgradeTests
         Assert.Equal(0, await stopped);
         Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
         Assert.Equal(before, ReadKernelState());
+    }
+
+    private static double CountSessions()
+    {
+        const string metric = "haactors_frontend_sessions_total{frontend=\"www\",node=\"a\"} ";
+        string? line = null;
+        Until(() => (line = ReadMetrics().FirstOrDefault(each => each.StartsWith(metric, StringComparison.Ordinal))) is not null, metric);
+        return double.Parse(line![metric.Length..], CultureInfo.InvariantCulture);
+
+        static string[] ReadMetrics() => PageReader.Read("a", LabNode.PagesPort, "/metrics")?.Split('\n') ?? [];
     }
 }
