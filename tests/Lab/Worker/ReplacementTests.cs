@@ -35,6 +35,8 @@ public sealed partial class ReplacementTests
         foreach (var signal in new[] { LabNative.SigKill, LabNative.SigStop })
         {
             var worker = node.WorkerIds.Single();
+            // A worker accepts its first client just before the node counts it as started.
+            cluster.Await("the worker has started", () => File.ReadAllText(node.Log).Contains($"Worker {worker} carries the traffic"));
             LabNative.Signal(worker, signal);
             cluster.Await("the signal has arrived", () => StateOf(worker) is null or 'Z' or 'T');
             Assert.NotNull(Fetch(Patience));
