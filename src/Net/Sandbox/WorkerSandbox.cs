@@ -8,7 +8,7 @@ public static class WorkerSandbox
 {
     /// <summary>Confines this process for good. Call it on the main thread, before the event loops start.</summary>
     /// <param name="arguments">The arguments that the launcher appended.</param>
-    /// <returns>The restrictions in force, for the node's log.</returns>
+    /// <returns>The active restrictions, for the node's log.</returns>
     /// <exception cref="Exception">The process could not be confined, and must not serve.</exception>
     public static string Enter(ReadOnlySpan<string> arguments)
     {

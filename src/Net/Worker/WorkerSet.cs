@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Net.Worker;
 
 /// <summary>The current worker, and the old ones that are finishing their connections. Used by the control thread.</summary>
-/// <param name="onEnded">Called on the control thread with the cause, if the current worker ends by itself.</param>
+/// <param name="onEnded">Called on the control thread with the cause, if the current worker crashes or hangs.</param>
 internal sealed partial class WorkerSet(ControlThread control, Action<string> onEnded, ILogger logger) : IDisposable
 {
     private const int StickPageSize = 10_000;
