@@ -151,11 +151,11 @@ internal sealed class SegmentObserver
         var contest = machine.Contest;
         if (contest.LastAdvertAt < machine.Since || now - contest.LastAdvertAt > ConflictTimeout)
             contest = default;
-        if (machine.LastAdvertAt > machine.Since && machine.LastAdvertAt > machine.Contest.LastAdvertAt && !machine.LastAdvertSource.IsNone)
+        if (machine.LastAdvertAt > machine.Since && machine.LastAdvertAt > machine.Contest.LastAdvertAt)
         {
-            machine.Contest =
-                contest =
-                    new CompetingMaster(machine.LastAdvertSource, machine.LastAdvertAt, Math.Min(contest.Samples + 1, MinConflictSamples));
+            var samples = Math.Min(contest.Samples + 1, MinConflictSamples);
+            contest = new CompetingMaster(machine.LastAdvertSource, machine.LastAdvertAt, samples);
+            machine.Contest = contest;
         }
 
         if (contest.Samples == MinConflictSamples)

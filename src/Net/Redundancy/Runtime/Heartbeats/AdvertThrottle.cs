@@ -16,6 +16,8 @@ internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
     // Above this fraction of lost heartbeats, adverts are not slowed. It equals about six lost heartbeats within a few seconds.
     private const double MaxLoss = 0.02;
 
+    private long _updatedAt;
+
     /// <summary>The number of other nodes in the cluster, whether or not their heartbeats arrive.</summary>
     public int ExpectedPeers { get; set; } = int.MaxValue;
 
@@ -26,9 +28,8 @@ internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
             if (vips.BySlot[slot] is not { Parameters.ThrottledInterval: > 0 } machine)
                 continue;
             var isThrottled = AreAllPeersMonitored(machine.Link);
-            if (isThrottled && !machine.LastAdvertSource.IsNone && !machine.Link.IsPeer(machine.LastAdvertSource))
+            if (isThrottled && machine.LastAdvertAt > _updatedAt && !machine.Link.IsPeer(machine.LastAdvertSource))
                 machine.ExternalRouterSeenAt = now;
-            machine.LastAdvertSource = default;
             isThrottled &= machine.ExternalRouterSeenAt == 0 || now - machine.ExternalRouterSeenAt > ExternalRouterRetention;
             if (isThrottled == machine.Parameters.IsThrottled)
                 continue;
@@ -36,6 +37,8 @@ internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
             if (machine.State.State == VipState.Master)
                 stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));
         }
+
+        _updatedAt = now;
     }
 
     private bool AreAllPeersMonitored(EngineLink link)
