@@ -225,9 +225,9 @@ internal static unsafe partial class OpenSsl
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static bool HasBufferedInput(nint connection) => SSL_has_pending(connection) == 1;
 
-    /// <summary>Sends close_notify if the socket buffer has room.</summary>
+    /// <summary>Writes close_notify, unless the handshake or a record is unfinished.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static void SendCloseNotify(nint connection)
+    public static void WriteCloseNotify(nint connection)
     {
         if (SSL_shutdown(connection) < 0)
             ERR_clear_error();

@@ -26,7 +26,7 @@ internal unsafe partial struct TlsSocket
 
     private int _fd;
     private bool _hasEnded;
-    private byte* _batch;       // where the next record goes instead of the socket; null outside Encrypt
+    private byte* _batch;       // where the next record goes instead of the socket; null outside the Encrypt methods
     private int _batchRoom;
 
     /// <summary>Set by the owner: records are sent with MSG_MORE, so that later ones can share their packet.</summary>
@@ -95,6 +95,22 @@ internal unsafe partial struct TlsSocket
 
         produced = records.Length - _batchRoom;
         return result;
+    }
+
+    /// <summary>Encrypts the close_notify alert into a buffer, and sends nothing.</summary>
+    /// <param name="connection">The connection that uses this socket.</param>
+    /// <returns>The length of the record; 0 if the connection cannot send an alert.</returns>
+    public int EncryptCloseNotify(nint connection, Span<byte> record)
+    {
+        fixed (byte* start = record)
+        {
+            _batch = start;
+            _batchRoom = record.Length;
+            OpenSsl.WriteCloseNotify(connection);
+            _batch = null;
+        }
+
+        return record.Length - _batchRoom;
     }
 
     private int Write(ReadOnlySpan<byte> bytes)

@@ -267,8 +267,10 @@ internal class Connection(EventLoop loop)
             return;
         }
 
-        _tls?.SendCloseNotify();
-        Sockets.ShutdownSend(Fd);
+        if (_tls is not null)
+            _tls.ShutdownSend();
+        else
+            Sockets.ShutdownSend(Fd);
         _isCorked = false;
     }
 
@@ -315,8 +317,8 @@ internal class Connection(EventLoop loop)
         // A reset would drop the corked data. Omitting close_notify signals truncation to the peer.
         if (abort)
             Uncork();
-        else if (_tls is { HasSentCloseNotify: false })
-            ShutdownSend();
+        else
+            _tls?.ShutdownSend();
         _tls?.End();
         _tls = null;
         if (IsRegistered)

@@ -17,6 +17,7 @@ internal sealed class TlsLayer(Connection owner)
     private RecordBatch _batch;
     private TlsResult _deferredEnd;     // the end of stream or failure that followed the data of the last read; otherwise Done
     private bool _awaitsFirstData;      // set for a client until its first data, whose read also completes the handshake
+    private bool _isShutDown;
 
     /// <summary>OpenSSL's connection.</summary>
     public nint Handle { get; private set; }
@@ -25,8 +26,6 @@ internal sealed class TlsLayer(Connection owner)
 
     /// <summary>True during the handshake, and while a record is partly received or sent.</summary>
     public bool HoldsBuffers => _memory.Held != TlsBuffers.None;
-
-    public bool HasSentCloseNotify { get; private set; }
 
     private LoopMemory Memory => owner.Loop.Memory;
 
@@ -41,7 +40,7 @@ internal sealed class TlsLayer(Connection owner)
         _socket = OpenSsl.SocketOf(Handle);
         _deferredEnd = TlsResult.Done;
         _awaitsFirstData = context.IsServer;
-        HasSentCloseNotify = false;
+        _isShutDown = false;
         return true;
     }
 
@@ -134,14 +133,23 @@ internal sealed class TlsLayer(Connection owner)
         Sockets.Flush(owner.Fd);
     }
 
-    /// <summary>Queues the close_notify alert. It waits for the FIN, which the caller sends next.</summary>
-    public void SendCloseNotify()
+    /// <summary>Sends close_notify and the FIN, in one packet. If a record is only partly sent, no alert can follow it.</summary>
+    public void ShutdownSend()
     {
-        HasSentCloseNotify = true;
-        _socket.State.HoldsBack = true;
-        OpenSsl.SendCloseNotify(Handle);
-        _socket.State.HoldsBack = false;
+        if (_isShutDown)
+            return;
+        _isShutDown = true;
+        var alert = Memory.RecordBuffer[.._socket.State.EncryptCloseNotify(Handle, Memory.RecordBuffer)];
+        var sent = alert.IsEmpty ? 0 : _socket.State.Send(alert, more: true);
+        var isFull = sent < alert.Length && (sent >= 0 || Connection.WouldBlock());
+        if (isFull && DeferredShutdown.TryStart(owner.Loop, owner.Fd, alert[Math.Max(sent, 0)..]))
+        {
+            Uncork();
+            return;
+        }
+
         _socket.State.IsCorked = false;
+        Sockets.ShutdownSend(owner.Fd);
     }
 
     private static bool IsTemporary(TlsResult result) => result is TlsResult.WantsRead or TlsResult.WantsWrite;

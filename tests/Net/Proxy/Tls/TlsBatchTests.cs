@@ -3,8 +3,13 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Tls;
+using HaActors.Net.Proxy.Core;
+using HaActors.Net.Proxy.Tls;
 using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Proxy.ProxyFixture;
 
@@ -41,6 +46,39 @@ public sealed class TlsBatchTests : IDisposable
         Assert.True(serverWire.EndsWithAlert());
         await TransferAndClose(plane, server, client);
         Assert.True(clientWire.EndsWithAlert());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Close_notify_that_finds_the_socket_full_is_sent_when_there_is_room(bool closes)
+    {
+        var budget = new ResourceBudget(descriptors: 1024, loops: 1);
+        var loop = new EventLoop(0, budget, NodeSettings.MinBufferSize);
+        var (clientFd, proxyFd) = UnixSockets.CreatePair(UnixSocketType.Stream);
+        new Socket(new SafeSocketHandle(proxyFd, ownsHandle: false)).Blocking = false;
+        var wire = new RecordingStream(new Socket(new SafeSocketHandle(clientFd, ownsHandle: true)) { ReceiveTimeout = 30_000 });
+        await using var client = new SslStream(wire, false, (_, _, _, _) => true);
+        var connection = new Connection(loop);
+        connection.Attach(proxyFd, connected: true);
+        Assert.True(connection.TryStartTls(new TlsTerminator("www", BindSettings(), new TicketKeyRing(), new LiveCertificates())));
+        var handshake = DedicatedThread.Run(() => client.AuthenticateAsClient("localhost"));
+        WaitUntil(() => connection.Handshake() == TlsResult.Done, "the handshake is complete");
+        await handshake;
+        Assert.Equal(10_000, connection.Send(Body.AsSpan(0, 10_000)));
+        UnixSockets.SetSendBuffer(proxyFd, 1);
+
+        if (closes)
+            connection.Close(abort: false);
+        else
+            connection.ShutdownSend();
+        loop.Start();
+
+        Assert.Equal(Body[..10_000], ReadToEnd(client));
+        Assert.True(wire.EndsWithAlert());
+        loop.Post(_ => connection.Close(abort: false));
+        WaitUntil(() => budget.Sockets == 0, "all descriptors are closed");
+        loop.Stop();
     }
 
     [Fact]
