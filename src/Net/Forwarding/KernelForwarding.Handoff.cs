@@ -8,9 +8,6 @@ public sealed record ForwardingHandoff(int Nftables, string Rules);
 /// <summary>The part of kernel forwarding in an upgrade.</summary>
 public sealed partial class KernelForwarding
 {
-    // No client waits while the inherited rules are in effect, and a timeout would fail the upgrade.
-    private static readonly TimeSpan TakeoverTimeout = TimeSpan.FromSeconds(20);
-
     // Frontends open one by one. Loading the rules for the first would interrupt the others.
     private volatile bool _hasInheritedRules;
 

@@ -21,7 +21,11 @@ namespace HaActors.Net.Forwarding;
 /// </summary>
 public sealed partial class KernelForwarding : IDisposable
 {
+    // For polls and for the stop, which can both do without the result.
     private static readonly TimeSpan WorkerTimeout = TimeSpan.FromSeconds(3);
+
+    // Loading rules may take seconds on a busy machine, and a timeout fails a reload or an upgrade.
+    private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(20);
 
     // The pause between polls is this multiple of a poll's duration, because there may be millions of connections.
     private const int PollPauseFactor = 20;
@@ -63,8 +67,11 @@ public sealed partial class KernelForwarding : IDisposable
         ForwardingHandoff? inherited = null)
     {
         _monitor = new ForwardingMonitor(problems ?? new NodeProblems(TimeProvider.System), logger);
-        (_logger, _nft, _states) = (logger, new Nft(ownsTables, inherited?.Nftables ?? -1), new KernelStateMonitor(driftEvents));
-        (_forwarding, _liberal) = (new InterfaceForwarding(_nft), SysctlSwitch.ForLiberalConntrack(_nft));
+        _logger = logger;
+        _nft = new Nft(ownsTables, inherited?.Nftables ?? -1);
+        _states = new KernelStateMonitor(driftEvents);
+        _forwarding = new InterfaceForwarding(_nft);
+        _liberal = SysctlSwitch.ForLiberalConntrack(_nft);
         _direct = new DirectRouting(_nft);
         // Open nftables now, while a low descriptor number is available.
         Descriptor = _nft.Descriptor;
@@ -85,16 +92,15 @@ public sealed partial class KernelForwarding : IDisposable
     internal ForwardingSnapshot Read()
     {
         if (_snapshot != ForwardingSnapshot.None && Environment.TickCount64 >= Volatile.Read(ref _nextPoll))
-        {
-            Invoke(() =>
-            {
-                if (_script is not null)
-                    RunConntrackAction(Poll);
-                return null;
-            });
-        }
-
+            Invoke(PollIfLoaded, WorkerTimeout);
         return _snapshot;
+
+        string? PollIfLoaded()
+        {
+            if (_script is not null)
+                RunConntrackAction(Poll);
+            return null;
+        }
     }
 
     /// <summary>The ports whose TCP connections are forwarded.</summary>
@@ -214,11 +220,11 @@ public sealed partial class KernelForwarding : IDisposable
     }
 
     /// <summary>Runs work on the worker thread and waits for it.</summary>
+    /// <param name="timeout">Null for <see cref="ChangeTimeout"/>.</param>
     /// <returns>Null on success, otherwise the error.</returns>
-    private string? Invoke(Func<string?> work)
+    private string? Invoke(Func<string?> work, TimeSpan? timeout = null)
     {
         var done = new TaskCompletionSource<string?>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var timeout = _hasInheritedRules ? TakeoverTimeout : WorkerTimeout;
         var isQueued = TryPost(() =>
         {
             try
@@ -230,7 +236,9 @@ public sealed partial class KernelForwarding : IDisposable
                 done.SetResult(e.Message);
             }
         });
-        return !isQueued ? "this node is stopping" : done.Task.Wait(timeout) ? done.Task.Result : "the kernel did not respond";
+        if (!isQueued)
+            return "this node is stopping";
+        return done.Task.Wait(timeout ?? ChangeTimeout) ? done.Task.Result : "the kernel did not respond";
     }
 
     /// <summary>

@@ -39,7 +39,10 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     public LimitActor(ReplicationContext context, ILimitRegistry limits, TimeSpan interval)
         : base("limit counts", context)
     {
-        (_limits, _time, _interval, _minuteStart) = (limits, context.Time, interval, context.Time.GetTimestamp());
+        _limits = limits;
+        _time = context.Time;
+        _interval = interval;
+        _minuteStart = _time.GetTimestamp();
 
         Receive<Tick>(_ =>
         {

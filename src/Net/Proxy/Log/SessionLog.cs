@@ -75,7 +75,8 @@ public sealed class SessionLog : IDisposable
             if (sink is not null && _thread is null)
             {
                 _rings = [.. _ringsOfLoops.Select(ring => ring.Value)];
-                (_inUse, _thread) = (sink, NamedThread.Create("ha-session-log", Run));
+                _inUse = sink;
+                _thread = NamedThread.Create("ha-session-log", Run);
                 _thread.Start();
             }
 
