@@ -1,21 +1,22 @@
-using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace HaActors.Bench;
 
-/// <summary>CPU time that a process has used, user and system, over all its threads: proc_pid_stat(5), fields utime and stime.</summary>
-internal static class CpuTime
+/// <summary>CPU time that a process has used, user and system, including threads that have ended: clock_getcpuclockid(3).</summary>
+internal static partial class CpuTime
 {
-    private const int UserField = 14;
-    private const int SystemField = 15;
-    private const double TicksPerSecond = 100;      // USER_HZ, include/asm-generic/param.h
+    /// <exception cref="IOException">The process has ended.</exception>
+    public static TimeSpan ReadForProcess(int pid) =>
+        clock_getcpuclockid(pid, out var clock) == 0 && clock_gettime(clock, out var time) == 0
+            ? TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick)
+            : throw new IOException($"process {pid} has ended");
 
-    public static TimeSpan ReadForProcess(int pid)
-    {
-        var stat = File.ReadAllText($"/proc/{pid}/stat");
-        // The second field is the program's name in parentheses and may contain any character, so the fields are counted from its closing
-        // parenthesis.
-        var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        long Field(int number) => long.Parse(fields[number - 3], CultureInfo.InvariantCulture);
-        return TimeSpan.FromSeconds((Field(UserField) + Field(SystemField)) / TicksPerSecond);
-    }
+    [LibraryImport("libc")]
+    private static partial int clock_getcpuclockid(int pid, out int clock);
+
+    [LibraryImport("libc")]
+    private static partial int clock_gettime(int clock, out TimeSpec time);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct TimeSpec(long Seconds, long Nanoseconds);
 }

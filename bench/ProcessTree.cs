@@ -30,26 +30,30 @@ internal sealed class ProcessTree(int root)
 
     /// <summary>
     /// Starts measuring CPU time. The returned function gives the CPU time used since then, by all threads and by the JIT compilers'
-    /// threads.
+    /// threads. The latter misses a thread that has ended, which it does after four idle seconds.
     /// </summary>
     public Func<(TimeSpan All, TimeSpan Compiler)> StartCpuClock()
     {
-        var before = ReadThreads().ToDictionary(thread => thread.Folder, thread => thread.Cpu);
-        return () => ReadThreads().Aggregate((All: TimeSpan.Zero, Compiler: TimeSpan.Zero), (sum, thread) =>
-        {
-            var used = thread.Cpu - before.GetValueOrDefault(thread.Folder);
-            return (sum.All + used, thread.Name == CompilerThread ? sum.Compiler + used : sum.Compiler);
-        });
+        var compilers = ReadCompilerThreads().ToDictionary();
+        var start = ReadCpuTime();
+        return () => (
+            ReadCpuTime() - start,
+            new TimeSpan(ReadCompilerThreads().Sum(thread => (thread.Cpu - compilers.GetValueOrDefault(thread.Folder)).Ticks)));
     }
 
-    // Reads each thread's CPU time from schedstat, which counts nanoseconds. The stat file counts 10 ms ticks, which are too coarse for a
-    // one-second run at partial load. A thread that has ended is missed, but threads end only after being idle for seconds.
-    private IEnumerable<(string Folder, string Name, TimeSpan Cpu)> ReadThreads()
+    // In the worker's sandbox the runtime cannot name its threads, so each has the name of the thread that started it. Of these threads,
+    // only the compiler is ever busy.
+    private static bool IsCompiler(string name, bool isRepeated) =>
+        name == CompilerThread || (isRepeated && (name == "haactors-worker" || name.StartsWith("ha-loop-", StringComparison.Ordinal)));
+
+    private IEnumerable<(string Folder, TimeSpan Cpu)> ReadCompilerThreads()
     {
+        HashSet<string> names = [];
         foreach (var folder in ListProcesses().SelectMany(ListThreads))
         {
-            if (ReadWords($"{folder}/schedstat") is [var nanoseconds, ..])
-                yield return (folder, string.Join(' ', ReadWords($"{folder}/comm")), TimeSpan.FromTicks(ParseNumber(nanoseconds) / 100));
+            var name = string.Join(' ', ReadWords($"{folder}/comm"));
+            if (IsCompiler(name, isRepeated: !names.Add(name)) && ReadWords($"{folder}/schedstat") is [var nanoseconds, ..])
+                yield return (folder, TimeSpan.FromTicks(ParseNumber(nanoseconds) / TimeSpan.NanosecondsPerTick));
         }
     }
 

@@ -2,7 +2,7 @@ namespace HaActors.Bench.Proxy;
 
 /// <summary>
 /// Compares the first seconds of a node that has served nothing, like a standby after a takeover, with its steady state. The CPU time
-/// includes the JIT compiler.
+/// includes the JIT compiler. Like a standby, the node has first been idle until its own start is over.
 /// </summary>
 internal static class FirstSeconds
 {
@@ -16,13 +16,12 @@ internal static class FirstSeconds
     public static string Measure(Workspace workspace, LoadGenerator load, Scenario scenario)
     {
         using var node = Contender.StartHaActors(workspace);
-        var clock = node.Processes.StartCpuClock();
+        ProxyBench.AwaitIdleCompiler(node, () => Thread.Sleep(TimeSpan.FromSeconds(2)));
         var first = load.Saturate(scenario, node, Seconds).Cost;
-        var compiler = clock().Compiler;
         ProxyBench.WarmUp(load, scenario, node);
         var steady = load.Saturate(scenario, node, Seconds).Cost;
         var outcome = first / steady <= Target ? "met" : "missed";
-        return $"{scenario.Name}: {first:0.0} µs CPU per request in the first {Seconds} s, with {compiler.TotalSeconds:0.00} s for the "
-            + $"compiler; {steady:0.0} later; ratio {first / steady:0.00}, {outcome} (at most {Target})";
+        return $"{scenario.Name}: {first:0.0} µs CPU per request in the first {Seconds} s, {steady:0.0} later; "
+            + $"ratio {first / steady:0.00}, {outcome} (at most {Target})";
     }
 }

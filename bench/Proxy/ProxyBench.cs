@@ -10,9 +10,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     // The fixed rate, as a share of the saturated rate of the faster of HAProxy and nginx.
     private const double PartialLoad = 0.3;
 
-    // The warm-up ends after the JIT compiler has been idle for this long. On one core, the runtime starts recompiling only after 5 s in
-    // which no new method was called.
-    private const int QuietWarmUpSeconds = 6, MaxWarmUpSeconds = 40;
+    // On one core, a node starts recompiling only after 5 s in which no new method was called.
+    private const int QuietWarmUpSteps = 6, MaxWarmUpSteps = 40;
 
     private static readonly TimeSpan MaxCompilerTimeWhenWarm = TimeSpan.FromMilliseconds(10);
 
@@ -72,12 +71,16 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     }
 
     /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>
-    public static void WarmUp(LoadGenerator load, Scenario scenario, Contender proxy)
+    public static void WarmUp(LoadGenerator load, Scenario scenario, Contender proxy) =>
+        AwaitIdleCompiler(proxy, () => load.Saturate(scenario, proxy, 1));
+
+    /// <summary>Repeats a step until the proxy's JIT compilers have been idle for several steps.</summary>
+    public static void AwaitIdleCompiler(Contender proxy, Action step)
     {
-        for (var (seconds, quiet) = (0, 0); seconds < MaxWarmUpSeconds && quiet < QuietWarmUpSeconds; seconds++)
+        for (var (steps, quiet) = (0, 0); steps < MaxWarmUpSteps && quiet < QuietWarmUpSteps; steps++)
         {
             var clock = proxy.Processes.StartCpuClock();
-            load.Saturate(scenario, proxy, 1);
+            step();
             quiet = clock().Compiler <= MaxCompilerTimeWhenWarm ? quiet + 1 : 0;
         }
     }
