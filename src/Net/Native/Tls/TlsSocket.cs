@@ -35,6 +35,9 @@ internal unsafe partial struct TlsSocket
     /// <summary>True if the last record was sent with MSG_MORE. The owner clears it when it flushes the socket.</summary>
     public bool IsCorked { get; set; }
 
+    /// <summary>True once any bytes have been sent.</summary>
+    public bool HasSent { get; private set; }
+
     /// <summary>Set by the owner while it has records to send first. OpenSSL then finds the socket full.</summary>
     public bool IsBlocked { get; set; }
 
@@ -65,8 +68,10 @@ internal unsafe partial struct TlsSocket
     public int Send(ReadOnlySpan<byte> records, bool more)
     {
         var sent = Sockets.Send(_fd, records, more);
-        if (sent > 0)
-            IsCorked = more;
+        if (sent <= 0)
+            return sent;
+        IsCorked = more;
+        HasSent = true;
         return sent;
     }
 

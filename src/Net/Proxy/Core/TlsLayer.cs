@@ -203,7 +203,8 @@ internal sealed class TlsLayer(Connection owner)
     /// </summary>
     private TlsResult ReadFirstData(Span<byte> buffer, out int received)
     {
-        _socket.State.HoldsBack = true;
+        // The reply to the ClientHello contains no tickets, and releasing it would cost a system call.
+        _socket.State.HoldsBack = _socket.State.HasSent;
         var result = OpenSsl.Read(Handle, buffer, out received);
         _socket.State.HoldsBack = false;
         _awaitsFirstData = result != TlsResult.Done;
