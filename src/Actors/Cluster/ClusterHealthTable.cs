@@ -38,6 +38,9 @@ public sealed class ClusterHealthTable
         return null;
     }
 
+    /// <summary>Whether any of a node's results for a backend have arrived.</summary>
+    public bool HasReport(string node, string backend) => _pages.ContainsKey((node, backend, 0));
+
     /// <summary>Whether a node has found a usable server of a backend.</summary>
     public bool HasUsableServer(string node, string backend) =>
         PagesOf(node, backend).Exists(page => page.Servers.Any(server => DisplayText.ParseHealthState(server.State)?.IsUsable() == true));
