@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
@@ -22,7 +23,7 @@ internal sealed class ConnectionKernel : IConnectionKernel
     public IReadOnlyList<ClientConnection> ListSockets()
     {
         // A dump visits every hash bucket, so an idle node avoids it. Columns 6 and 9 are PassiveOpens and CurrEstab.
-        var columns = File.ReadLines("/proc/thread-self/net/snmp").Last(line => line.StartsWith("Tcp:", StringComparison.Ordinal)).Split();
+        var columns = ReadTcpStatistics("snmp", "Tcp:");
         var counters = $"{columns[6]} {columns[9]}";
         if (counters == _socketCounters)
             return _sockets;
@@ -32,6 +33,12 @@ internal sealed class ConnectionKernel : IConnectionKernel
             sockets.Add(new ClientConnection(new(client, clientPort), new(local, localPort))));
         _socketCounters = counters;
         return _sockets = sockets;
+    }
+
+    public int CountClosedSockets()
+    {
+        var words = ReadTcpStatistics("sockstat", "TCP:");
+        return int.Parse(words[Array.IndexOf(words, "tw") + 1], CultureInfo.InvariantCulture);
     }
 
     public IReadOnlyList<ClientConnection> ListTranslated()
@@ -73,6 +80,9 @@ internal sealed class ConnectionKernel : IConnectionKernel
                 TryTransient(() => socket.SendTo(BuildTickle(connection), new IPEndPoint(connection.Client.Address.ToIPAddress(), 0)));
         }
     }
+
+    private static string[] ReadTcpStatistics(string file, string label) =>
+        File.ReadLines($"/proc/thread-self/net/{file}").Last(line => line.StartsWith(label, StringComparison.Ordinal)).Split();
 
     /// <summary>
     /// A SYN on an open connection draws a challenge ACK (RFC 5961 section 4.2). Stateful firewalls pass a SYN-ACK, whereas they drop the

@@ -24,6 +24,10 @@ public sealed class ConnectionReplication : IDisposable
     // Bounds the CPU share of polling: 100,000 connections are read every 5 s.
     private static readonly TimeSpan PausePerConnection = TimeSpan.FromMicroseconds(50);
 
+    // Many short connections leave 100,000 closed sockets and more. Skipping them every 500 ms would cost 4% of a core.
+    private static readonly TimeSpan PausePerClosedSocket = TimeSpan.FromMicroseconds(30);
+    private static readonly TimeSpan MaxPauseForClosedSockets = TimeSpan.FromSeconds(5);
+
     // A conntrack dump visits every hash bucket. Without mode kernel, it finds only connections that other programs translate.
     private static readonly TimeSpan SlowConntrackInterval = TimeSpan.FromSeconds(5);
 
@@ -38,7 +42,9 @@ public sealed class ConnectionReplication : IDisposable
     private readonly long _start;
     private volatile ReplicationScope _scope;
     private IReadOnlyList<ClientConnection> _translated = [];
+    private IReadOnlyList<ClientConnection> _sockets = [];
     private TimeSpan _nextPoll;
+    private TimeSpan _nextSocketPoll;
     private TimeSpan _nextConntrackPoll;
 
     public ConnectionReplication(ServiceSettings settings, NodeProblems problems, TimeProvider time)
@@ -113,9 +119,15 @@ public sealed class ConnectionReplication : IDisposable
             _nextConntrackPoll = now + SlowConntrackInterval;
         }
 
-        var sockets = _kernel.ListSockets();
-        _nextPoll = now + (PausePerConnection * (sockets.Count + _translated.Count));
-        var open = sockets.Concat(_translated)
+        if (now >= _nextSocketPoll)
+        {
+            _sockets = _kernel.ListSockets();
+            var pause = PausePerClosedSocket * _kernel.CountClosedSockets();
+            _nextSocketPoll = now + (pause < MaxPauseForClosedSockets ? pause : MaxPauseForClosedSockets);
+        }
+
+        _nextPoll = now + (PausePerConnection * (_sockets.Count + _translated.Count));
+        var open = _sockets.Concat(_translated)
             .Where(connection => scope.Vips.Contains(connection.Vip.Address) && !scope.Mirrors(connection))
             .Select(connection => connection.WithoutTranslation)
             .ToList();

@@ -11,6 +11,9 @@ internal interface IConnectionKernel
     /// <summary>The open connections that end at a local socket.</summary>
     IReadOnlyList<ClientConnection> ListSockets();
 
+    /// <summary>The sockets in the state TIME_WAIT. <see cref="ListSockets"/> has to visit them too.</summary>
+    int CountClosedSockets();
+
     /// <summary>The open connections whose destination conntrack translates.</summary>
     IReadOnlyList<ClientConnection> ListTranslated();
 

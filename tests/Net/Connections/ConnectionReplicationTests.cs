@@ -59,6 +59,21 @@ public sealed class ConnectionReplicationTests
         Assert.Contains(Proxied, _h2.Tickled);
     }
 
+    [Theory]
+    [InlineData(100_000, 10)]
+    [InlineData(1_000_000, 6)]
+    public void Closed_sockets_slow_the_socket_polls_but_not_the_replicas(int closed, int pollsIn30Seconds)
+    {
+        _h1.ClosedSockets = closed;
+        Run(1);
+        _h1.Conntrack.Add(Forwarded);
+        Run(1);
+        Assert.Equal([Forwarded], _h2.Conntrack);
+
+        Run(28);
+        Assert.Equal(pollsIn30Seconds, _h1.SocketPolls);
+    }
+
     [Fact]
     public void Late_bucket_does_not_restore_a_closed_connection()
     {
@@ -216,9 +231,19 @@ public sealed class ConnectionReplicationTests
 
         public List<ClientConnection> Tickled { get; } = [];
 
+        public int ClosedSockets { get; set; }
+
+        public int SocketPolls { get; private set; }
+
         public IReadOnlySet<WireAddress> ReadOwnedAddresses() => Owned;
 
-        public IReadOnlyList<ClientConnection> ListSockets() => [.. Sockets];
+        public IReadOnlyList<ClientConnection> ListSockets()
+        {
+            SocketPolls++;
+            return [.. Sockets];
+        }
+
+        public int CountClosedSockets() => ClosedSockets;
 
         public IReadOnlyList<ClientConnection> ListTranslated() => [.. Conntrack];
 
