@@ -51,13 +51,11 @@ internal static class TakeoverReadiness
             : null;
 
         // True if at least one server passed its last check.
-        bool Serves(string node, string backend) => SettingsOf(backend).Servers
+        bool Serves(string node, string backend) => settings.Backends.First(each => each.Name == backend).Servers
             .Any(server => snapshot.Health.Find(node, backend, server.Name)?.State == DisplayText.Format(HealthState.Up));
 
         // A node that has just joined may receive the plan before the other nodes' check results.
         bool IsReportPending(string node, string backend) =>
-            !snapshot.Health.HasReport(node, backend) && SettingsOf(backend).Servers.Any(SettingsOf(backend).IsChecked);
-
-        BackendSettings SettingsOf(string backend) => settings.Backends.First(each => each.Name == backend);
+            snapshot.Health.HasReport(settings.Node.Name, backend) && !snapshot.Health.HasReport(node, backend);
     }
 }
