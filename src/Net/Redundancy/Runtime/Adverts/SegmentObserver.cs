@@ -106,7 +106,7 @@ internal sealed class SegmentObserver
             var own = link.SelectSource(v6: link.SelectSource(v6: false).IsNone);
             if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
                 _sample.Add(new SampleEntry(SampleEntryKind.OwnAddress, "", own));
-            if (link.IsUp && link.Isolation.IsIsolated)
+            if (link.IsUp && link.Isolation.LacksReplies)
                 _sample.Add(new SampleEntry(SampleEntryKind.IsolatedLink, "", default) { Interface = link.Name });
 
             foreach (var peer in link.FormerPeers)

@@ -37,6 +37,12 @@ internal sealed class LinkIsolation
 
     public bool IsIsolated { get; private set; }
 
+    /// <summary>
+    /// True already after two unanswered rounds. That is too little to give up a VIP. But status must show it before a node whose link has
+    /// just come up takes a VIP that it cannot serve.
+    /// </summary>
+    public bool LacksReplies => IsIsolated || UnansweredRounds > 2;
+
     /// <summary>Makes the first round of a new silence due immediately.</summary>
     public void BeginProbing() => _nextProbe = 0;
 
