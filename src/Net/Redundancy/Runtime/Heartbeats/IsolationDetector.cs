@@ -22,8 +22,10 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             // Peers from before a link flap count too. Otherwise the flap would hide that this node receives nothing.
             var peers = link.Peers.Count + link.FormerPeers.Count;
             var silent = CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now);
+            // A peer that has never replied to a probe does not end an isolation, because this node may still be unable to send.
+            var doubted = silent + (isolation.IsIsolated ? CountHeardUnproven(link.Peers, now) : 0);
             // A node that starts while it is cut off knows no peers, and has only its gateway as evidence.
-            var isSilent = link is { IsUp: true, Heartbeats: not null } && (peers == 0 ? isolation.IsSuspected : silent * 2 > peers);
+            var isSilent = link is { IsUp: true, Heartbeats: not null } && (peers == 0 ? isolation.IsSuspected : doubted * 2 > peers);
             if (isSilent && !isolation.IsProbing)
             {
                 background.FindProbeTargets(link);
@@ -51,12 +53,26 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         var silent = 0;
         foreach (var peer in peers)
         {
-            if ((now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence)
+            if (IsSilent(peer, now))
                 silent++;
         }
 
         return silent;
     }
+
+    private static int CountHeardUnproven(List<Peer> peers, long now)
+    {
+        var unproven = 0;
+        foreach (var peer in peers)
+        {
+            if (peer.State.Phase == PeerPhase.Unproven && !IsSilent(peer, now))
+                unproven++;
+        }
+
+        return unproven;
+    }
+
+    private static bool IsSilent(Peer peer, long now) => (now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence;
 
     private static bool Contains(List<Peer> peers, MacAddress mac)
     {
