@@ -103,8 +103,15 @@ public sealed partial class ConnectionRelay(
     /// <summary>Reports that clients have reached this process. Called by one actor at a time.</summary>
     public void OnClientsSeen()
     {
-        if (!_hasHadClients)
-            Update(() => _hasHadClients = true);
+        if (_hasHadClients)
+            return;
+        Update(() =>
+        {
+            // This node may have been cut off until now, so the silence of the others proves nothing.
+            if (KnowsNoMajority && Now < UnheardUntil)
+                _listeningSince = Now;
+            _hasHadClients = true;
+        });
     }
 
     public void SetCluster(RelayCluster cluster)
