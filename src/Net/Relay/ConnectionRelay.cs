@@ -318,7 +318,8 @@ public sealed partial class ConnectionRelay(
         }
 
         var awaitsUnheard = IsAwaitingUnheard && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
-        return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? link.Nodes.Peers.Add(RelayPeer.Unheard) : link.Nodes.Peers);
+        var peers = link.Nodes.PeersToAsk;
+        return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? peers.Add(RelayPeer.Unheard) : peers);
     }
 
     private void OnApplied(RelayResult result, Action[] callbacks)

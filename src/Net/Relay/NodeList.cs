@@ -27,10 +27,17 @@ public sealed class NodeList
     private double _factor = 1;
     private bool _isRestarted;
     private TimeSpan _updatedAt;
+    private TimeSpan _healedAt;     // when all nodes will have been heard that may return together with the last one
 
     public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
 
-    /// <summary>When the next silent node leaves; null if none is silent.</summary>
+    /// <summary>
+    /// <see cref="Peers"/> as the rules use them. A node that has left may have returned behind a partition, and have new connections. It
+    /// therefore counts as silent while another node is, which delays no reset, and just after that node's return.
+    /// </summary>
+    public ImmutableArray<RelayPeer> PeersToAsk { get; private set; } = [];
+
+    /// <summary>When the list changes next without new observations; null for never.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
     /// <param name="observed">The peers as they appear now, before the grace time is applied.</param>
@@ -40,6 +47,7 @@ public sealed class NodeList
     public ImmutableArray<MacAddress> Update(IEnumerable<RelayPeer> observed, bool isIsolated, TimeSpan now, TimeSpan grace)
     {
         var left = Peers.Where(HasLeft).Select(peer => peer.Mac).ToHashSet();
+        var silent = Peers.Where(IsSilent).Select(peer => peer.Mac).ToHashSet();
         var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) && !_isRestarted ? Leave(peer) : peer).ToArray();
         _isRestarted = false;
         _updatedAt = now;
@@ -54,6 +62,9 @@ public sealed class NodeList
         _endedAt = peers.Where(HasLeft).ToDictionary(peer => peer.Mac, peer => _endedAt.GetValueOrDefault(peer.Mac, now));
         Peers = [.. peers.Select(peer => peer.State == RelayPeerState.Present || left.Contains(peer.Mac) ? peer : Judge(peer))];
         NextDeadline = Peers.Where(IsSilent).Min(peer => (TimeSpan?)DeadlineOf(peer));
+        if (Peers.Any(HasLeft) && Peers.Any(peer => peer.State == RelayPeerState.Present && silent.Contains(peer.Mac)))
+            _healedAt = now + Margin;
+        SelectPeersToAsk(now);
         return [.. Peers.Where(HasLeft).Select(peer => peer.Mac).Except(left)];
 
         RelayPeer Judge(RelayPeer peer) =>
@@ -77,6 +88,16 @@ public sealed class NodeList
         // A process that had just ended may have started again meanwhile.
         _endedAt = _endedAt.ToDictionary(ended => ended.Key, ended => ended.Value + (now - _updatedAt));
         _updatedAt = now;
+    }
+
+    private void SelectPeersToAsk(TimeSpan now)
+    {
+        var isHealing = now < _healedAt;
+        PeersToAsk = isHealing || Peers.Any(IsSilent)
+            ? [.. Peers.Select(peer => HasLeft(peer) ? peer with { State = RelayPeerState.Silent } : peer)]
+            : Peers;
+        if (isHealing && _healedAt < (NextDeadline ?? TimeSpan.MaxValue))
+            NextDeadline = _healedAt;
     }
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)
