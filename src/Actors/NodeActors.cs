@@ -90,6 +90,8 @@ internal static class NodeActors
             .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.NodeTraffic>()
+            .Receives<TrafficMessages.ListenersPending>()
+            .Receives<TrafficMessages.ListenersReady>()
             .Receives<TrackMessages.TrackChanged>()
             .Receives<VipMessages.NodeDisconnected>()
             .Receives<VipMessages.ReleaseVips>()

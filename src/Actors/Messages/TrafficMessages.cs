@@ -26,6 +26,12 @@ public static class TrafficMessages
         public static readonly WorkerReplaced Instance = new();
     }
 
+    /// <summary>The process has frontends, and has opened none yet. <see cref="ListenersReady"/> follows.</summary>
+    public sealed class ListenersPending : INodeMessage
+    {
+        public static readonly ListenersPending Instance = new();
+    }
+
     /// <summary>All listeners have tried to open. Holds the messages of those that failed.</summary>
     public sealed record ListenersReady(ImmutableArray<string> Failures) : INodeMessage;
 

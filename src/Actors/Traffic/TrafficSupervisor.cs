@@ -113,6 +113,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
         var open = before.Frontends.Select(frontend => frontend.Frontend).ToHashSet();
         var ports = _services.DataPlane.Guard.Ports.Union(_services.DataPlane.Guard.ForwardedPorts);
+        if (!areAllPortsOpen && open.Count == 0 && !_settings.Frontends.IsEmpty)
+            Context.Parent.Tell(TrafficMessages.ListenersPending.Instance);
         foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name)))
         {
             _results.Remove(frontend.Name);

@@ -49,6 +49,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private PeerLiveness _peers = PeerLiveness.Unknown;
     private Assigner? _assigner;
     private bool _isIsolated;      // as last published
+    private bool _awaitsListeners;
     private RankingSource _source = RankingSource.None;
     private int _expectedPeers = -1;
     private IDisposable? _subscription;
@@ -75,6 +76,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
         Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
         Receive<TrafficMessages.NodeTraffic>(OnTrafficRead);
+        Receive<TrafficMessages.ListenersPending>(_ => SetAwaitsListeners(true));
+        Receive<TrafficMessages.ListenersReady>(_ => SetAwaitsListeners(false));
         Receive<TrackMessages.TrackChanged>(changed => _services.VipPrograms.OnTrackChanged(_services.Notify, _settings, changed.State));
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
@@ -237,6 +240,14 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             AssignAll();
     }
 
+    private void SetAwaitsListeners(bool awaitsListeners)
+    {
+        if (awaitsListeners == _awaitsListeners)
+            return;
+        _awaitsListeners = awaitsListeners;
+        AssignAll();
+    }
+
     private void WatchForCutOff()
     {
         if (_snapshot is null || !_peers.IsCutOff(_snapshot.View))
@@ -314,7 +325,10 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
         var lastPlan = snapshot.Plan.Epoch > 0 ? snapshot.Plan : _services.Memory.Last;
-        _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _peers, _services.Outside.ArePresent);
+        _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _peers, _services.Outside.ArePresent)
+        {
+            AwaitsListeners = _awaitsListeners,
+        };
         foreach (var vip in _vips.Keys)
             Assign(vip);
         PublishIsolation();

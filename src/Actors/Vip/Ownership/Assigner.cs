@@ -24,6 +24,9 @@ internal sealed class Assigner(
 
     public Connectivity Connectivity { get; } = evidence.Evaluate(peers, settings.Seeds.Length);
 
+    /// <summary>True while a starting node has not opened its frontends, so that it would refuse the clients of a VIP.</summary>
+    public bool AwaitsListeners { get; init; }
+
     /// <param name="configured">The VIP's ranking according to the configuration alone.</param>
     /// <param name="followsPlan">False until this node is a member and has the other members' reports and the latest plan.</param>
     public Assignment Assign(VipSettings vip, ImmutableArray<string> configured, bool isMaster, bool followsPlan)
@@ -90,6 +93,8 @@ internal sealed class Assigner(
     {
         if (snapshot.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == _self)
             return first with { Owner = _foreign.GetValueOrDefault(vip.Name)?.Address };
+        if (AwaitsListeners)
+            return Wait("waits to take over until the frontends of this node listen");
         if (TakeoverReadiness.FindUnreadyBackend(vip, settings, snapshot) is { } backend)
             return Wait($"waits to take over until a health check of backend {backend} passes on this node");
 

@@ -65,6 +65,21 @@ public sealed class AssignerTests
     }
 
     [Theory]
+    [InlineData("h2", true, true)]
+    [InlineData("h2", false, false)]
+    [InlineData(null, true, false)]
+    public void Starting_node_leaves_a_vip_with_its_owner_until_its_frontends_listen(string? owner, bool awaitsListeners, bool mustWait)
+    {
+        var snapshot = Snapshots.Of(2, PlanFor("h1", "h2")).Owning("h1").Owning("h2", owner is null ? [] : ["v1"]);
+        var assigner = new Assigner(Samples.Settings("h1", [Vip]), snapshot, snapshot.Plan, new(), PeerLiveness.Unknown, false)
+        {
+            AwaitsListeners = awaitsListeners,
+        };
+
+        Assert.Equal(mustWait, assigner.Assign(Vip, ["h1"], isMaster: false, followsPlan: true).Role == VipRole.Waiting);
+    }
+
+    [Theory]
     [InlineData("h2", false)]
     [InlineData("h3", true)]
     public void Top_ranked_node_waits_while_the_current_owner_is_missing_from_the_plan(string owner, bool mustWait)
