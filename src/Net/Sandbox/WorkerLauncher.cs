@@ -25,7 +25,7 @@ internal static class WorkerLauncher
 
     // The node's settings delay the optimizing compiler until no new method has been called for a while, which a worker under load may
     // not reach for a long time. These compile a method after 200 calls. The numbers are hexadecimal, and an operator may override them.
-    // Dynamic PGO saves about 5% of a request. It is off in the node, which has far more code to instrument.
+    // Dynamic PGO is off in the node, which has far more code to instrument.
     private static readonly Dictionary<string, string> DefaultVariables = new()
     {
         ["DOTNET_TC_CallCountingDelayMs"] = "0",

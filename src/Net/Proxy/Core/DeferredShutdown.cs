@@ -10,7 +10,7 @@ namespace HaActors.Net.Proxy.Core;
 /// </summary>
 internal sealed class DeferredShutdown : WheelTimer, IEventHandler
 {
-    // How long the peer may read nothing. It is the default for which the kernel keeps a closed socket (net.ipv4.tcp_fin_timeout).
+    // How long the peer may read nothing before the FIN is sent without the alert.
     private const long StallTimeoutMilliseconds = 60_000;
 
     private readonly EventLoop _loop;
