@@ -2,12 +2,15 @@ namespace HaActors.Bench.Proxy;
 
 /// <summary>
 /// Compares the first seconds of a node that has served nothing, like a standby after a takeover, with its steady state. The CPU time
-/// includes the JIT compiler. Like a standby, the node has first been idle until its own start is over.
+/// includes the JIT compiler. The measurement begins once the idle node has compiled its own startup code.
 /// </summary>
 internal static class FirstSeconds
 {
     private const int Seconds = 10;
     private const double Target = 1.1;
+
+    // The runtime has no event for the end of its compilation, so the compiler's CPU time is sampled.
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(2);
 
     public static IReadOnlyList<Scenario> Scenarios { get; } =
         [new("first seconds, plain", Service.Http), new("first seconds, encrypted", Service.Https)];
@@ -16,7 +19,7 @@ internal static class FirstSeconds
     public static string Measure(Workspace workspace, LoadGenerator load, Scenario scenario)
     {
         using var node = Contender.StartHaActors(workspace);
-        ProxyBench.AwaitIdleCompiler(node, () => Thread.Sleep(TimeSpan.FromSeconds(2)));
+        ProxyBench.AwaitIdleCompiler(node, () => Thread.Sleep(SampleInterval));
         var first = load.Saturate(scenario, node, Seconds).Cost;
         ProxyBench.WarmUp(load, scenario, node);
         var steady = load.Saturate(scenario, node, Seconds).Cost;

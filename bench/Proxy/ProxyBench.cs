@@ -77,12 +77,16 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     /// <summary>Repeats a step until the proxy's JIT compilers have been idle for several steps.</summary>
     public static void AwaitIdleCompiler(Contender proxy, Action step)
     {
-        for (var (steps, quiet) = (0, 0); steps < MaxWarmUpSteps && quiet < QuietWarmUpSteps; steps++)
+        var quiet = 0;
+        for (var steps = 0; steps < MaxWarmUpSteps && quiet < QuietWarmUpSteps; steps++)
         {
             var clock = proxy.Processes.StartCpuClock();
             step();
             quiet = clock().Compiler <= MaxCompilerTimeWhenWarm ? quiet + 1 : 0;
         }
+
+        if (quiet < QuietWarmUpSteps)
+            Console.Error.WriteLine("bench: the JIT compiler is still busy, so the next figures include its work");
     }
 
     private IEnumerable<Comparison> Compare(LoadGenerator load, Scenario scenario, Contender[] contenders)
