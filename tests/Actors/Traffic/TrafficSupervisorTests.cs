@@ -19,6 +19,7 @@ public sealed class TrafficSupervisorTests : VirtualTimeTest
     {
         Start(Traffic());
 
+        Expect<TrafficMessages.ListenersPending>();
         Assert.Empty(Expect<TrafficMessages.ListenersReady>().Failures);
         Assert.Equal("www", Assert.Single(DataPlane.Frontends).Key);
         Assert.False(DataPlane.HasOpenedWithoutPool);

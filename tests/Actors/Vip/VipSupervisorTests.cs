@@ -116,6 +116,23 @@ public sealed class VipSupervisorTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Starting_node_does_not_preempt_a_vip_until_its_frontends_listen()
+    {
+        var vip = Samples.Vip("v1");
+        Lan.Join("h2").Open(vip, RankPriority.ForPlannedRank(1, 2));
+        var supervisor = Start(VipSupervisor.Props(
+            Samples.Settings("h1", [vip]), Services.Vips, Timings with { HandoverTimeout = TimeSpan.FromMilliseconds(50) }));
+
+        supervisor.Tell(TrafficMessages.ListenersPending.Instance);
+        supervisor.Tell(Snapshots.Of(2, PlanFor("v1", "h1", "h2")).Owning("h1").Owning("h2", "v1"));
+        Advance(Timings.FirstCheckTimeout);
+        Assert.Equal("h2", Lan.Owners["v1"]);
+
+        supervisor.Tell(new TrafficMessages.ListenersReady([]));
+        Until(() => Lan.Owners["v1"] == "h1");
+    }
+
+    [Fact]
     public void Node_does_not_preempt_a_vip_owned_by_a_node_outside_the_cluster()
     {
         Services.Outside.ArePresent = true;
