@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
 
 namespace HaActors.Actors.Messages;
 
