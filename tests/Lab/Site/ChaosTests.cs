@@ -40,6 +40,6 @@ public sealed class ChaosTests(ITestOutputHelper output)
         foreach (var (vip, i) in ChaosVip.All.Select((vip, i) => (vip, i)))
             output.WriteLine($"{vip.Description}: {run.Summarize(address: site.Lab.Addresses[i])}");
         output.WriteLine($"nodes that were held up themselves explain {run.LongestStall.TotalMilliseconds:0} ms at most");
-        Assert.Empty(run.Violations);
+        Assert.True(run.Violations.Count == 0, string.Join('\n', run.Violations));
     }
 }

@@ -4,8 +4,9 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 
 /// <summary>
 /// Slows adverts while heartbeats and ARP probes can detect the failure of every peer. Uses the normal interval with nodes of an older
-/// release or other routers, which send no heartbeats. Also uses it on a lossy network, where a live owner is sometimes declared dead and
-/// only its next advert corrects the mistake. Redundancy thread only.
+/// release or other routers, which send no heartbeats. Also uses it where a live owner is sometimes declared dead and only its next advert
+/// corrects the mistake: on a lossy network, and while a peer seems dead, because that peer may still run and take over unheard. Redundancy
+/// thread only.
 /// </summary>
 internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
 {
@@ -43,12 +44,17 @@ internal sealed class AdvertThrottle(VipTable vips, VipStepper stepper)
 
     private bool AreAllPeersMonitored(EngineLink link)
     {
+        var monitored = 0;
         foreach (var peer in link.Peers)
         {
-            if (peer.State.Phase == PeerPhase.Unproven || peer.State.Loss > MaxLoss)
+            if (peer.State.Phase is PeerPhase.Unproven or PeerPhase.Dead || peer.State.Loss > MaxLoss)
                 return false;
+
+            // An ended process must not stand in for a member that is unheard, such as its own successor.
+            if (peer.State.Phase != PeerPhase.Gone)
+                monitored++;
         }
 
-        return link.Peers.Count > 0 && link.Peers.Count >= ExpectedPeers;
+        return monitored > 0 && monitored >= ExpectedPeers;
     }
 }

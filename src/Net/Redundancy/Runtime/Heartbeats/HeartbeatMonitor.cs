@@ -44,6 +44,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     private uint _sequence;
     private long _nextHeartbeat = TimerTable.Never;
     private long _resumedAt;        // when the last pause of this thread ended, in microseconds
+    private bool _hasPeerDied;      // since the last heartbeat
 
     /// <summary>Publishes peer liveness changes.</summary>
     public PeerEvents Events { get; } = new(notifier, environment.NodeEnded);
@@ -122,10 +123,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             }
         }
 
-        if (!isHeartbeatDue || _sequence % HeartbeatsPerReview != 0)
-            return;
-        Throttle.Update(now);
-        _externalMasters.Poll();
+        if (isHeartbeatDue)
+            Review(now);
     }
 
     /// <summary>Handles closed connections to a node's process.</summary>
@@ -147,6 +146,17 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 Next = Math.Min(Next, link.ReadBy);
             }
         }
+    }
+
+    /// <summary>A peer's death ends the throttle here and not at once, because the resulting adverts would delay the takeover.</summary>
+    private void Review(long now)
+    {
+        var isDue = _sequence % HeartbeatsPerReview == 0;
+        if (isDue || _hasPeerDied)
+            Throttle.Update(now);
+        if (isDue)
+            _externalMasters.Poll();
+        _hasPeerDied = false;
     }
 
     /// <returns>Null if no peer has the address.</returns>
@@ -298,6 +308,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 break;
             case PeerEffect.DeclareDead:
                 NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterDead));
+                _hasPeerDied = true;
                 break;
             case PeerEffect.MarkStalled:
                 NotifyBackups(link, peer, RedundancyEvent.MasterStalled(e.At - before.LastHeartbeatAt));

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
@@ -109,7 +110,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         for (byte id = 1; id <= 50; id++)
             _test.Vips.Open(Vip($"v{id}", id, $"10.77.0.{100 + id}"), 100, _test.Link);
-        var start = System.Diagnostics.Stopwatch.StartNew();
+        var start = Stopwatch.StartNew();
         _test.RunUntil(() => _test.HeartbeatDestinations.Count >= 20);
         Assert.InRange(start.Elapsed, 10 * TimeSpan.FromMicroseconds(PeerFailureDetector.HeartbeatInterval), TimeSpan.FromSeconds(10));
     }
@@ -195,13 +196,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
         int others, bool hasExternalRouter, uint sequenceStep, int centiseconds)
     {
         _sequenceStep = sequenceStep;
-        _test.RepliesToProbe = _ => true;
-        _test.Loop.Throttle.ExpectedPeers = others;
-        _test.Vips.Open(
-            Vip() with { AdvertInterval = TimeSpan.FromMilliseconds(50), ThrottledInterval = TimeSpan.FromMilliseconds(500) },
-            100,
-            _test.Link);
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        BecomeMasterThatMayThrottle(others);
         var (start, heartbeats) = (_test.HeartbeatDestinations.Count, 150);
         ReceiveHeartbeats("test", Peer, () =>
         {
@@ -209,8 +204,42 @@ public sealed class HeartbeatMonitorTests : IDisposable
                 _test.ReceiveAdvert(50, source: (WireAddress)0x0a4d0063, interval: 5);
             return _test.HeartbeatDestinations.Count > start + heartbeats;
         });
-        Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
-        Assert.Equal(centiseconds, advert.IntervalCentiseconds);
+        Assert.Equal(centiseconds, AdvertisedCentiseconds());
+    }
+
+    /// <summary>The peer may only be unheard. If it takes over by mistake, nothing but this node's next advert makes it yield.</summary>
+    [Fact]
+    public void Throttling_ends_one_heartbeat_after_a_peer_seems_dead_and_resumes_when_it_returns()
+    {
+        BecomeMasterThatMayThrottle(others: 1);
+        ReceiveHeartbeats("test", Peer, () => AdvertisedCentiseconds() == 50);
+
+        _test.RepliesToProbe = _ => false;
+        _test.RunUntil(() => _test.Link.Peers[0].State.Phase == PeerPhase.Dead);
+        var heartbeats = _test.HeartbeatDestinations.Count;
+        _test.RunUntil(() => _test.HeartbeatDestinations.Count > heartbeats);
+        Assert.Equal(5, AdvertisedCentiseconds());
+
+        ReceiveHeartbeats("test", Peer, () => AdvertisedCentiseconds() == 50);
+    }
+
+    [Theory]
+    [InlineData(PeerPhase.Gone, 1, 50)]
+    [InlineData(PeerPhase.Gone, 2, 5)]
+    [InlineData(PeerPhase.Dead, 1, 5)]
+    public void Silent_peer_allows_throttling_only_if_its_process_has_ended_and_left_the_cluster(
+        PeerPhase phase, int others, int centiseconds)
+    {
+        BecomeMasterThatMayThrottle(others);
+        ReceiveHeartbeats("test", Peer, () => true);
+        _mac = new MacAddress(0x0200_0000_0003);
+        ReceiveHeartbeats("test", Peer + 1, () => true);
+        _test.Link.Peers[0].State = _test.Link.Peers[0].State with { Phase = PeerPhase.Alive };
+        _test.Link.Peers[1].State = _test.Link.Peers[1].State with { Phase = phase };
+
+        _test.Loop.Throttle.Update(Stopwatch.GetTimestamp());
+
+        Assert.Equal(centiseconds, AdvertisedCentiseconds());
     }
 
     [Theory]
@@ -286,6 +315,23 @@ public sealed class HeartbeatMonitorTests : IDisposable
         else
             ReceiveVrrp2Advert();
         ReceiveHeartbeats("test", Peer, () => _test.Link.Peers is [{ State.Phase: PeerPhase.Alive }]);
+    }
+
+    private void BecomeMasterThatMayThrottle(int others)
+    {
+        _test.RepliesToProbe = _ => true;
+        _test.Loop.Throttle.ExpectedPeers = others;
+        _test.Vips.Open(
+            Vip() with { AdvertInterval = TimeSpan.FromMilliseconds(50), ThrottledInterval = TimeSpan.FromMilliseconds(500) },
+            100,
+            _test.Link);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+    }
+
+    private int AdvertisedCentiseconds()
+    {
+        Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
+        return advert.IntervalCentiseconds;
     }
 
     private void ReceiveVrrp2Advert()
