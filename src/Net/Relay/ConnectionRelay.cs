@@ -39,7 +39,7 @@ public sealed partial class ConnectionRelay(
     private bool _hasHadClients;
     private TimeSpan _nextCount;
     private ITimer? _timer;
-    private TimeSpan _timerDue = TimeSpan.MaxValue;
+    private TimeSpan _activityDue = TimeSpan.MaxValue;
     private Progress _progress;
 
     /// <summary>Raised when the rules no longer wait for a node. Handlers must not block.</summary>
@@ -278,17 +278,17 @@ public sealed partial class ConnectionRelay(
         Continue(network.RelayAsync(plan), result => OnApplied(result, callbacks));
     }
 
-    // An overdue timer shows that this process did not run.
+    // An overdue timer or kernel call shows that this process did not run.
     private void DetectPause()
     {
         var now = Now;
-        if (now - NodeList.Margin > _timerDue)
+        if (now - NodeList.Margin > _activityDue)
         {
             foreach (var link in _links)
-                link.Nodes.ExcludePause(now);
+                link.Nodes.RestartAfterPause();
         }
 
-        _timerDue = TimeSpan.MaxValue;
+        _activityDue = now + CountInterval;
     }
 
     private RelayPlan BuildPlan()
@@ -326,6 +326,7 @@ public sealed partial class ConnectionRelay(
     {
         if (_progress == Progress.Disposed)
             return;
+        DetectPause();
         if (result.Error != _result.Error)
             ReportError(result.Error);
         _result = result;
@@ -371,7 +372,7 @@ public sealed partial class ConnectionRelay(
         var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
         if (now < UnheardUntil && UnheardUntil < due)
             due = UnheardUntil.Value;
-        _timerDue = due > now ? due : now;
+        _activityDue = due > now ? due : now;
         _timer ??= time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((due - now).TotalMilliseconds))), Timeout.InfiniteTimeSpan);
     }

@@ -26,7 +26,6 @@ public sealed class NodeList
     private Dictionary<MacAddress, TimeSpan> _endedAt = [];
     private double _factor = 1;
     private bool _isRestarted;
-    private TimeSpan _updatedAt;
     private TimeSpan _healedAt;     // when all nodes will have been heard that may return together with the last one
 
     public ImmutableArray<RelayPeer> Peers { get; private set; } = [];
@@ -50,7 +49,6 @@ public sealed class NodeList
         var silent = Peers.Where(IsSilent).Select(peer => peer.Mac).ToHashSet();
         var peers = observed.Select(peer => IsSilent(peer) && left.Contains(peer.Mac) && !_isRestarted ? Leave(peer) : peer).ToArray();
         _isRestarted = false;
-        _updatedAt = now;
 
         // After a partition the peers return one by one, and the first must not shorten the wait for the others.
         var factor = FactorFor(peers, isIsolated);
@@ -81,13 +79,11 @@ public sealed class NodeList
         _isRestarted = true;
     }
 
-    /// <summary>Does not count the time since the last update as silence, because this node was paused and could hear nobody.</summary>
-    public void ExcludePause(TimeSpan now)
+    /// <summary>Starts the current waits again, because a node may have returned and fallen silent while this one was paused.</summary>
+    public void RestartAfterPause()
     {
-        _silentSince = _silentSince.ToDictionary(silent => silent.Key, silent => silent.Value + (now - _updatedAt));
-        // A process that had just ended may have started again meanwhile.
-        _endedAt = _endedAt.ToDictionary(ended => ended.Key, ended => ended.Value + (now - _updatedAt));
-        _updatedAt = now;
+        _silentSince.Clear();
+        _endedAt.Clear();
     }
 
     private void SelectPeersToAsk(TimeSpan now)

@@ -71,7 +71,7 @@ public sealed class ConnectionRelayTests : IDisposable
     [Theory]
     [InlineData(2)]
     [InlineData(60)]
-    public void Pause_of_this_node_does_not_count_as_silence_of_a_peer(double seconds)
+    public void Pause_of_this_node_restarts_the_grace_time_of_a_silent_peer(double seconds)
     {
         Report(Member);
         Hear(PeerPhase.Dead);
@@ -79,10 +79,27 @@ public sealed class ConnectionRelayTests : IDisposable
 
         _clock.Pause(seconds);
 
-        _clock.Advance(3.7);
+        _clock.Advance(4.7);
         Assert.Equal(RelayPeerState.Silent, Peer.State);
         _clock.Advance(0.1);
         Assert.Equal(RelayPeerState.Left, Peer.State);
+    }
+
+    [Fact]
+    public async Task Pause_is_noticed_while_the_kernel_applies_a_plan()
+    {
+        Report(Member);
+        Hear(PeerPhase.Dead);
+        _kernel.BlockedCallPrefix = "relay";
+        var applied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _relay.WhenApplied(applied.SetResult);
+
+        _clock.Pause(60);
+        _kernel.Release();
+        await applied.Task;
+        _relay.Configure([Vip], Grace);
+
+        Assert.Equal(RelayPeerState.Silent, Peer.State);
     }
 
     [Fact]
