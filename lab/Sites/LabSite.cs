@@ -16,7 +16,7 @@ public sealed class LabSite : IDisposable
 
     public const string WatcherAddress = "10.77.0.2";
 
-    private const int ServicePort = 80;
+    public const int ServicePort = 80;
     private const int SecurePort = 443;
 
     /// <summary>The pause between connections to an address. Six clients without a pause would starve a starting node of CPU.</summary>

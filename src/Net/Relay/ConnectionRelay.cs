@@ -203,16 +203,36 @@ public sealed partial class ConnectionRelay(
             // Heartbeats are received only while the link is up and a VIP takes part in an election.
             if (step is { From: VipState.Initialize, To: not VipState.Initialize } && _expectedPeers > 0)
                 Update(OnListening);
+            if (step is { From: VipState.Initialize, To: VipState.Backup } && FindVip(step.Vip) is { } opened)
+                DrainLeftovers(opened);
 
             var isOwner = step.To == VipState.Master;
             if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
                 return;
             if (isOwner)
                 _drains.Cancel(step.Vip);
-            else if (_vips.FirstOrDefault(vip => vip.Name == step.Vip) is { } vip)
+            else if (FindVip(step.Vip) is { } vip)
                 OnReleased(vip, mayBeTaken: step.To == VipState.Backup || step.Trigger == TransitionCause.LinkDown);
             Apply();
         }
+    }
+
+    private VipSettings? FindVip(string name) => _vips.FirstOrDefault(vip => vip.Name == name);
+
+    /// <summary>
+    /// Drains the sockets that a killed process has left in the kernel. Without the address they would recognize their segments but could
+    /// not reply, so their clients would hang.
+    /// </summary>
+    private void DrainLeftovers(VipSettings vip)
+    {
+        if (!NeedsHolding(vip, mayBeTaken: true))
+            return;
+
+        Continue(network.CountConnectionsAsync(vip), count =>
+        {
+            if (count > 0 && !Serves(vip.Name) && FindVip(vip.Name) is { MovesConnections: true } current)
+                Update(() => _drains.Begin(current, Now));
+        });
     }
 
     private void OnReleased(VipSettings vip, bool mayBeTaken)

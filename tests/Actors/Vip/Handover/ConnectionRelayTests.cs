@@ -19,7 +19,8 @@ public sealed class ConnectionRelayTests : IDisposable
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
     private static readonly RelayMember Member = new("h2", [new("v1", "v1", PeerMac, PeerMac, "10.77.0.12")], true, false, TimeSpan.Zero);
 
-    private readonly FakeRedundancyEngine _engine = new FakeLan().Join("h1");
+    private readonly FakeLan _lan = new();
+    private readonly FakeRedundancyEngine _engine;
     private readonly FakeHandover _kernel = new();
     private readonly OneTimerClock _clock = new();
     private readonly NodeProblems _problems;
@@ -27,6 +28,7 @@ public sealed class ConnectionRelayTests : IDisposable
 
     public ConnectionRelayTests()
     {
+        _engine = _lan.Join("h1");
         _problems = new NodeProblems(_clock);
         _relay = new ConnectionRelay(_engine, _kernel, _problems, _clock, NullLogger.Instance);
         _relay.Configure([Vip], Grace);
@@ -163,6 +165,23 @@ public sealed class ConnectionRelayTests : IDisposable
 
         Assert.Equal(!returns, _kernel.Calls.Contains("abort v1"));
         Assert.Equal(returns, _kernel.Holds("v1"));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public void Starting_backup_holds_a_vip_only_until_the_sockets_of_an_earlier_process_have_ended(int sockets, bool holds)
+    {
+        Report(Member);
+        _lan.Join("h2").Open(Vip, 200);
+        _kernel.Connections = sockets;
+
+        _engine.Open(Vip, 100);
+        Assert.Equal(holds, _kernel.Holds("v1"));
+
+        _kernel.Connections = 0;
+        _clock.Advance(1);
+        Assert.False(_kernel.Holds("v1"));
     }
 
     [Fact]
