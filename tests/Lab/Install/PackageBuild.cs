@@ -6,7 +6,11 @@ namespace HaActors.Lab.Tests.Install;
 /// <summary>Makes the packages of this checkout, as <c>./ha package</c> does, and a Debian tree to install them in.</summary>
 internal static class PackageBuild
 {
-    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
+    /// <summary>
+    /// Only ends a command that hangs. At the lowest priority, a build gets almost no CPU time until the tests beside it have ended, so the
+    /// timeout must cover a whole phase of <see cref="LabSchedule"/> on a slow machine.
+    /// </summary>
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(30);
 
     /// <summary>The exit status of tree.sh if no Debian mirror is reachable.</summary>
     private const int NoMirror = 75;
@@ -75,8 +79,11 @@ internal static class PackageBuild
         process.StandardInput.Close();
         var (output, error) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         if (!process.WaitForExit(BuildTimeout))
+        {
             process.Kill(entireProcessTree: true);
-        process.WaitForExit();
+            Assert.Fail($"{string.Join(' ', command)}: did not end within {BuildTimeout.TotalMinutes} min: {output.Result}{error.Result}");
+        }
+
         return (process.ExitCode, output.Result + error.Result);
     }
 
