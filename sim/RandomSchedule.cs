@@ -26,6 +26,7 @@ internal sealed class RandomSchedule
         (site, _) => [new Partition(site.PickMinority())],
         (site, _) => [new OneWayPartition(site.PickMinority(), Direction.Inbound)],
         (site, _) => [new OneWayPartition(site.PickMinority(), Direction.Outbound)],
+        (site, node) => [new OneWayCut(node, site._random.Pick(site.PeersOf(node)))],
         (site, node) => [site.PickPortBlock(node)],
         (site, node) => [new PacketLoss(node, site.PeersOf(node), site._random.Pick([2, 10, 30]))],
         (site, node) => [new ClockStep(node, site._random.Pick([-86_400, -5, 5, 86_400]))],

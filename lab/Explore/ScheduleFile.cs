@@ -78,6 +78,7 @@ internal static partial class ScheduleFile
             ["partition", var some, "off"] => new Partition(Many(some)),
             ["drop", "all", "frames", "to", var some] => new OneWayPartition(Many(some), Direction.Inbound),
             ["drop", "all", "frames", "from", var some] => new OneWayPartition(Many(some), Direction.Outbound),
+            ["drop", "all", "frames", "from", var from, "to", var to] => new OneWayCut(One(from), One(to)),
             ["pull", "the", "cable", "of", var node] => new PulledCable(One(node)),
             ["block", "the", "cluster", "port", "between", "all", "nodes"] => new BlockedClusterPort(nodes, nodes),
             ["block", "the", "cluster", "port", "between", var some, "and", var others] => new BlockedClusterPort(Many(some), Many(others)),

@@ -3,20 +3,23 @@ using HaActors.Sim.Model;
 namespace HaActors.Sim.Invariants;
 
 /// <summary>
-/// A connection is reset only if its own node has ended, or was unreachable beyond the grace time. After the recovery, no connection hangs.
+/// A connection is reset only if its own node has ended, or was unreachable beyond the grace time: for the clients, or for the node that
+/// resets it. After the recovery, no connection hangs.
 /// </summary>
 internal sealed class ConnectionsSurvive : Invariant
 {
     private readonly TimeSpan _silenceGrace;
+    private readonly CutPeers _cuts;
 
     // By machine: when it was last reachable, and when it had last been unreachable for longer than the grace time.
     private readonly TimeSpan[] _reachableAt;
     private readonly TimeSpan[] _overdueAt;
 
-    public ConnectionsSurvive(Site site)
+    public ConnectionsSurvive(Site site, FaultInjector faults)
         : base("a connection is lost only with its node", site)
     {
         _silenceGrace = site.ReadConfiguration(site.Machines[0]).Services.Node.SilenceGrace;
+        _cuts = new CutPeers(site, faults, _silenceGrace);
         _reachableAt = [.. site.Machines.Select(_ => site.Now)];
         _overdueAt = new TimeSpan[site.Machines.Length];
         site.Clients.ConnectionReset += OnReset;
@@ -24,6 +27,7 @@ internal sealed class ConnectionsSurvive : Invariant
 
     public override void Observe()
     {
+        _cuts.Observe();
         foreach (var machine in Site.Machines)
         {
             if (machine.IsReachable)
@@ -41,7 +45,9 @@ internal sealed class ConnectionsSurvive : Invariant
         var node = connection.Process;
         // A stopping node closes its remaining connections itself.
         var hasEnded = node.Scope.HasEnded || (node.IsStopping && by == node.Machine);
-        if (!hasEnded && _overdueAt[node.Machine.Index] < connection.OpenedAt)
+        var wasUnreachable =
+            _overdueAt[node.Machine.Index] >= connection.OpenedAt || _cuts.OverdueAt(node.Machine, by) >= connection.OpenedAt;
+        if (!hasEnded && !wasUnreachable)
             Fail($"{by.Name} has reset {connection}");
     }
 }

@@ -18,7 +18,7 @@ internal abstract class Invariant(string name, Site site)
     /// <summary>Creates the invariants that apply once the site has started.</summary>
     public static Invariant[] CreateAll(Site site, FaultInjector faults) =>
     [
-        new ConnectionsSurvive(site),
+        new ConnectionsSurvive(site, faults),
         new OneOwner(site, faults),
         new ClientsServed(site, faults),
         new FastFailover(site, faults),

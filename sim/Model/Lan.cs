@@ -61,6 +61,7 @@ internal sealed class Lan(Site site)
             case Partition cut when cut.Nodes.Contains(from) != cut.Nodes.Contains(to):
             case OneWayPartition { Dropped: Direction.Inbound } deaf when !deaf.Nodes.Contains(from) && deaf.Nodes.Contains(to):
             case OneWayPartition { Dropped: Direction.Outbound } mute when mute.Nodes.Contains(from) && !mute.Nodes.Contains(to):
+            case OneWayCut link when link.From == from && link.To == to:
                 path.Cuts += change;
                 break;
             case BlockedClusterPort block when Connects(block.Some, block.Others):

@@ -63,6 +63,18 @@ internal sealed record OneWayPartition(IReadOnlyList<string> Nodes, Direction Dr
     protected override IEnumerable<string> Matches => [MatchCrossingTraffic(Nodes, Dropped)];
 }
 
+/// <summary>One node no longer hears another. Both still exchange frames with the clients and with every other node.</summary>
+internal sealed record OneWayCut(string From, string To) : SwitchFault
+{
+    public override string Description => $"drop all frames from {From} to {To}";
+
+    public override IReadOnlyList<string> Disturbs => [From, To];
+
+    protected override IEnumerable<string> Matches => [$"iifname {FormatPortSet([From])} oifname {FormatPortSet([To])}"];
+
+    public bool Separates(string one, string other) => (From == one && To == other) || (From == other && To == one);
+}
+
 /// <summary>
 /// Blocks the cluster port between two sets of nodes. Adverts, heartbeats and client traffic still pass, so no node counts as impaired by
 /// this fault.
