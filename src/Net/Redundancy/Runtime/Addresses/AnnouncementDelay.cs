@@ -15,6 +15,9 @@ internal static class AnnouncementDelay
     /// <summary>After a shorter stall or silence, this node's knowledge of its peers is still current.</summary>
     private static readonly long MinAbsence = Ticks.PerSecond / 5;
 
+    /// <summary>The delay has enough reserve for a shorter stall.</summary>
+    private static readonly long MinStall = Ticks.PerSecond / 100;
+
     /// <summary>Longer than the first burst of announcements.</summary>
     private static readonly long TakeoverTime = Ticks.PerSecond;
 
@@ -23,13 +26,18 @@ internal static class AnnouncementDelay
         // The frames of an isolated node may still arrive, and would draw the clients away from its successor.
         || (machine.Link.Isolation.IsIsolated && machine.State.State == VipState.Master && now - machine.Since > TakeoverTime);
 
+    /// <summary>A long stall starts the delay. A short one extends a running delay, because no rules were updated meanwhile.</summary>
     /// <param name="late">How late the thread woke, in ticks.</param>
     public static void OnWakeUp(VipTable vips, long late)
     {
-        for (var slot = 0; late > MinAbsence && slot < vips.BySlot.Count; slot++)
+        for (var slot = 0; late > MinStall && slot < vips.BySlot.Count; slot++)
         {
-            if (vips.BySlot[slot] is { Link.Peers.Count: > 0 } machine)
+            if (vips.BySlot[slot] is not { Link.Peers.Count: > 0 } machine)
+                continue;
+            if (late > MinAbsence)
                 machine.AnnounceAfter = vips.Now + Delay;
+            else if (machine.AnnounceAfter > vips.Now - late)
+                machine.AnnounceAfter += late;
         }
     }
 
