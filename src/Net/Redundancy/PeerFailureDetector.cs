@@ -8,7 +8,7 @@ namespace HaActors.Net.Redundancy;
 /// Alive     timeout -> Probing
 /// Probing   reply -> Stalled              timeout -> probe again, or Dead    heartbeat -> Alive
 /// Stalled   timeout -> Probing, or Gone   heartbeat -> Alive
-/// Dead      reply -> Stalled              heartbeat -> Alive
+/// Dead      reply -> Stalled              timeout -> probe again             heartbeat -> Alive
 /// </code>
 /// </summary>
 internal static class PeerFailureDetector
@@ -46,6 +46,10 @@ internal static class PeerFailureDetector
     // that a node that has shut down normally is not probed forever.
     private const long StallProbeInterval = 20_000;
     private const long StallTimeout = 10_000_000;
+
+    // A host that seems dead may only be cut off from this node, and announce its addresses. If its process ends before the path is
+    // repaired, no heartbeat shows the repair. These probes begin after MaxPause, so that their replies are not mistaken for a pause.
+    private const long DeadProbeInterval = 500_000;
 
     private const long PauseRetention = 24 * 3600 * 1_000_000L;
 
@@ -133,7 +137,8 @@ internal static class PeerFailureDetector
                 return s with { Phase = PeerPhase.Alive, Due = s.LastHeartbeatAt + SuspectTimeout(s) };
             case PeerPhase.Probing or PeerPhase.Dead:
                 effect = s.IsStalled ? PeerEffect.None : s.HasClosed ? PeerEffect.End : PeerEffect.MarkStalled;
-                var next = s.Phase == PeerPhase.Dead ? RecordPause(s, e.At) : s;
+                var isLateReply = s is { Phase: PeerPhase.Dead, ProbesSent: <= MaxProbes };
+                var next = isLateReply ? RecordPause(s, e.At) : s;
                 return next with { Phase = PeerPhase.Stalled, Due = e.At + StallProbeInterval, ProbesSent = 0, IsStalled = true };
             default:
                 return s;
@@ -157,7 +162,10 @@ internal static class PeerFailureDetector
                 return s with { ProbesSent = s.ProbesSent + 1, Due = now + ProbeTimeout };
             case PeerPhase.Probing:
                 effect = PeerEffect.DeclareDead;
-                return s with { Phase = PeerPhase.Dead, Due = long.MaxValue };
+                return s with { Phase = PeerPhase.Dead, Due = now + MaxPause };
+            case PeerPhase.Dead:
+                effect = PeerEffect.Probe;
+                return s with { ProbesSent = MaxProbes + 1, Due = now + DeadProbeInterval };
             default:
                 return s with { Due = long.MaxValue };
         }

@@ -68,7 +68,7 @@ public enum PeerEffect
 /// <param name="LastHeartbeatAt">Time of the last heartbeat.</param>
 /// <param name="Due">The next timeout; <see cref="long.MaxValue"/> for none.</param>
 /// <param name="Sequence">Sequence number of the last heartbeat.</param>
-/// <param name="ProbesSent">Number of probes sent, in the Probing phase only.</param>
+/// <param name="ProbesSent">Number of unanswered probes. All further probes of a dead host count as one.</param>
 /// <param name="IsStalled">No heartbeat has arrived since the process was found stalled.</param>
 /// <param name="Pause">The tolerated silence, derived from the host's longest earlier pause; 0 if no pause was seen.</param>
 /// <param name="PausedAt">Time of the last pause.</param>

@@ -29,7 +29,7 @@ public sealed class PeerFailureDetectorTests
     [InlineData(Gone, Due, Gone, None)]
     [InlineData(Dead, Heartbeat, Alive, MarkAlive)]
     [InlineData(Dead, ProbeReply, Stalled, MarkStalled)]
-    [InlineData(Dead, Due, Dead, None)]
+    [InlineData(Dead, Due, Dead, Probe)]
     [InlineData(Unproven, Closed, Unproven, None)]
     [InlineData(Alive, Closed, Alive, None)]
     [InlineData(Probing, Closed, Probing, None)]
@@ -127,6 +127,22 @@ public sealed class PeerFailureDetectorTests
     {
         var state = PeerFailureDetector.Step(In(Dead), new PeerEvent(ProbeReply, Now + 40_000), out _);
         Assert.Equal(60_000 + 15_000, PeerFailureDetector.SuspectTimeout(state));
+    }
+
+    [Fact]
+    public void Dead_host_is_probed_twice_a_second_and_its_return_is_not_taken_for_a_pause()
+    {
+        var state = In(Alive);
+        while (state.Phase != Dead)
+            state = PeerFailureDetector.Step(state, new PeerEvent(Due, state.Due), out _);
+        var firstProbeAt = state.Due;
+        Assert.InRange(firstProbeAt - state.LastHeartbeatAt, PeerFailureDetector.MaxPause, 2 * Second);
+
+        state = PeerFailureDetector.Step(state, new PeerEvent(Due, firstProbeAt), out _);
+        Assert.Equal(firstProbeAt + (Second / 2), state.Due);
+
+        state = PeerFailureDetector.Step(state, new PeerEvent(ProbeReply, firstProbeAt + 100), out _);
+        Assert.Equal((Stalled, 36_000), (state.Phase, PeerFailureDetector.SuspectTimeout(state)));
     }
 
     [Theory]

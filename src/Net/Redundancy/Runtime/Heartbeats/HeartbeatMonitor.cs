@@ -21,7 +21,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
     private const uint HeartbeatsPerReview = 33;
 
-    // If there is only one peer, heartbeats are sent by unicast, except that one in this many is sent by multicast.
+    // In a pair, heartbeats are sent by unicast, except that one in this many is sent by multicast.
     private const uint HeartbeatsPerMulticast = 16;
 
     // A peer that returns after a longer silence may have missed too many adverts, so the local Masters advertise immediately. In
@@ -193,11 +193,13 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     }
 
     /// <summary>
-    /// Uses unicast if there is only one peer, so that switches do not flood the heartbeats. Occasionally uses multicast to reach new
-    /// nodes.
+    /// Uses unicast in a pair, so that switches do not flood the heartbeats. Occasionally uses multicast to reach new nodes.
     /// </summary>
-    private MacAddress DestinationFor(EngineLink link) =>
-        link.Peers is [{ State.Phase: PeerPhase.Alive } only] && _sequence % HeartbeatsPerMulticast != 0 ? only.Mac : Heartbeat.Group;
+    private MacAddress DestinationFor(EngineLink link)
+    {
+        var mayUnicast = Throttle.ExpectedPeers <= 1 && _sequence % HeartbeatsPerMulticast != 0;
+        return mayUnicast && link.Peers is [{ State.Phase: PeerPhase.Alive } only] ? only.Mac : Heartbeat.Group;
+    }
 
     private void ReceiveFrames(EngineLink link, long now)
     {
@@ -303,7 +305,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         {
             case PeerEffect.Probe:
                 // If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal its failure.
-                for (var copies = peer.State.ProbesSent > 1 ? CopiesPerRepeatedProbe : 1; copies > 0; copies--)
+                var isRetry = peer.State is { Phase: PeerPhase.Probing, ProbesSent: > 1 };
+                for (var copies = isRetry ? CopiesPerRepeatedProbe : 1; copies > 0; copies--)
                     _ = Prober.TrySend(link, peer.Mac, peer.Addresses[0]);
                 break;
             case PeerEffect.DeclareDead:
@@ -323,8 +326,12 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 break;
         }
 
-        if (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && MayHaveDrawnClients(link, peer))
+        var hasReturnedWithoutHeartbeats = before.Phase == PeerPhase.Dead && peer.State.Phase == PeerPhase.Stalled;
+        if (hasReturnedWithoutHeartbeats
+            || (effect is PeerEffect.DeclareDead or PeerEffect.MarkStalled or PeerEffect.End && MayHaveDrawnClients(link, peer)))
+        {
             peer.OnLostAsRival(e.At);
+        }
 
         if (peer.State.Phase == PeerPhase.Unproven && peer.IsHeardUnproven == peer.IsSilent(e.At))
         {

@@ -118,6 +118,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [Fact]
     public void Heartbeats_are_unicast_to_a_single_peer_with_occasional_multicast()
     {
+        _test.Loop.Throttle.ExpectedPeers = 1;
         BecomeBackup(RedundancyProtocol.Carp);
         _test.HeartbeatDestinations.Clear();
         ReceiveHeartbeats("test", Peer, () => _test.HeartbeatDestinations.Count >= 40);
@@ -128,6 +129,18 @@ public sealed class HeartbeatMonitorTests : IDisposable
         ReceiveHeartbeats("test", Peer + 1, () => _test.Link.Peers.Count == 2);
         _test.HeartbeatDestinations.Clear();
         _test.RunUntil(() => _test.HeartbeatDestinations.Count >= 20);
+        Assert.All(_test.HeartbeatDestinations, receiver => Assert.Equal(Heartbeat.Group, receiver));
+    }
+
+    [Fact]
+    public void Heartbeats_are_multicast_while_a_member_has_not_been_heard()
+    {
+        _test.Loop.Throttle.ExpectedPeers = 2;
+        BecomeBackup(RedundancyProtocol.Carp);
+        _test.HeartbeatDestinations.Clear();
+
+        ReceiveHeartbeats("test", Peer, () => _test.HeartbeatDestinations.Count >= 5);
+
         Assert.All(_test.HeartbeatDestinations, receiver => Assert.Equal(Heartbeat.Group, receiver));
     }
 
