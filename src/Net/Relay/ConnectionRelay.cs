@@ -285,14 +285,20 @@ public sealed partial class ConnectionRelay(
     /// <summary>Passes the current plan to the kernel. Changes that arrive meanwhile are combined into one further plan.</summary>
     private void Apply()
     {
-        DetectPause();
-        if (_progress == Progress.Applying)
-            _progress = Progress.Outdated;
-        if (_progress != Progress.Idle)
+        if (_progress == Progress.Disposed)
             return;
 
+        // The lists must see every change: a node may return and fall silent again while the kernel applies one plan.
+        DetectPause();
+        ImmutableArray<RelayLink> links = [.. _links.Select(UpdateNodeList)];
+        if (_progress != Progress.Idle)
+        {
+            _progress = Progress.Outdated;
+            return;
+        }
+
         _progress = Progress.Applying;
-        var plan = BuildPlan();
+        var plan = BuildPlan(links);
         Action[] callbacks = [.. _afterNextPlan];
         _afterNextPlan.Clear();
         Continue(network.RelayAsync(plan), result => OnApplied(result, callbacks));
@@ -311,9 +317,8 @@ public sealed partial class ConnectionRelay(
         _activityDue = now + CountInterval;
     }
 
-    private RelayPlan BuildPlan()
+    private RelayPlan BuildPlan(ImmutableArray<RelayLink> links)
     {
-        ImmutableArray<RelayLink> links = [.. _links.Select(UpdateNodeList)];
         var draining = _drains.Vips;
         var reachable = links.Where(link => _peers.DoAllMembersRelay && link.Peers.Any(peer => peer.State == RelayPeerState.Present));
         var moved = reachable.SelectMany(link => link.Vips).Select(vip => vip.Name).Intersect(draining.Select(vip => vip.Name));
