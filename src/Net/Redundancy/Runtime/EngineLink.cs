@@ -221,11 +221,12 @@ internal sealed class EngineLink
     }
 
     /// <summary>Whether the host with this address is alive but its process sends no heartbeats.</summary>
-    public bool IsPeerStalled(WireAddress address)
+    /// <param name="since">In ticks. A stall that was found earlier does not count.</param>
+    public bool IsPeerStalled(WireAddress address, long since = 0)
     {
         foreach (var peer in Peers)
         {
-            if (peer.State.IsStalled && peer.HasAddress(address))
+            if (peer.State.IsStalled && peer.StalledAt >= since / Ticks.PerMicrosecond && peer.HasAddress(address))
                 return true;
         }
 

@@ -314,6 +314,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 _hasPeerDied = true;
                 break;
             case PeerEffect.MarkStalled:
+                peer.StalledAt = e.At;
                 NotifyBackups(link, peer, RedundancyEvent.MasterStalled(e.At - before.LastHeartbeatAt));
                 break;
             case PeerEffect.End:

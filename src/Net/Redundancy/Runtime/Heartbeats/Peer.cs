@@ -57,6 +57,9 @@ internal sealed class Peer
     /// <summary>The time of the first heartbeat after the last silence, in microseconds.</summary>
     public long HeardSince { get; private set; }
 
+    /// <summary>When the peer's process was last found stalled, in microseconds.</summary>
+    public long StalledAt { get; set; }
+
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
