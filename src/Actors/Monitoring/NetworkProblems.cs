@@ -82,12 +82,13 @@ internal static class NetworkProblems
         }
     }
 
-    // A new process joins the elections only when all members have reported, and receives no heartbeats until then.
+    // A new process joins the elections only when all members have reported and it has a plan. It receives no heartbeats until then.
     private static IEnumerable<StatusMessages.ProblemRow> FindUnknownMembers(ClusterObservation observation)
     {
         if (observation.Settings.Vips.IsEmpty || !observation.Wire.OwnAddresses.IsEmpty || !observation.Snapshot.View.SelfIsUp)
             yield break;
-        var unknown = observation.Snapshot.View.ReachablePeers.Where(peer => !observation.Snapshot.HasReported(peer)).ToList();
+        var hasPlan = observation.Snapshot.Plan.Epoch > 0;
+        var unknown = observation.Snapshot.View.ReachablePeers.Where(peer => !hasPlan || !observation.Snapshot.HasReported(peer)).ToList();
         if (unknown.Count == 0)
             yield break;
         var names = NameList.Format(unknown.Select(peer => peer.Name));
