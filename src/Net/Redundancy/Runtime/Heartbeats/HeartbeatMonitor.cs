@@ -182,14 +182,21 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
         // List the silent peers in the heartbeat. A node that can send but not receive cannot report the fault over its cluster
         // connections, because TCP needs both directions.
-        var length = link.HeartbeatFrameLength;
-        foreach (var peer in link.Peers)
+        var length = AppendSilentPeers(link, link.Peers, link.HeartbeatFrameLength);
+        length = AppendSilentPeers(link, link.FormerPeers, length);
+        link.Heartbeats!.Send(link.HeartbeatFrame.AsSpan(0, length));
+    }
+
+    /// <returns>The new length of the frame.</returns>
+    private static int AppendSilentPeers(EngineLink link, List<Peer> peers, int length)
+    {
+        foreach (var peer in peers)
         {
             if (peer.IsSilent(link.ReadAt))
                 length = Heartbeat.AppendSilentPeer(link.HeartbeatFrame, length, peer.Incarnation);
         }
 
-        link.Heartbeats!.Send(link.HeartbeatFrame.AsSpan(0, length));
+        return length;
     }
 
     /// <summary>
