@@ -47,6 +47,8 @@ internal sealed class ScheduleGenerator
         var generator = new ScheduleGenerator(seed);
         var name = rounds == DefaultRounds ? $"--seed {seed}" : $"--seed {seed} --rounds {rounds}";
         var schedule = new Schedule(name, generator._nodes.Count, [.. Enumerable.Range(0, rounds).Select(_ => generator.NextRound())]);
+        if (seed % 8 == 2)
+            return generator.WithCut(schedule, new SeededRandom(~seed));
         if (seed % 8 == 6)
             return generator.WithClockSteps(schedule, new SeededRandom(~seed));
 
@@ -78,6 +80,20 @@ internal sealed class ScheduleGenerator
         return schedule with { Rounds = [.. schedule.Rounds.Select(round => new Round([NextStep(), .. round.Steps]))] };
 
         Step NextStep() => new(new ClockStep(random.Pick(_nodes), random.Pick([-5, 5])), 0, random.NextSeconds(2, 8));
+    }
+
+    /// <summary>
+    /// Replaces the faults of the second round by a cut between two nodes. It stands alone and ends within the grace time, because the
+    /// explorer's invariants do not track which node hears which. The simulator combines cuts with other faults.
+    /// </summary>
+    private Schedule WithCut(Schedule schedule, SeededRandom random)
+    {
+        var nodes = random.Pick(_nodes, 2);
+        var cut = new Step(new OneWayCut(nodes[0], nodes[1]), random.NextSeconds(1, 5), random.NextSeconds(0.3, 2));
+        return schedule with { Rounds = [.. schedule.Rounds.Select((round, index) => index == 1 ? Replace(round) : round)] };
+
+        Round Replace(Round round) =>
+            new([.. round.Steps.Where(step => step.Fault is OperatorCommand or Reload).Append(cut).OrderBy(step => step.Start)]);
     }
 
     private Round NextRound()
