@@ -41,7 +41,7 @@ public sealed class ResourceTests
         plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
-        var before = Descriptors.Open().Count;
+        var before = Descriptors.Open();
 
         var pairs = Enumerable.Range(0, 100).Select(_ => (Client: plane.Connect(), Server: Accept(listener))).ToList();
         var bulk = new byte[1_000_000];
@@ -54,7 +54,7 @@ public sealed class ResourceTests
         }
 
         // Four descriptors per session, and the one pipe that all of them shared in turn.
-        Assert.InRange(Descriptors.Open().Count - before, 400, 402);
+        Assert.InRange(Descriptors.Open().Except(before).Count(), 400, 402);
         pairs.ForEach(pair =>
         {
             pair.Client.Dispose();
