@@ -152,7 +152,7 @@ internal sealed class RedundancyLoop
         FireTimers();
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
-        _lossAnnouncer.Poll(now, Throttle.ExpectedPeers);
+        _lossAnnouncer.Poll(now);
         _isolation.Poll(now);
         _observer.Poll(now);
     }

@@ -11,15 +11,9 @@ internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
     private static readonly long Interval = Ticks.PerSecond / 2;
 
     private long _nextRepeat;
-    private int _expectedPeers = int.MaxValue;
 
-    /// <param name="expectedPeers">The number of other members; <see cref="int.MaxValue"/> if unknown.</param>
-    public void Poll(long now, int expectedPeers)
+    public void Poll(long now)
     {
-        // A member that this node could not hear may have drawn the clients until it left.
-        var hasMemberLeft = expectedPeers < _expectedPeers && _expectedPeers != int.MaxValue;
-        _expectedPeers = expectedPeers;
-
         var isRepeatDue = now >= _nextRepeat;
         if (isRepeatDue)
             _nextRepeat = now + Interval;
@@ -28,7 +22,7 @@ internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
         foreach (var link in vips.Links)
         {
             // The end of an isolation needs no heartbeat, because the peer that took the addresses may have failed meanwhile.
-            var mustAnnounce = link.Isolation.TryCompleteOutage(now) || hasMemberLeft;
+            var mustAnnounce = link.Isolation.TryCompleteOutage(now);
             foreach (var peer in link.Peers)
                 mustAnnounce |= peer.TryCompleteOutage(microseconds) || (isRepeatDue && peer.IsLossy(microseconds));
             if (mustAnnounce)

@@ -144,23 +144,6 @@ public sealed class HeartbeatMonitorTests : IDisposable
         Assert.All(_test.HeartbeatDestinations, receiver => Assert.Equal(Heartbeat.Group, receiver));
     }
 
-    [Theory]
-    [InlineData(2, 1, true)]
-    [InlineData(1, 2, false)]
-    [InlineData(int.MaxValue, 1, false)]
-    public void Owner_announces_again_when_a_member_has_left(int before, int after, bool isAnnounced)
-    {
-        _test.Loop.Throttle.ExpectedPeers = before;
-        _test.Vips.Open(Vip() with { Garp = Vip().Garp with { Repeat = 1, Delay = TimeSpan.Zero, Verify = 0 } }, 100, _test.Link);
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.KeepFrames = true;
-
-        _test.Loop.Throttle.ExpectedPeers = after;
-        _test.Loop.ProcessPending();
-
-        Assert.Equal(isAnnounced, _test.Frames.Exists(frame => ArpFrame.TryRead(frame, out var arp) && arp.IsGratuitous));
-    }
-
     [Fact]
     public void Peer_with_a_new_mac_is_probed_at_the_new_mac()
     {
