@@ -17,6 +17,7 @@ internal sealed class TruthfulStatus : Invariant
         : base("status is never good while clients fail", site)
     {
         site.Clients.Requested += OnRequested;
+        faults.Beginning += RemoveEndedOutages;
         faults.Began += OnFault;
     }
 
@@ -36,6 +37,13 @@ internal sealed class TruthfulStatus : Invariant
             _outages.Remove(vip.Name);
         else
             _outages.TryAdd(vip.Name, (Site.Now, failure));
+    }
+
+    // One outage may end and the next begin between two requests.
+    private void RemoveEndedOutages()
+    {
+        foreach (var vip in Site.Vips.Where(vip => Site.Clients.FindFailure(vip) is null))
+            _outages.Remove(vip.Name);
     }
 
     // A node may be cut off just before it takes a VIP that had no owner. The clients then fail for a new cause, not yet detectable.

@@ -62,7 +62,8 @@ internal sealed class Clients(Site site)
         ConnectionReset?.Invoke(connection, by);
     }
 
-    private string? Connect(SiteVip vip)
+    /// <summary>The reason why a new client would fail now; null if it would be served.</summary>
+    public string? FindFailure(SiteVip vip)
     {
         if (_arp[vip.Index] is not { } machine)
             return "no node has announced the address";
@@ -70,9 +71,15 @@ internal sealed class Clients(Site site)
             return $"{machine.Name} does not respond";
         if (!process.Kernel.Accepts(vip))
             return $"{machine.Name} does not have the address";
-        if (process.FindRefusal() is { } refusal)
-            return refusal;
+        return process.FindRefusal();
+    }
 
+    private string? Connect(SiteVip vip)
+    {
+        if (FindFailure(vip) is { } failure)
+            return failure;
+
+        var process = _arp[vip.Index]!.Process!;
         var connection = Connections.Find(open => open.Vip == vip && open.Process == process);
         if (connection is null)
             Connections.Add(connection = new OpenConnection(vip, process));

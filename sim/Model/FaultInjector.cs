@@ -14,6 +14,9 @@ internal sealed class FaultInjector(Site site)
 
     private TimeSpan _healedAt;
 
+    /// <summary>A step is about to be injected.</summary>
+    public event Action? Beginning;
+
     /// <summary>A fault that lasts for some time has been injected.</summary>
     public event Action<Fault>? Began;
 
@@ -35,6 +38,7 @@ internal sealed class FaultInjector(Site site)
     public void Begin(Step step) => site.Simulation.After(TimeSpan.FromSeconds(step.Start), () =>
     {
         site.Simulation.Record("BEGIN", step.Fault.Description);
+        Beginning?.Invoke();
         Injected++;
         Inject(step.Fault);
         if (step.Duration == 0)
