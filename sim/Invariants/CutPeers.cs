@@ -28,7 +28,10 @@ internal sealed class CutPeers(Site site, FaultInjector faults, TimeSpan silence
 
     private void Observe(Machine machine, Machine peer, ref Contact contact)
     {
-        if (faults.Active.OfType<OneWayCut>().Any(cut => cut.Separates(machine.Name, peer.Name)))
+        var isCut = faults.Active.OfType<OneWayCut>().Any(cut => cut.Separates(machine.Name, peer.Name));
+        // If the machine becomes unreachable before the cut ends, the peer sees one unbroken silence.
+        var staysHidden = site.Now <= contact.HiddenUntil && !machine.IsReachable;
+        if (isCut || staysHidden)
             contact.HiddenUntil = site.Now + RepairTime;
         if (machine.Process is null)
             contact.HeardAt = null;
