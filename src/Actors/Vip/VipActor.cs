@@ -15,7 +15,7 @@ namespace HaActors.Actors.Vip;
 /// <summary>
 /// Applies the <see cref="OwnershipState"/> of one VIP to the redundancy engine. Created by the VIP supervisor, one per VIP. The supervisor
 /// forwards each transition of the VIP's state machine, and the current state after a restart. Stopping the actor leaves the state machine
-/// unchanged.
+/// running.
 /// </summary>
 internal sealed partial class VipActor : ReceiveActor, IWithTimers
 {
@@ -61,6 +61,13 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
         Akka.Actor.Props.Create(() => new VipActor(vip, engine, handover, time, handoverTimeout));
 
     protected override void PreStart() => Context.Parent.Tell(new VipMessages.VipActorStarted(_vip.Name));
+
+    // An agreement expires with this actor. Its priority would otherwise preempt the owner at any later time, without a prepared move.
+    protected override void PostStop()
+    {
+        if (_ownership is { Phase: OwnershipPhase.Agreed, Assignment: { } assignment })
+            _engine.SetPriority(_vip.Name, OwnerPriority.Claiming, assignment.Cause);
+    }
 
     // The log names the priority of the rank. The priorities of the other phases appear at the debug level.
     private static string DescribeRank(Assignment assignment)
