@@ -1,6 +1,6 @@
 # Sourced by ./ha test: builds what the chosen test projects need, runs them and counts the results.
 tests_log=$artifacts/test-results
-in_process=(Net Actors Config Import Host Architecture Embedded Engine Cluster Sim)
+in_process=(Net Proxy Actors Config Import Host Architecture Embedded Engine Cluster Sim)
 declare -A filters=()
 filter= mode= earlier_build=
 priority=()
@@ -112,7 +112,7 @@ run_beside_lab() {
 }
 
 # Net keeps two cores busy, and measures. Cluster mostly waits.
-run Net
+run Net Proxy
 # Pipelines, so that Ctrl-C ends both sides. Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
 run Actors Import >"$tests_log/Actors.log" | run Host
 run Cluster >"$tests_log/Cluster.log" | run Embedded Engine

@@ -3,9 +3,10 @@ using System.Text;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Probes;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy.Preface;
+using HaActors.Net.Traffic;
 using HaActors.Net.Wire;
 using HaActors.Net.Wire.Hpack;
+using HaActors.Proxy.Preface;
 
 namespace HaActors.Bench.Fuzz;
 

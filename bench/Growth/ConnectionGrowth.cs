@@ -1,5 +1,5 @@
 using HaActors.Net.Native.Processes;
-using HaActors.Net.Proxy.Core;
+using HaActors.Proxy.Core;
 
 namespace HaActors.Bench.Growth;
 

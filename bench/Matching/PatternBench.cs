@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using HaActors.Net.Proxy.Matching;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Bench.Matching;
 

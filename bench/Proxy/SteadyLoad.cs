@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Log;
+using HaActors.Proxy;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Bench.Proxy;
 

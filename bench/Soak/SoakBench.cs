@@ -1,7 +1,7 @@
 using System.Globalization;
 using HaActors.Lab.Network;
 using HaActors.Lab.Scenarios;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Bench.Soak;

@@ -26,13 +26,12 @@ using HaActors.Net.Link;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Names;
 using HaActors.Net.Providers;
-using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Relay;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using HaActors.Host.Cli;
-using HaActors.Net.Worker.Server;
+using HaActors.Proxy.Worker;
 
 namespace HaActors.Host;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Import;
 

@@ -7,7 +7,7 @@ using HaActors.Actors.Traffic;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests;

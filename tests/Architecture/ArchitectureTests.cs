@@ -26,10 +26,11 @@ public sealed partial class ArchitectureTests
 
     [Fact]
     public void Only_the_Native_folder_and_the_pooled_memory_block_contain_unsafe_code() => AssertNone(
-        Files("Net").Where(file => !file.Contains("/Net/Native/") && !file.EndsWith("/Proxy/Core/MemoryBlock.cs")), """\bunsafe\b""");
+        Files("Net").Concat(Files("Proxy")).Where(file => !file.Contains("/Net/Native/") && !file.EndsWith("/Proxy/Core/MemoryBlock.cs")),
+        """\bunsafe\b""");
 
     [Fact]
-    public void Proxy_core_knows_no_HTTP() => AssertNone(Files("Net/Proxy/Core"), "Http|Hpack");
+    public void Proxy_core_knows_no_HTTP() => AssertNone(Files("Proxy/Core"), "Http|Hpack");
 
     [Fact]
     public void Only_one_source_file_references_SharpPcap() =>
@@ -51,8 +52,8 @@ public sealed partial class ArchitectureTests
     }
 
     [Fact]
-    public void Net_project_does_not_reference_actors_or_hocon() => AssertNone(
-        Files("Net"), """\b(Akka|Hocon|Petabridge)\b""");
+    public void Net_and_Proxy_do_not_reference_actors_or_hocon() => AssertNone(
+        Files("Net").Concat(Files("Proxy")), """\b(Akka|Hocon|Petabridge)\b""");
 
     [Fact]
     public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");

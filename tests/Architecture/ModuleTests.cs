@@ -6,7 +6,10 @@ namespace HaActors.Architecture.Tests;
 public sealed class ModuleTests
 {
     private static readonly string[] Assemblies =
-        ["HaActors.Net", "HaActors.Actors", "HaActors.Config", "HaActors.Import", "haactors", "HaActors.PbmProtocol", "pbm"];
+    [
+        "HaActors.Net", "HaActors.Proxy", "HaActors.Actors", "HaActors.Config", "HaActors.Import", "haactors", "HaActors.PbmProtocol",
+        "pbm",
+    ];
 
     private static readonly ILookup<ModuleDependency, string> Causes = ModuleDependency.Read([.. Assemblies.Select(Assembly.Load)]);
 

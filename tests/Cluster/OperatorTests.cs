@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stats;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Limits;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Cluster.Tests;

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Proxy.Limits;
 
 namespace HaActors.Cluster.Tests;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using HaActors.Actors.Messages;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Cluster.Tests;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
+using HaActors.Proxy;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Import.Tests;

@@ -7,10 +7,10 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Status;
 using HaActors.Net.Tracking;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Admin;
 

@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using HaActors.Actors.Messages;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Admin;
 

@@ -3,9 +3,9 @@ using Akka.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model.Vips;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tracking;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Common;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Messages;
 

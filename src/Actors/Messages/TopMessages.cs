@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Messages;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Messages;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Serialization;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Actors.Model;
 

@@ -1,4 +1,4 @@
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Model;
 

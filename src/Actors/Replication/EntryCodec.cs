@@ -6,8 +6,8 @@ using HaActors.Actors.Model;
 using HaActors.Net.Connections;
 using HaActors.Net.Discovery;
 using HaActors.Net.Names;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Actors.Replication;
 

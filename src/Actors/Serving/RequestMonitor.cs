@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
 

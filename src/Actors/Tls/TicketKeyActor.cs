@@ -1,7 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tls;
 

@@ -1,6 +1,6 @@
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tls;
 

@@ -6,8 +6,8 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic;
 

@@ -1,4 +1,4 @@
-using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic;
 

@@ -5,8 +5,8 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic;
 

@@ -1,5 +1,5 @@
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic;
 

@@ -2,8 +2,8 @@ using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Names;
-using HaActors.Net.Proxy;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic;
 

@@ -9,8 +9,8 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic;
 

@@ -4,7 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
 using HaActors.Net.Status;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Config.Values;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

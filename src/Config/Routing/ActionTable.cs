@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Matching;
-using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Matching;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

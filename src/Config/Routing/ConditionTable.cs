@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Rules;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

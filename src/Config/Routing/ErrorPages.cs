@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using HaActors.Config.Syntax;
 using HaActors.Net.Files;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

@@ -3,7 +3,7 @@ using System.Net;
 using HaActors.Config.Syntax;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Config.Routing;
 

@@ -1,5 +1,5 @@
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
 

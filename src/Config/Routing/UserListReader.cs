@@ -1,6 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
-using HaActors.Net.Proxy.Matching;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Config.Routing;
 

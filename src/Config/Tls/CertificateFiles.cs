@@ -3,7 +3,7 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Config.Tls;
 

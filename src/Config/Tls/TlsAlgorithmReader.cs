@@ -1,5 +1,5 @@
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Config.Tls;
 

@@ -8,7 +8,7 @@ using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
-using HaActors.Net.Proxy.Log;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Config.Traffic;
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using HaActors.Net.Proxy.Matching;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Config.Values;
 

@@ -8,7 +8,7 @@ using HaActors.Actors.Model;
 using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Acme;

@@ -4,7 +4,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Host.Cli;
 

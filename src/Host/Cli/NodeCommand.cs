@@ -13,6 +13,7 @@ using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
+using HaActors.Host.Worker;
 using HaActors.Net.Connections;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Health.Factory;
@@ -22,14 +23,13 @@ using HaActors.Net.Link;
 using HaActors.Net.Names;
 using HaActors.Net.Native;
 using HaActors.Net.Providers;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Cli;
@@ -76,7 +76,7 @@ internal static partial class NodeCommand
             return RejectConfiguration(result, errors);
         }
 
-        var startErrors = StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess()).ToArray();
+        var startErrors = StartCheck.FindErrors(settings, interfaces, Preflight.Privileges.OfThisProcess()).ToArray();
         foreach (var startError in startErrors)
             errors.WriteLine($"haactors: {startError}");
         foreach (var note in RootPrograms.FindWarnings(settings.Services))
@@ -87,7 +87,7 @@ internal static partial class NodeCommand
             return ExitStatus.StartFailed;
         }
 
-        foreach (var restriction in Privileges.OfThisProcess().FindRestrictions(settings))
+        foreach (var restriction in Preflight.Privileges.OfThisProcess().FindRestrictions(settings))
             LogConfigWarning(logs.CreateLogger("host"), restriction);
         var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload"));
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);

@@ -8,8 +8,8 @@ using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
-using HaActors.Net.Proxy.Tls;
-using HaActors.Net.Worker;
+using HaActors.Host.Worker;
+using HaActors.Proxy.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Cli;

@@ -1,8 +1,8 @@
 using HaActors.Actors;
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Traffic.Stats;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

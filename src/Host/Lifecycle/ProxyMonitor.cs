@@ -1,7 +1,7 @@
 using HaActors.Net.Common;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
-using HaActors.Net.Worker.Protocol;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

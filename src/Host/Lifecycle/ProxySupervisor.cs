@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using HaActors.Host.Upgrade;
+using HaActors.Host.Worker;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
-using HaActors.Net.Worker;
-using HaActors.Net.Worker.Protocol;
-using HaActors.Net.Worker.Server;
+using HaActors.Proxy.Protocol;
+using HaActors.Proxy.Worker;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;

@@ -1,6 +1,6 @@
 using HaActors.Config;
-using HaActors.Net.Proxy.Log;
-using HaActors.Net.Worker;
+using HaActors.Host.Worker;
+using HaActors.Proxy.Log;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Logging;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using HaActors.Config.Routing;
 using HaActors.Host.Common;
 using HaActors.Net.Common;
-using HaActors.Net.Proxy.Log;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Host.Manual;
 

@@ -5,7 +5,7 @@ using HaActors.Host.Logging;
 using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Host.Preflight;
 

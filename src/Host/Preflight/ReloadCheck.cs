@@ -2,7 +2,7 @@ using System.Net;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Logging;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Host.Preflight;
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Host.Worker;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Upgrade;
-using HaActors.Net.Worker;
 
 namespace HaActors.Host.Upgrade;
 

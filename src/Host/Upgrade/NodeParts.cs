@@ -1,12 +1,12 @@
 using HaActors.Actors;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.State;
+using HaActors.Host.Worker;
 using HaActors.Net.Forwarding;
-using HaActors.Net.Proxy.Limits;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Host.Upgrade;
 

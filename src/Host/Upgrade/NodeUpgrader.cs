@@ -1,6 +1,6 @@
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Worker;
 using HaActors.Net.Native;
-using HaActors.Net.Worker;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Upgrade;

@@ -1,10 +1,10 @@
 using System.Net.Sockets;
 using HaActors.Host.Common;
+using HaActors.Host.Worker;
 using HaActors.Net.Link;
 using HaActors.Net.Native;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Upgrade;
-using HaActors.Net.Worker;
 using HaActors.PbmProtocol;
 using Microsoft.Extensions.Logging;
 

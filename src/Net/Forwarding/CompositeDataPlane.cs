@@ -1,14 +1,9 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Failures;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stats;
-using HaActors.Net.Proxy.Stick;
-using HaActors.Net.Proxy.Tls;
-using HaActors.Net.Proxy.Top;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Net.Forwarding;
 

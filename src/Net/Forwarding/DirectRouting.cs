@@ -3,8 +3,8 @@ using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;

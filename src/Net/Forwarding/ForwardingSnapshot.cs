@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Steering;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;

@@ -6,9 +6,9 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
 using HaActors.Net.Steering;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 using Microsoft.Extensions.Logging;
 

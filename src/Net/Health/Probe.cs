@@ -2,7 +2,7 @@ using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy.Preface;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Net.Health;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Stats;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Admin;

@@ -5,7 +5,7 @@ using HaActors.Actors.Traffic;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Health;

@@ -9,9 +9,9 @@ using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Actors.Traffic.Stick;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stats;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Limits;
 
 namespace HaActors.Actors.Tests.Replication;
 

@@ -9,7 +9,7 @@ using HaActors.Actors.Serialization;
 using HaActors.Actors.Tests.Placement.Solver;
 using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Health;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serialization;

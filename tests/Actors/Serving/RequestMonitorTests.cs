@@ -1,7 +1,7 @@
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serving;

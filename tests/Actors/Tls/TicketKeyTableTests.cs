@@ -1,6 +1,6 @@
 using HaActors.Actors.Model;
 using HaActors.Actors.Tls;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Tls;

@@ -1,6 +1,6 @@
 using System.Net;
 using HaActors.Actors.Traffic;
-using HaActors.Net.Proxy.Http2;
+using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http2;
 
 namespace HaActors.Actors.Tests.Traffic;

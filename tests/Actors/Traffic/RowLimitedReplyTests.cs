@@ -3,7 +3,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stick;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tests.Traffic;
 

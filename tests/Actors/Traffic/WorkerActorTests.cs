@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Serving;
 using HaActors.Actors.Traffic;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tests.Traffic;
 

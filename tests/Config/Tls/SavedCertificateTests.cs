@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Files;
-using HaActors.Net.Proxy.Tls;
+using HaActors.Proxy.Tls;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Tls;

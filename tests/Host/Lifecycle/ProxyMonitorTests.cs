@@ -1,8 +1,8 @@
 using HaActors.Host.Lifecycle;
-using HaActors.Net.Proxy.Core;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
-using HaActors.Net.Worker.Protocol;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Protocol;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Lifecycle;

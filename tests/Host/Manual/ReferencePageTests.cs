@@ -4,8 +4,8 @@ using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Manual;
-using HaActors.Net.Proxy.Log;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Host.Tests.Manual;
 

@@ -7,7 +7,7 @@ using HaActors.Config;
 using HaActors.Host.Logging;
 using HaActors.Host.Preflight;
 using HaActors.Net.Passwords;
-using HaActors.Net.Proxy.Log;
+using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.Unicode;
 using System.Threading.Channels;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Log;
+using HaActors.Proxy;
+using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 

@@ -1,8 +1,6 @@
 using System.Net;
-using HaActors.Net.Proxy.Failures;
-using HaActors.Net.Proxy.Stats;
-using HaActors.Net.Proxy.Top;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;

@@ -1,5 +1,5 @@
 using System.Net;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Tests.Proxy;
 

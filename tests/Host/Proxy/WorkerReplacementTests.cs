@@ -1,9 +1,9 @@
 using System.Net;
+using HaActors.Host.Worker;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy.Stats;
-using HaActors.Net.Proxy.Stick;
-using HaActors.Net.Worker;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;

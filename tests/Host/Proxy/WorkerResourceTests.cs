@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using HaActors.Host.Worker;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Log;
-using HaActors.Net.Worker;
+using HaActors.Proxy.Log;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;

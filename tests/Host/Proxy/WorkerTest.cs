@@ -3,9 +3,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Threading.Channels;
+using HaActors.Host.Worker;
 using HaActors.Net.Model;
-using HaActors.Net.Worker;
-using HaActors.Net.Worker.Protocol;
+using HaActors.Net.Traffic;
+using HaActors.Proxy.Protocol;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 

@@ -11,7 +11,7 @@ using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
+using HaActors.Proxy;
 
 namespace HaActors.Lab.Tests.Import;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Lab.Tests.Traffic;
 

@@ -2,8 +2,8 @@ using System.Net;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy;
 
 namespace HaActors.Lab.Tests.Traffic;
 

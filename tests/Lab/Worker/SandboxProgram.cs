@@ -11,7 +11,7 @@ using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Processes;
 using HaActors.Net.Native.Tls;
-using HaActors.Net.Sandbox;
+using HaActors.Proxy.Sandbox;
 
 namespace HaActors.Lab.Tests.Worker;
 

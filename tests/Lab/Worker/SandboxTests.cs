@@ -4,7 +4,7 @@ using HaActors.Lab.Network;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Sandbox;
-using HaActors.Net.Sandbox;
+using HaActors.Proxy.Sandbox;
 
 namespace HaActors.Lab.Tests.Worker;
 

@@ -7,8 +7,8 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Tests.Link;
+using HaActors.Net.Traffic.Stats;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Net.Tests.Forwarding;

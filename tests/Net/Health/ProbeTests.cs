@@ -6,7 +6,7 @@ using HaActors.Net.Health.Factory;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
-using HaActors.Net.Tests.Proxy;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health;
 

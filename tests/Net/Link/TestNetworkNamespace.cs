@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using HaActors.Net.Tests.Proxy;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Link;
 

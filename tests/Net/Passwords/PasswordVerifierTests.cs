@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
-using HaActors.Net.Tests.Proxy;
 
 namespace HaActors.Net.Tests.Passwords;
 
 public sealed class PasswordVerifierTests
 {
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
+
     [Fact]
     public void Client_with_many_pending_password_checks_is_limited_and_does_not_delay_other_clients()
     {
@@ -18,12 +19,12 @@ public sealed class PasswordVerifierTests
         proceed.Set();
 
         Assert.Equal(PasswordVerifier.MaxWaitingPerClient, accepted);
-        using var timeout = new CancellationTokenSource(ProxyFixture.TestTimeout);
+        using var timeout = new CancellationTokenSource(TestTimeout);
         Assert.Equal([1, 2, 1], completed.GetConsumingEnumerable(timeout.Token).Take(3).ToArray());
 
         bool TryAdd(ushort client) => verifier.TryAdd(new PasswordCheck(users, "a:b"u8.ToArray(), client, (_, _) =>
         {
-            proceed.Wait(ProxyFixture.TestTimeout);
+            proceed.Wait(TestTimeout);
             completed.Add(client);
         }));
     }

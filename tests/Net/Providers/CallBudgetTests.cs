@@ -1,4 +1,5 @@
 using HaActors.Net.Providers;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Providers;
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Redundancy;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Redundancy.MachineDriver;
 
 namespace HaActors.Net.Tests.Redundancy;

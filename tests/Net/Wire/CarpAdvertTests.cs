@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Wire.CarpFrames;
 using static HaActors.Net.Tests.Wire.VrrpFrames;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Wire.VrrpFrames;
 
 namespace HaActors.Net.Tests.Wire;

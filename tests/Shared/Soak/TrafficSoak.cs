@@ -5,8 +5,8 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy;
 
 namespace HaActors.Tests.Shared;
 

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Admin.Haproxy;
 

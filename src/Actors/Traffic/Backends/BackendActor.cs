@@ -9,7 +9,7 @@ using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;
 

@@ -4,7 +4,7 @@ using HaActors.Actors.Health;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;
 

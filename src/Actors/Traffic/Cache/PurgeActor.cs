@@ -3,7 +3,7 @@ using Akka.Event;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
-using HaActors.Net.Proxy;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Cache;
 

@@ -5,7 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic.Top;
-using HaActors.Net.Proxy;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Failures;
 

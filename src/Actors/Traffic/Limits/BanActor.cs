@@ -5,7 +5,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Actors.Traffic.Limits;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Actors.Traffic.Limits;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Stats;
 

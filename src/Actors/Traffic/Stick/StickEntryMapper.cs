@@ -1,6 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Stick;
 

@@ -3,8 +3,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stick;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Stick;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Top;
 

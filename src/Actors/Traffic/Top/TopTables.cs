@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Top;
 

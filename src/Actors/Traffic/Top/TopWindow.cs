@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Top;
 

@@ -8,8 +8,9 @@ using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Limits;
 
 namespace HaActors.Host.Admin.Commands;
 

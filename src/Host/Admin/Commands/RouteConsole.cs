@@ -1,7 +1,7 @@
 using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Commands;
 

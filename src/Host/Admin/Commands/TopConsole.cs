@@ -1,6 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Config.Values;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Commands;
 

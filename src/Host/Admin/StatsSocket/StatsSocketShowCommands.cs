@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Host.Admin.StatsSocket;
 

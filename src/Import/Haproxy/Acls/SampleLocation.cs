@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using HaActors.Net.Proxy.Matching;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Acls;
 

@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Syntax;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Import.Haproxy.Rules;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Import.Haproxy.Acls;
-using HaActors.Net.Proxy.Matching;
-using HaActors.Net.Proxy.Rules;
+using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Import.Haproxy.Rules;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using HaActors.Import.Haproxy.Syntax;
-using HaActors.Net.Proxy.Log;
+using HaActors.Proxy.Log;
 
 namespace HaActors.Import.Haproxy.Sections;
 

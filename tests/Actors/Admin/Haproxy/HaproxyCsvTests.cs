@@ -3,8 +3,8 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Admin.Haproxy;

@@ -6,7 +6,7 @@ using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic.Backends;

@@ -1,8 +1,9 @@
 using System.Text;
 using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Failures;
-using HaActors.Net.Proxy.Failures;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Failures;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic.Failures;

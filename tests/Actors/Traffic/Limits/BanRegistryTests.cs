@@ -1,6 +1,6 @@
 using System.Net;
 using HaActors.Actors.Traffic.Limits;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Net.Traffic.Limits;
 
 namespace HaActors.Actors.Tests.Traffic.Limits;
 

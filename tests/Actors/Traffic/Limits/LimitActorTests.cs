@@ -3,7 +3,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Limits;
+using HaActors.Proxy.Limits;
 
 namespace HaActors.Actors.Tests.Traffic.Limits;
 

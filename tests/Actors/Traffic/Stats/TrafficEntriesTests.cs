@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Stats;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Tests.Traffic.Stats;
 

@@ -2,7 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Top;
-using HaActors.Net.Proxy.Top;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic.Top;

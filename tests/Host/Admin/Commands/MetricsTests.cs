@@ -5,9 +5,9 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Host.Tests.Admin.Commands;
 

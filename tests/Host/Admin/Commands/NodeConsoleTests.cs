@@ -1,7 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
-using HaActors.Net.Proxy;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Tests.Admin.Commands;
 

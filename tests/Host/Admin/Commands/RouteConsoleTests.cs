@@ -2,7 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Net.Proxy.Tracing;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands;

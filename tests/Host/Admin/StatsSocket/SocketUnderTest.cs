@@ -10,8 +10,8 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;

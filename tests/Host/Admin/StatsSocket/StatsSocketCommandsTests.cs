@@ -1,7 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;
 

@@ -342,7 +342,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
                 Sender.Tell(new AdminMessages.CounterTable([new("adverts", "dropped", "BadChecksum", 3)])));
             Receive<AdminMessages.GetTrafficCsv>(_ =>
                 Sender.Tell(new AdminMessages.TrafficCsv(
-                    [[.. Line("shop")], [.. Line("shop-internal")]], new Net.Proxy.DataPlaneCounters([], []))));
+                    [[.. Line("shop")], [.. Line("shop-internal")]], new Net.Traffic.DataPlaneCounters([], []))));
             Receive<AdminMessages.GetTraffic>(_ =>
                 Sender.Tell(new AdminMessages.TrafficTable([new("frontend", "", "www", "h1", "open", 2, 1, 0, 5, 9, 100, 200)])));
             Receive<AdminMessages.GetHealth>(_ => Sender.Tell(new AdminMessages.HealthTable(

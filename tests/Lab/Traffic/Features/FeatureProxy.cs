@@ -3,8 +3,9 @@ using System.Net;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Features;

@@ -6,9 +6,9 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Log;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy;
+using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Haproxy;

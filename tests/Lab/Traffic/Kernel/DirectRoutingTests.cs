@@ -5,7 +5,7 @@ using HaActors.Lab.Network;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Traffic.Kernel.DirectRoutingSite;
 

@@ -1,6 +1,7 @@
 using HaActors.Net.Health;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health.Databases;
 

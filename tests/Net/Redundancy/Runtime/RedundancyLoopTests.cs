@@ -2,6 +2,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Netlink;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;

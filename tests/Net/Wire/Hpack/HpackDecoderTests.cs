@@ -1,5 +1,6 @@
 using HaActors.Net.Wire.Hpack;
-using static HaActors.Net.Tests.Wire.Hpack.FieldList;
+using HaActors.Tests.Shared;
+using static HaActors.Tests.Shared.FieldList;
 
 namespace HaActors.Net.Tests.Wire.Hpack;
 

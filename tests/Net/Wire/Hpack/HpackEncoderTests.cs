@@ -2,6 +2,7 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using HaActors.Net.Wire.Hpack;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Wire.Hpack;
 

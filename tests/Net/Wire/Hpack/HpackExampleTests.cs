@@ -1,4 +1,5 @@
 using HaActors.Net.Wire.Hpack;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Wire.Hpack;
 

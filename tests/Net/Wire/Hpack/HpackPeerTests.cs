@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using HaActors.Net.Wire.Hpack;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Wire.Hpack;
 

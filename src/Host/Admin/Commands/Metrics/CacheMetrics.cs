@@ -1,4 +1,4 @@
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;

@@ -3,7 +3,7 @@ using System.Globalization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Common;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic.Stats;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;

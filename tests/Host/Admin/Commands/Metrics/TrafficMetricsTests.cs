@@ -2,8 +2,8 @@ using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Net.Health;
-using HaActors.Net.Proxy;
-using HaActors.Net.Proxy.Stats;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands.Metrics;

@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tests.Wire;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime.Adverts;

@@ -3,6 +3,7 @@ using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tests.Wire;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime.Adverts;

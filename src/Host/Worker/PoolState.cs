@@ -1,0 +1,65 @@
+using HaActors.Net.Files;
+using HaActors.Net.Model;
+using HaActors.Proxy.Protocol;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// The server pools that the proxy should use, with their files as they were when the settings were applied. Used by the control thread.
+/// </summary>
+internal sealed class PoolState(GrantTable grants)
+{
+    private static readonly HttpPoolSettings NoHttp = new();
+
+    private readonly Dictionary<string, Entry> _pools = [];
+    private readonly HashSet<string> _sticky = [];
+
+    public bool HasStickTables => _sticky.Count > 0;
+
+    public bool NeedsTransparentSockets => _pools.Values.Any(entry => entry.Pool.Balancing.SourceClient);
+
+    /// <summary>The files that pools load again when their client certificate is renewed.</summary>
+    public FileSnapshot RenewalFiles =>
+        FileSnapshot.Merge(_pools.Values.Where(entry => entry.Pool.Tls?.Certificate is not null).Select(entry => entry.Trust));
+
+    public bool Contains(string backend) => _pools.ContainsKey(backend);
+
+    /// <inheritdoc cref="Net.Traffic.IDataPlane.ReplacePool"/>
+    public void Replace(ServerPool pool, WorkerProcess? worker)
+    {
+        var previous = _pools.GetValueOrDefault(pool.Name);
+        // Every change of a server's health replaces the pool. The worker then neither receives nor compiles the rules again.
+        var keepsHttp = ReferenceEquals(previous?.Pool.Http, pool.Http);
+        var entry = new Entry(
+            pool,
+            previous is not null && previous.Pool.Tls == pool.Tls ? previous.Trust : SettingsFiles.ReadTrust(pool),
+            keepsHttp ? previous!.Maps : SettingsFiles.ReadMaps(pool));
+        grants.Set(pool.Name, BrokerGrants.Of(pool));
+        try
+        {
+            worker?.Apply(keepsHttp ? new WorkerRequest.ReplacePool(pool with { Http = NoHttp }, true, entry.Trust) : entry.ToRequest());
+        }
+        catch (ListenException)
+        {
+            grants.Set(pool.Name, previous is null ? BrokerGrants.None : BrokerGrants.Of(previous.Pool));
+            throw;
+        }
+
+        _pools[pool.Name] = entry;
+        if (pool.Balancing.Stick is null)
+            _sticky.Remove(pool.Name);
+        else
+            _sticky.Add(pool.Name);
+    }
+
+    public void Replay(WorkerProcess worker)
+    {
+        foreach (var entry in _pools.Values)
+            worker.Apply(entry.ToRequest());
+    }
+
+    private sealed record Entry(ServerPool Pool, FileSnapshot Trust, FileSnapshot Maps)
+    {
+        public WorkerRequest.ReplacePool ToRequest() => new(Pool, KeepsHttp: false, FileSnapshot.Merge([Trust, Maps]));
+    }
+}

@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>What a node passes to the program that replaces it in the same process: its workers and its descriptors.</summary>
+/// <param name="Loops">The number of sockets of each listener.</param>
+/// <param name="Broker">The receiving and the sending end of the broker's queue.</param>
+public sealed partial record ProxyHandoff(
+    int Loops, ImmutableArray<HeldWorker> Workers, ImmutableArray<HeldListener> Listeners, ImmutableArray<int> Broker, BrokerGrants Grants)
+{
+    public const int CurrentFormat = 1;
+
+    public int Format { get; init; } = CurrentFormat;
+
+    /// <summary>The counters of the workers that have ended, as a worker would send them; null if none has.</summary>
+    public string? EndedCounters { get; init; }
+
+    /// <summary>The descriptors that must stay open.</summary>
+    [JsonIgnore]
+    public IEnumerable<int> Descriptors => Workers.SelectMany(worker => new[] { worker.Output, worker.Control, worker.Lifeline })
+        .Concat(Listeners.SelectMany(listener => listener.Sockets)).Concat(Broker);
+
+    /// <exception cref="JsonException">The text is damaged, or of another format.</exception>
+    public static ProxyHandoff FromJson(string json) => JsonSerializer.Deserialize(json, ProxyHandoffJson.Default.ProxyHandoff) switch
+    {
+        { Format: CurrentFormat } handoff => handoff,
+        var other => throw new JsonException($"the proxy's state has format {other?.Format}; this version reads format {CurrentFormat}"),
+    };
+
+    public string ToJson() => JsonSerializer.Serialize(this, ProxyHandoffJson.Default.ProxyHandoff);
+
+    [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+    [JsonSerializable(typeof(ProxyHandoff))]
+    private sealed partial class ProxyHandoffJson : JsonSerializerContext;
+}
+
+/// <summary>A running worker and the node's ends of its sockets.</summary>
+public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Output, int Control, int Lifeline);
+
+/// <summary>The listening sockets of an endpoint.</summary>
+public sealed record HeldListener(string Endpoint, ImmutableArray<int> Sockets);
+
+/// <summary>What the broker opens for workers.</summary>
+/// <param name="Sockets">The paths of servers.</param>
+public sealed record BrokerGrants(ImmutableArray<string> Sockets, ImmutableArray<StaticFolder> Folders)
+{
+    internal static readonly BrokerGrants None = new([], []);
+
+    internal IEnumerable<object> Items => Sockets.Concat<object>(Folders);
+
+    internal static BrokerGrants Of(ServerPool pool) => new(
+        [.. pool.Members.Concat(pool.Servers).Concat(pool.BoundOnly).Where(each => each.IsUnixSocket).Select(each => each.Host).Distinct()],
+        pool.Http.Folder is { } folder ? [folder] : []);
+}

@@ -1,0 +1,160 @@
+using HaActors.Net.Native;
+using HaActors.Net.Traffic;
+using HaActors.Proxy.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// Holds the state of the proxy, and starts workers with it. Used by the control thread, except for <see cref="IProxyWorker"/>,
+/// <see cref="Detach"/> and <see cref="Reattach"/>.
+/// </summary>
+internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
+{
+    // Owns the grants of the previous program. No backend has this name.
+    private const string PreviousProgram = "";
+
+    private readonly ControlThread _control;
+    private readonly WorkerOptions _options;
+    private readonly ILogger _logger;
+    private readonly ResourceBroker _broker;
+    private readonly TaskCompletionSource<WorkerStarted> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ManualResetEventSlim _attached = new(initialState: true);
+    private volatile WorkerFailure? _failure;
+
+    public ProxyLifecycle(ControlThread control, WorkerOptions options, ProxyHandoff? inherited, ILogger logger)
+    {
+        _control = control;
+        _options = options with { Loops = inherited?.Loops ?? options.Loops };
+        _logger = logger;
+        _broker = new ResourceBroker(inherited?.Broker, TimeProvider.System);
+        _broker.Grants.Set(PreviousProgram, inherited?.Grants ?? BrokerGrants.None);
+        _broker.Start();
+        Workers = new WorkerSet(control, cause => Report(new WorkerFailure(cause, HasRun: true)), logger)
+        {
+            EndedCounters = inherited?.EndedCounters,
+        };
+        Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? []);
+        Pools = new PoolState(_broker.Grants);
+        Log = new LogState(_broker);
+        Shared = new SharedState(control, () => Workers.Current, Pools);
+        foreach (var descriptor in inherited?.Descriptors ?? [])
+            FileDescriptor.SetCloseOnExec(descriptor);
+        control.Post(() =>
+        {
+            foreach (var worker in inherited?.Workers ?? [])
+                Workers.Adopt(worker);
+            if (TryStartWorker() is { } error)
+                _started.SetException(error);
+        });
+    }
+
+    public WorkerSet Workers { get; }
+
+    public FrontendState Frontends { get; }
+
+    public PoolState Pools { get; }
+
+    public LogState Log { get; }
+
+    public SharedState Shared { get; }
+
+    public bool IsStopping { get; set; }
+
+    public bool IsDisposed { get; private set; }
+
+    public Task<WorkerStarted> Started => _started.Task;
+
+    public WorkerFailure? Failure => _failure;
+
+    public Action<WorkerFailure?>? Observer { get; set; }
+
+    public void Restart() => _control.Post(() =>
+    {
+        if (Workers.Current is null && !IsDisposed)
+            TryStartWorker();
+    });
+
+    /// <inheritdoc cref="WorkerSet.Start"/>
+    public void StartWorker(bool isTransparent) => Workers.Start(_options, isTransparent, worker =>
+    {
+        var started = worker.Initialize(_options.Loops, _options.Limits, _broker.Queue[1]);
+        Shared.Replay(worker);
+        Log.Replay(worker);
+        worker.Send(new WorkerRequest.SetStopping(IsStopping));
+        Pools.Replay(worker);
+        if (Pools.HasStickTables)
+            Workers.CopyStickEntries(worker, backend: null);
+        // Last, because the worker then accepts clients.
+        Frontends.Replay(worker);
+        // Unlike the commands, this call fails if the worker has ended meanwhile.
+        worker.Call(new WorkerRequest.ReadHealth());
+        LogStarted(_logger, worker.Id, started.Sandbox);
+        _started.TrySetResult(started);
+    });
+
+    public void RetireInherited()
+    {
+        Frontends.CloseInherited();
+        Workers.RetireOld();
+        _broker.Grants.Set(PreviousProgram, BrokerGrants.None);
+    }
+
+    /// <inheritdoc cref="WorkerProxy.Detach"/>
+    public ProxyHandoff Detach()
+    {
+        var handoff = new TaskCompletionSource<ProxyHandoff>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _attached.Reset();
+        _control.Post(() =>
+        {
+            _broker.Pause();
+            handoff.SetResult(new ProxyHandoff(
+                _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All)
+            {
+                EndedCounters = Workers.EndedCounters,
+            });
+            _attached.Wait();
+            _broker.Start();
+        });
+        return handoff.Task.GetAwaiter().GetResult();
+    }
+
+    public void Reattach() => _attached.Set();
+
+    public void Dispose()
+    {
+        if (IsDisposed)
+            return;
+        IsDisposed = true;
+        Frontends.Dispose();
+        Workers.Dispose();
+        _broker.Dispose();
+        Log.Dispose();
+    }
+
+    private WorkerStartException? TryStartWorker()
+    {
+        try
+        {
+            StartWorker(Started.IsCompleted ? Pools.NeedsTransparentSockets : _options.NeedsTransparentSockets);
+            Report(null);
+            return null;
+        }
+        catch (WorkerStartException error)
+        {
+            Report(new WorkerFailure(error.Message, HasRun: false));
+            return error;
+        }
+    }
+
+    private void Report(WorkerFailure? failure)
+    {
+        var isNews = failure is not null || _failure is not null;
+        _failure = failure;
+        if (isNews)
+            Observer?.Invoke(failure);
+    }
+
+    [LoggerMessage(LogLevel.Information, "Worker {Id} carries the traffic: {Sandbox}")]
+    private static partial void LogStarted(ILogger logger, int id, string sandbox);
+}

@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Text;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Network;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Folders;
+using HaActors.Proxy.Log;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// Opens Unix sockets and static files for the workers, with the node's permissions, and only those that the configuration names. The
+/// requests are untrusted; see <see cref="BrokerClient"/>. Has its own thread, which never waits for a worker or a disk.
+/// </summary>
+internal sealed class ResourceBroker : IDisposable
+{
+    // About 10,000 requests, which may wait during an upgrade.
+    private const int QueueBytes = 4 << 20;
+
+    private static readonly TimeSpan PauseTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly EventFd _wake = new();
+    private Thread? _thread;
+    private int _openFiles;
+
+    /// <param name="queue">See <see cref="Queue"/>; null to create it.</param>
+    public ResourceBroker(ImmutableArray<int>? queue, TimeProvider time)
+    {
+        Queue = queue ?? CreateQueue();
+        Grants = new GrantTable(time);
+    }
+
+    /// <summary>The receiving end of the request queue, and the sending end for the workers.</summary>
+    public ImmutableArray<int> Queue { get; }
+
+    public GrantTable Grants { get; }
+
+    public SyslogTarget? Syslog { get; set; }
+
+    public void Start()
+    {
+        _wake.Drain();
+        _thread = new Thread(Run) { Name = "ha-broker", IsBackground = true };
+        _thread.Start();
+    }
+
+    /// <summary>Answers the requests that were begun, and leaves the others in the queue.</summary>
+    public void Pause()
+    {
+        _wake.Signal();
+        _thread?.Join();
+        SpinWait.SpinUntil(() => Volatile.Read(ref _openFiles) == 0, PauseTimeout);
+    }
+
+    public void Dispose()
+    {
+        Pause();
+        _wake.Dispose();
+        FileDescriptor.CloseAll(Queue);
+    }
+
+    private static ImmutableArray<int> CreateQueue()
+    {
+        var (receiver, sender) = UnixSockets.CreatePair(UnixSocketType.SequencedPackets);
+        UnixSockets.SetSendBuffer(sender, QueueBytes);
+        return [receiver, sender];
+    }
+
+    private static void Reply(int socket, byte result, int descriptor)
+    {
+        _ = UnixSockets.Send(socket, [result], descriptor, waits: false);
+        _ = FileDescriptor.Close(socket);
+    }
+
+    private static void Reply(int socket, byte result, SafeHandle? handle) =>
+        Reply(socket, result, handle is null ? -1 : (int)handle.DangerousGetHandle());
+
+    private void Run()
+    {
+        var poll = new PollSet(Queue[0], _wake.Fd);
+        var request = new byte[BrokerClient.MaxRequestLength];
+        for (poll.Wait(-1); !poll.IsReady(1); poll.Wait(-1))
+        {
+            var length = UnixSockets.Receive(Queue[0], request, out var reply, waits: false);
+            if (reply >= 0 && length > 0)
+                Serve((BrokerRequest)request[0], request.AsSpan(1, length - 1), reply);
+            else if (reply >= 0)
+                _ = FileDescriptor.Close(reply);
+            else if (length == 0)
+                Thread.Sleep(1);    // a worker has shut the queue down, so it stays readable
+        }
+    }
+
+    private void Serve(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
+    {
+        switch (kind)
+        {
+            case BrokerRequest.UnixServer:
+                ConnectServer(argument, reply);
+                break;
+            case BrokerRequest.StaticFile when !DiskThreads.IsOverloaded && FileLookup.Parse(argument) is { } lookup
+                && Grants.Allows(lookup.Folder):
+                Interlocked.Increment(ref _openFiles);
+                DiskThreads.Run(() => OpenFile(lookup, reply));
+                break;
+            case BrokerRequest.Syslog:
+                using (var socket = Syslog?.Connect())
+                    Reply(reply, 0, socket);
+                break;
+            default:
+                _ = FileDescriptor.Close(reply);
+                break;
+        }
+    }
+
+    private void ConnectServer(ReadOnlySpan<byte> path, int reply)
+    {
+        var name = Encoding.UTF8.GetString(path);
+        var socket = Grants.Allows(name) ? Sockets.Open(SocketName.FamilyUnix) : -1;
+        var isConnected = socket >= 0 && Sockets.ConnectUnix(socket, Encoding.UTF8.GetBytes(name)) == 0;
+        Reply(reply, 0, isConnected ? socket : -1);
+        _ = FileDescriptor.Close(socket);
+    }
+
+    private void OpenFile(FileLookup lookup, int reply)
+    {
+        var match = lookup.Open(out var file);
+        using (file)
+            Reply(reply, (byte)match, file?.SafeFileHandle);
+        Interlocked.Decrement(ref _openFiles);
+    }
+}

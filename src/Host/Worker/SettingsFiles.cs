@@ -1,0 +1,80 @@
+using HaActors.Net.Files;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// Reads the files that settings name instead of containing them: CAs, revocation lists and maps. Each method throws a
+/// <see cref="ListenException"/> if a file cannot be read.
+/// </summary>
+internal static class SettingsFiles
+{
+    public static FileSnapshot Read(FrontendSettings frontend) => Record($"ha.frontends.{frontend.Name}", () =>
+    {
+        if (frontend.Tls is { } tls)
+        {
+            foreach (var auth in tls.ClientAuthByName.Select(entry => entry.Auth).Append(tls.DefaultClientAuth).Distinct())
+                ReadAll(auth.CaFile, auth.CaFile is null ? null : auth.CrlFile);
+        }
+
+        ReadMaps([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []]);
+        foreach (var condition in frontend.Limits.Select(limit => limit.When).Append(frontend.Http?.MonitorFail))
+            ReadMaps(condition);
+    });
+
+    public static FileSnapshot ReadTrust(ServerPool pool) => Record($"ha.backends.{pool.Name}", () =>
+    {
+        if (pool.Tls is { Verify: true } tls)
+            ReadAll(tls.CaFile, tls.CrlFile);
+    });
+
+    public static FileSnapshot ReadMaps(ServerPool pool) =>
+        Record($"ha.backends.{pool.Name}", () => ReadMaps([.. pool.Http.Rules, .. pool.Http.ResponseRules]));
+
+    private static FileSnapshot Record(string key, Action read)
+    {
+        try
+        {
+            return FileSnapshot.Record(read);
+        }
+        catch (InputFileException error)
+        {
+            throw new ListenException($"{key}.tls: {error.Message}", Errno.Invalid);
+        }
+        catch (FormatException error)
+        {
+            throw new ListenException($"{key}: {error.Message}", Errno.Invalid);
+        }
+    }
+
+    private static void ReadAll(params string?[] files)
+    {
+        foreach (var file in files.OfType<string>())
+            InputFile.ReadBytes(file, InputFile.MaxBytes);
+    }
+
+    // Parsing a text reads its maps.
+    private static void ReadMaps(HttpRule[] rules)
+    {
+        foreach (var rule in rules)
+        {
+            CompiledRule.ParseText(rule.Action);
+            ReadMaps(rule.When);
+        }
+    }
+
+    private static void ReadMaps(HttpCondition? condition)
+    {
+        foreach (var leaf in condition?.Leaves ?? [])
+        {
+            if (leaf is HttpCondition.Text { Converters.Length: > 0 } text)
+                TextFormat.SplitAtCommas(text.Converters).ForEach(call => TextConverter.Parse(call));
+            else if (leaf is HttpCondition.Percent percent)
+                TextFormat.Parse(percent.Key);
+            else if (leaf is HttpCondition.FirstRequest request)
+                ReadMaps(request.Test);
+        }
+    }
+}

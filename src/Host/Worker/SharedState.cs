@@ -1,0 +1,80 @@
+using System.Collections.Concurrent;
+using System.Net;
+using HaActors.Net.Certificates;
+using HaActors.Net.Files;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Protocol;
+using static HaActors.Proxy.Protocol.WorkerRequest;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>The objects that the node's actors change directly. The worker has copies, which this class keeps up to date.</summary>
+internal sealed class SharedState
+{
+    private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
+    private readonly PoolState _pools;
+    private CertificateReplacements _accepted = new([], []);
+    private int _isBanUpdateQueued;
+
+    /// <param name="current">Returns the worker, on the control thread.</param>
+    public SharedState(ControlThread control, Func<WorkerProcess?> current, PoolState pools)
+    {
+        _pools = pools;
+        Guard.ListsChanged += () => Update(SendLists);
+        TicketKeys.Changed += () => Update(SendTicketKeys);
+        Certificates.Changed += () => Update(SendCertificates);
+        Certificates.ChallengesChanged += () => Update(SendChallenges);
+        // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
+        Guard.Bans.Changed += (network, end) =>
+        {
+            _changedBans[network] = end;
+            if (Interlocked.Exchange(ref _isBanUpdateQueued, 1) == 0)
+                control.Post(() => SendChangedBans(current()));
+        };
+
+        void Update(Action<WorkerProcess?> send) => control.Run(() => send(current()));
+    }
+
+    public ClientGuard Guard { get; } = new();
+
+    public TicketKeyRing TicketKeys { get; } = new();
+
+    public LiveCertificates Certificates { get; } = new();
+
+    public void Replay(WorkerProcess worker)
+    {
+        SendLists(worker);
+        worker.Send(new SetBans([.. Guard.Bans.All().Select(ban => new NetworkBan(ban.Network, ban.EndUnixMs))]));
+        SendTicketKeys(worker);
+        worker.Apply(new SetCertificates(_accepted, FileSnapshot.Empty));
+        SendChallenges(worker);
+    }
+
+    private void SendLists(WorkerProcess? worker) => worker?.Send(new SetClientLists(Guard.Lists));
+
+    private void SendTicketKeys(WorkerProcess? worker) => worker?.Send(new SetTicketKeys([.. TicketKeys.All.Select(key => key.Export())]));
+
+    // A new worker gets the last certificates that were accepted, so that a bad renewal cannot keep it from starting.
+    private void SendCertificates(WorkerProcess? worker)
+    {
+        var certificates = Certificates.Export();
+        worker?.Apply(new SetCertificates(certificates, _pools.RenewalFiles));
+        _accepted = certificates;
+    }
+
+    private void SendChallenges(WorkerProcess? worker) => worker?.Send(new SetChallenges([.. Certificates.Challenges?.Challenges ?? []]));
+
+    private void SendChangedBans(WorkerProcess? worker)
+    {
+        Volatile.Write(ref _isBanUpdateQueued, 0);
+        List<NetworkBan> bans = [];
+        foreach (var network in _changedBans.Keys)
+        {
+            if (_changedBans.TryRemove(network, out var end))
+                bans.Add(new NetworkBan(network, end));
+        }
+
+        worker?.Send(new SetBans([.. bans]));
+    }
+}

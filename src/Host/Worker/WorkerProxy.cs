@@ -1,0 +1,186 @@
+using System.Collections.Immutable;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// The proxy of a node, which runs in a worker process. The node remembers every setting, so that a new worker continues where the last one
+/// ended. While there is no worker, changes are only remembered, and queries find nothing.
+/// </summary>
+public sealed class WorkerProxy : IDataPlane
+{
+    /// <summary>How many old workers may be finishing their connections before an upgrade is refused.</summary>
+    public const int MaxRetiredWorkers = 32;
+
+    // Each worker numbers its sessions from 1.
+    private const long SessionsPerWorker = 1_000_000_000_000;
+
+    private readonly ControlThread _control = new();
+    private readonly ProxyLifecycle _proxy;
+    private readonly WorkerLimits _limits;
+
+    /// <summary>Begins to start the first worker. Calls wait for it.</summary>
+    /// <param name="inherited">The result of <see cref="Detach"/> in the program that this one has replaced.</param>
+    public WorkerProxy(WorkerOptions options, ILogger logger, ProxyHandoff? inherited = null)
+    {
+        _proxy = new ProxyLifecycle(_control, options, inherited, logger);
+        _limits = new WorkerLimits(_control, () => Current);
+    }
+
+    /// <summary>Completes when the first worker is ready, or fails with a <see cref="WorkerStartException"/>.</summary>
+    public Task<WorkerStarted> Started => _proxy.Started;
+
+    public IProxyWorker Worker => _proxy;
+
+    public ClientGuard Guard => _proxy.Shared.Guard;
+
+    public ILimitRegistry Limits => _limits;
+
+    public TicketKeyRing TicketKeys => _proxy.Shared.TicketKeys;
+
+    public LiveCertificates Certificates => _proxy.Shared.Certificates;
+
+    /// <summary>The process ID of the current worker; null while there is none.</summary>
+    public int? WorkerId => _control.Run(() => Current?.Id);
+
+    /// <summary>The number of old workers that still have connections.</summary>
+    public int RetiredWorkers => _control.Run(() => _proxy.Workers.Old.Count);
+
+    private WorkerProcess? Current => _proxy.Workers.Current;
+
+    public void OpenFrontend(FrontendSettings frontend) => ChangeFrontends(frontends =>
+    {
+        ObjectDisposedException.ThrowIf(_proxy.IsDisposed, this);
+        frontends.OpenFrontend(frontend, Current);
+        _limits.SetSettings(frontend);
+    });
+
+    public void CloseFrontend(string frontend) => ChangeFrontends(frontends => frontends.CloseFrontend(frontend, Current));
+
+    public void HoldBinds() => ChangeFrontends(frontends => frontends.SetHolding(true, Current));
+
+    public void ReleaseBinds() => ChangeFrontends(frontends => frontends.SetHolding(false, Current));
+
+    public void ReplacePool(ServerPool pool) => _control.Run(() =>
+    {
+        if (pool.Balancing.SourceClient && Current is { HasTransparentSockets: false })
+            ReplaceWorkerFor(pool);
+        var isNew = !_proxy.Pools.Contains(pool.Name);
+        _proxy.Pools.Replace(pool, Current);
+        if (isNew && pool.Balancing.Stick is not null && Current is not null)
+            _proxy.Workers.CopyStickEntries(Current, pool.Name);
+    });
+
+    public void SetStopping(bool isStopping) => _control.Run(() =>
+    {
+        _proxy.IsStopping = isStopping;
+        Current?.Send(new WorkerRequest.SetStopping(isStopping));
+    });
+
+    /// <summary>Sets the destination of the access log; null turns it off.</summary>
+    /// <exception cref="IOException">The file cannot be opened. The previous destination stays in use.</exception>
+    public void ConfigureLog(AccessLog? target) => _control.Run(() => _proxy.Log.Open(target, _proxy.Workers.All));
+
+    /// <summary>Opens the log file again, after it was rotated.</summary>
+    /// <inheritdoc cref="ConfigureLog" path="/exception"/>
+    public void ReopenLog() => _control.Run(() => _proxy.Log.Open(_proxy.Log.Target, _proxy.Workers.All));
+
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed) => _control.Run(() =>
+        (int)_proxy.Workers.All.Sum(worker => (long)worker.CallOr(0, new WorkerRequest.KillSessions(Translate(filter, worker), outcome))));
+
+    public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max) => _control.Run(() =>
+    {
+        var sessions = from worker in _proxy.Workers.All
+                       from session in worker.CallOr([], new WorkerRequest.ListSessions(Translate(filter, worker), max))
+                       select session with { Id = session.Id + (worker.Generation * SessionsPerWorker) };
+        return sessions.OrderBy(session => session.Id).Take(max).ToImmutableArray();
+    });
+
+    public IReadOnlyList<StickEntry> TakeStickChanges(int max) =>
+        _proxy.Pools.HasStickTables ? Call([], new WorkerRequest.TakeStickChanges(max)) : [];
+
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int max) =>
+        Call(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, from, max));
+
+    public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries)
+    {
+        ImmutableArray<StickEntry> all = [.. entries];
+        return Call(all, new WorkerRequest.MergeStickEntries(all));
+    }
+
+    public IReadOnlyList<StickTableInfo> ListStickTables() => Call([], new WorkerRequest.ListStickTables());
+
+    public int PurgeCache(CachePurge purge) => Call(0, new WorkerRequest.PurgeCache(purge));
+
+    public ImmutableArray<FailureCount> TakeFailures() => Call([], new WorkerRequest.TakeFailures());
+
+    public TopSample TakeTopSample() => Call(TopSample.Empty, new WorkerRequest.TakeTopSample());
+
+    public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => Call(
+        [new RouteStep("result", "The worker has not answered. The node's log has the reason.")], new WorkerRequest.TraceRoute(query));
+
+    public void ResetPeaks() => _control.Run(_proxy.Workers.ResetPeaks);
+
+    public DataPlaneCounters ReadCounters() => _control.Run(() =>
+    {
+        var counters = _proxy.Workers.ReadCounters();
+        HashSet<string> open = [.. _proxy.Frontends.Open, .. _proxy.Workers.InheritedFrontends];
+        return counters with { Frontends = [.. counters.Frontends.Select(each => each with { IsOpen = open.Contains(each.Frontend) })] };
+    });
+
+    /// <summary>Reads the budget and takes the internal errors of the current worker; null while there is none.</summary>
+    public ProxyHealth? ReadHealth() => Call<ProxyHealth>(null!, new WorkerRequest.ReadHealth());
+
+    /// <summary>
+    /// Describes the workers and descriptors for the next program. The workers continue alone, and all other calls wait until
+    /// <see cref="Reattach"/> or <see cref="Dispose"/>. So call it right before the process executes that program.
+    /// </summary>
+    public ProxyHandoff Detach() => _proxy.Detach();
+
+    /// <summary>Continues after <see cref="Detach"/>.</summary>
+    public void Reattach() => _proxy.Reattach();
+
+    /// <summary>Makes the workers of the previous program stop accepting. Call it when the frontends are open.</summary>
+    public void RetireInherited() => _control.Run(_proxy.RetireInherited);
+
+    /// <summary>Closes the listeners and stops all workers, which resets their sessions.</summary>
+    public void Dispose()
+    {
+        _proxy.Reattach();
+        _control.Run(_proxy.Dispose);
+        _control.Dispose();
+    }
+
+    private static SessionFilter Translate(SessionFilter filter, WorkerProcess worker) =>
+        filter with { Id = filter.Id - (worker.Generation * SessionsPerWorker) };
+
+    private T Call<T>(T fallback, WorkerRequest<T> request) =>
+        _control.Run(() => Current is null ? fallback : Current.CallOr(fallback, request));
+
+    private void ChangeFrontends(Action<FrontendState> change) => _control.Run(() =>
+    {
+        change(_proxy.Frontends);
+        Guard.Ports = _proxy.Frontends.Ports;
+    });
+
+    // A worker cannot regain a capability.
+    private void ReplaceWorkerFor(ServerPool pool)
+    {
+        try
+        {
+            _proxy.StartWorker(isTransparent: true);
+            _proxy.Workers.RetireOld();
+        }
+        catch (WorkerStartException error)
+        {
+            throw new ListenException($"ha.backends.{pool.Name}.source-client: {error.Message}", Errno.Invalid);
+        }
+    }
+}

@@ -1,0 +1,175 @@
+using System.Text.Json;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Traffic;
+using HaActors.Proxy.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>The current worker, and the old ones that are finishing their connections. Used by the control thread.</summary>
+/// <param name="onEnded">Called on the control thread with the cause, if the current worker crashes or hangs.</param>
+internal sealed partial class WorkerSet(ControlThread control, Action<string> onEnded, ILogger logger) : IDisposable
+{
+    private const int StickPageSize = 10_000;
+
+    // The tables can have 10 million entries each. The limit stops a worker that never ends the list.
+    private const int MaxStickPages = 100_000;
+
+    private static readonly DataPlaneCounters NoCounters = new([], []);
+
+    private readonly List<WorkerProcess> _old = [];
+    private DataPlaneCounters? _ended;
+    private int _generations;
+
+    /// <summary>Null from the end of a worker until its replacement is ready.</summary>
+    public WorkerProcess? Current { get; private set; }
+
+    public IReadOnlyList<WorkerProcess> Old => _old;
+
+    public IEnumerable<WorkerProcess> All => Current is null ? _old : _old.Prepend(Current);
+
+    /// <summary>See <see cref="ProxyHandoff.EndedCounters"/>.</summary>
+    public string? EndedCounters
+    {
+        get => _ended is null ? null : JsonSerializer.Serialize(_ended, WorkerJson.Trusted);
+        init => _ended = value is null ? null : JsonSerializer.Deserialize<DataPlaneCounters>(value, WorkerJson.Untrusted);
+    }
+
+    /// <summary>The frontends for which a worker of the previous program still accepts clients.</summary>
+    public IEnumerable<string> InheritedFrontends =>
+        from worker in _old
+        where !worker.IsRetired
+        from frontend in worker.Counters?.Frontends ?? []
+        where frontend.IsOpen
+        select frontend.Frontend;
+
+    public void Adopt(HeldWorker held)
+    {
+        _generations = Math.Max(_generations, held.Generation + 1);
+        var worker = WorkerProcess.Adopt(held, logger);
+        _old.Add(worker);
+        Watch(worker);
+    }
+
+    /// <summary>Starts a worker and makes it the current one. The previous one becomes old, but still accepts clients.</summary>
+    /// <param name="prepare">Brings the worker to the state of the proxy.</param>
+    /// <exception cref="WorkerStartException">Nothing has changed.</exception>
+    public void Start(WorkerOptions options, bool isTransparent, Action<WorkerProcess> prepare)
+    {
+        WorkerProcess? worker = null;
+        try
+        {
+            worker = WorkerProcess.Launch(options, _generations, isTransparent, logger);
+            prepare(worker);
+        }
+        catch (Exception error) when (error is LinuxException or ListenException or WorkerEndedException)
+        {
+            worker?.Dispose();
+            throw new WorkerStartException(error is WorkerEndedException ? $"it {worker!.Ended.Result}" : error.Message);
+        }
+
+        _generations++;
+        if (Current is not null)
+            _old.Add(Current);
+        Current = worker;
+        Watch(worker);
+    }
+
+    /// <summary>Makes the old workers stop accepting, and gives their stick tables and limit counts to the current one.</summary>
+    public void RetireOld()
+    {
+        foreach (var worker in _old.Where(worker => !worker.IsRetired))
+        {
+            worker.Retire();
+            LogRetired(logger, worker.Id);
+            if (Current is not { } current)
+                continue;
+            CopyStickEntries(worker, current, backend: null);
+            foreach (var batch in WorkerLimits.ReadCounts(request => worker.CallOr([], request)))
+                current.CallOr(false, new WorkerRequest.MergeCounts(batch));
+        }
+    }
+
+    /// <summary>Copies the stick tables of the workers that accept clients. The receiver needs them before it accepts any.</summary>
+    /// <param name="backend">Null for all backends.</param>
+    public void CopyStickEntries(WorkerProcess to, string? backend)
+    {
+        foreach (var worker in All.Where(worker => worker != to && !worker.IsRetired))
+            CopyStickEntries(worker, to, backend);
+    }
+
+    /// <summary>Returns the sum of all workers since the node started. Stops the retired workers that have no sessions left.</summary>
+    public DataPlaneCounters ReadCounters()
+    {
+        foreach (var worker in All.ToList())
+        {
+            worker.ReadCounters();
+            if (worker is { IsRetired: true, Counters: { } counters } && counters.Frontends.All(frontend => frontend.Sessions == 0))
+            {
+                LogFinished(logger, worker.Id);
+                Remove(worker);
+            }
+        }
+
+        var all = All.OrderByDescending(worker => worker.Generation).Select(worker => worker.Counters).Append(_ended);
+        return all.OfType<DataPlaneCounters>().DefaultIfEmpty(NoCounters).Aggregate(CounterSum.Add);
+    }
+
+    public void ResetPeaks()
+    {
+        foreach (var worker in All)
+            worker.Send(new WorkerRequest.ResetPeaks());
+        _ended = _ended is null ? null : CounterSum.ResetPeaks(_ended);
+    }
+
+    public void Dispose()
+    {
+        foreach (var worker in All.ToList())
+            Remove(worker);
+    }
+
+    private static void CopyStickEntries(WorkerProcess from, WorkerProcess to, string? backend)
+    {
+        var cursor = StickCursor.Start;
+        for (var pages = 0; cursor is not null && pages < MaxStickPages; pages++)
+        {
+            var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, cursor, StickPageSize));
+            to.CallOr([], new WorkerRequest.MergeStickEntries([.. page.Entries]));
+            cursor = page.Next;
+        }
+    }
+
+    private void Watch(WorkerProcess worker) =>
+        worker.Ended.ContinueWith(ended => control.Post(() => OnEnded(worker, ended.Result)), TaskScheduler.Default);
+
+    private void OnEnded(WorkerProcess worker, string cause)
+    {
+        if (!All.Contains(worker))
+            return;
+        var wasCurrent = worker == Current;
+        Remove(worker);
+        if (wasCurrent)
+            onEnded($"worker {worker.Id} {cause}");
+        else
+            LogOldWorkerEnded(logger, worker.Id, cause);
+    }
+
+    private void Remove(WorkerProcess worker)
+    {
+        if (!_old.Remove(worker))
+            Current = null;
+        worker.Dispose();
+        if (worker.Counters is { } counters)
+            _ended = _ended is null ? CounterSum.End(counters) : CounterSum.Add(CounterSum.End(counters), _ended);
+    }
+
+    [LoggerMessage(LogLevel.Information, "Old worker {Id} has stopped accepting and finishes its connections")]
+    private static partial void LogRetired(ILogger logger, int id);
+
+    [LoggerMessage(LogLevel.Information, "Old worker {Id} has finished its connections")]
+    private static partial void LogFinished(ILogger logger, int id);
+
+    [LoggerMessage(LogLevel.Error, "Old worker {Id} {Cause}; its connections are lost")]
+    private static partial void LogOldWorkerEnded(ILogger logger, int id, string cause);
+}

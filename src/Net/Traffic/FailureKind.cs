@@ -1,0 +1,46 @@
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Net.Traffic;
+
+/// <summary>The key by which failed requests or connections are grouped.</summary>
+/// <param name="Backend">Empty if no backend was selected. Likewise, <paramref name="Server"/> is empty if no server was selected.</param>
+/// <param name="Status">The HTTP status that the client received, or 0.</param>
+/// <param name="IsDenied">True if a rule or limit rejected a well-formed request.</param>
+public readonly record struct FailureKind(string Frontend, string Backend, string Server, int Status, SessionOutcome Outcome, bool IsDenied)
+{
+    /// <summary>
+    /// The kind under which new kinds of failure are counted once a <c>FailureRecorder</c> has reached its limit of distinct kinds.
+    /// </summary>
+    public static readonly FailureKind Other = new("", "", "", 0, default, false);
+
+    /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
+    public (string Cause, string Reason) Explain() => Outcome switch
+    {
+        _ when this == Other => ("other", "Too many different errors occurred within a second. The access log lists each of them."),
+        _ when IsDenied => ("denied", "A rule or limit rejected the request."),
+        SessionOutcome.NoServer when Backend.Length == 0 =>
+            ("no-backend", "No rule selected a backend, and the frontend has no default backend."),
+        SessionOutcome.NoServer => ("no-server", "The backend has no usable server: all are down, drained or in maintenance."),
+        SessionOutcome.ConnectFailed => ("connect-failed", "The server refused the connection or was unreachable."),
+        SessionOutcome.ConnectTimeout => ("connect-timeout", "The server did not accept the connection within timeout-connect."),
+        SessionOutcome.QueueTimeout => ("queue-timeout", "All servers stayed at their maxconn until timeout-queue expired."),
+        SessionOutcome.ServerTimeout => ("server-timeout", "The server sent nothing for timeout-server."),
+        SessionOutcome.ServerReset => ("server-reset", "The server closed or reset the connection prematurely."),
+        SessionOutcome.ServerDown => ("server-down", "The session was closed because its server was marked down."),
+        SessionOutcome.ServerHandshakeFailed => ("server-tls", "The TLS handshake with the server failed. Check its certificate."),
+        SessionOutcome.BadResponse => ("bad-response", "The server's response was not valid HTTP."),
+        SessionOutcome.BadRequest => ("bad-request", "The client's request was malformed, too large or not permitted."),
+        SessionOutcome.BadHeader => ("bad-proxy-header", "The client did not send the PROXY header that accept-proxy requires."),
+        SessionOutcome.RequestTimeout => ("request-timeout", "The client did not send a complete request in time."),
+        SessionOutcome.HandshakeFailed => ("client-tls", "The TLS handshake with the client failed."),
+        SessionOutcome.HeadersTooLarge =>
+            ("headers-too-large", "The response headers, with those from rules or a login service, exceed node.bufsize or 101 fields."),
+        SessionOutcome.NoResources => ("no-resources", "The node ran out of file descriptors, memory or queue space."),
+        SessionOutcome.Killed => ("killed", "An operator or a shutdown closed the session."),
+        SessionOutcome.Evicted => ("evicted", "The frontend was nearly full and closed a client that had sent no complete request."),
+        SessionOutcome.OverBudget => ("over-budget", "The node was short of memory or file descriptors and closed a stalled client."),
+        SessionOutcome.InternalError => ("internal-error", "A fault in HaActors ended the session. The node's log has the details."),
+        _ when Server.Length == 0 => ("rule-status", "A rule responded with this status."),
+        _ => ("server-status", "The server itself responded with this status. Check the server's log."),
+    };
+}

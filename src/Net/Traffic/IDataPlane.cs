@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Net.Traffic;
+
+/// <summary>
+/// The control interface of the proxy. No client or server data passes through this interface. Every method may be called from any thread;
+/// changes are posted to the loops and apply from the next connection.
+/// </summary>
+public interface IDataPlane : IDisposable
+{
+    /// <summary>
+    /// Binds and listens on every endpoint of the frontend, on every loop. If the frontend is already open, applies the new settings.
+    /// </summary>
+    /// <exception cref="ListenException">An endpoint cannot be bound. No socket of the frontend is then left open.</exception>
+    void OpenFrontend(FrontendSettings frontend);
+
+    /// <summary>Stops listening. Open sessions continue until they end or are killed.</summary>
+    void CloseFrontend(string frontend);
+
+    /// <summary>
+    /// Defers closing endpoints until <see cref="ReleaseBinds"/>: a reopened frontend keeps listening on those that were removed from its
+    /// settings. Another frontend can then take them over without any client being refused.
+    /// </summary>
+    void HoldBinds();
+
+    /// <summary>Closes the held endpoints that no frontend has taken.</summary>
+    void ReleaseBinds();
+
+    /// <summary>Replaces the servers that new connections of a backend may use.</summary>
+    /// <exception cref="ListenException">A TLS file for the servers cannot be used. The previous servers remain.</exception>
+    void ReplacePool(ServerPool pool);
+
+    /// <summary>Marks the node as draining or stopping. All clients are still served; rule conditions can test the flag.</summary>
+    void SetStopping(bool isStopping);
+
+    /// <summary>Ends the matching sessions with RST to both sides.</summary>
+    /// <param name="outcome">
+    /// <see cref="SessionOutcome.Killed"/>, or <see cref="SessionOutcome.ServerDown"/> when the sessions are ended because their server is
+    /// down.
+    /// </param>
+    /// <returns>The number of sessions ended.</returns>
+    int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed);
+
+    /// <summary>Lists the matching open sessions.</summary>
+    /// <param name="max">The maximum number to return.</param>
+    ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max);
+
+    /// <summary>Returns the stick table entries that this node's sessions changed since the last call.</summary>
+    /// <param name="max">The approximate maximum; the next call returns the rest.</param>
+    IReadOnlyList<StickEntry> TakeStickChanges(int max);
+
+    /// <summary>Reads a page of stick table entries, in no particular order.</summary>
+    /// <param name="backend">Null for all backends.</param>
+    /// <param name="max">The page size, at least 8.</param>
+    StickPage ReadStickEntries(string? backend, StickCursor from, int max);
+
+    /// <summary>Merges entries from other nodes; the newer entry wins. The result does not depend on the order of merges.</summary>
+    /// <returns>The entries of backends that have no table on this node, or none yet.</returns>
+    IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries);
+
+    IReadOnlyList<StickTableInfo> ListStickTables();
+
+    /// <summary>
+    /// Removes the matching responses from the caches of this node. Matching responses that are in flight are not stored either, so after
+    /// the call every matching response comes from a request that reached a server after it. No clock is involved: a purge that is applied
+    /// late or twice only removes more than it had to.
+    /// </summary>
+    /// <returns>The number of stored responses that were removed.</returns>
+    int PurgeCache(CachePurge purge);
+
+    /// <summary>The client lists and bans.</summary>
+    ClientGuard Guard { get; }
+
+    ILimitRegistry Limits { get; }
+
+    /// <summary>The keys of TLS session tickets, for all frontends.</summary>
+    TicketKeyRing TicketKeys { get; }
+
+    /// <summary>Returns the requests and connections that have failed since the previous call.</summary>
+    ImmutableArray<FailureCount> TakeFailures();
+
+    /// <summary>Returns requests by path and by client. Does not wait for the loops, so the result lags by one call.</summary>
+    TopSample TakeTopSample();
+
+    /// <summary>Determines the route of a request without sending it.</summary>
+    ImmutableArray<RouteStep> TraceRoute(RouteQuery query);
+
+    /// <summary>Resets the peak values and maximum times. Cumulative counters are not affected.</summary>
+    void ResetPeaks();
+
+    /// <summary>
+    /// Returns the counters of every frontend, backend and server. The event loops keep running while their counters are read.
+    /// </summary>
+    DataPlaneCounters ReadCounters();
+}
+
+/// <summary>A snapshot of all traffic counters.</summary>
+public sealed record DataPlaneCounters(
+    ImmutableArray<FrontendCounters> Frontends,
+    ImmutableArray<BackendCounters> Backends)
+{
+    /// <summary>The servers of all backends.</summary>
+    public ImmutableArray<ServerCounters> Servers => [.. Backends.SelectMany(backend => backend.Servers)];
+
+    /// <summary>Session log lines lost since startup, because the log could not keep up or its target rejected them.</summary>
+    public long LostLogLines { get; init; }
+
+    /// <summary>The pipes that sessions currently use for splicing.</summary>
+    public int Pipes { get; init; }
+
+    /// <summary>The maximum number of concurrent sessions across all frontends, as limited by <see cref="Descriptors"/>.</summary>
+    public int Places { get; init; }
+    public int Descriptors { get; init; }
+
+    public ListenQueueCounters Kernel { get; init; } = ListenQueueCounters.None;
+
+    public MemoryLoad Memory { get; init; }
+
+    public ResourceUsage Resources { get; init; }
+
+    /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
+    public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
+}
+

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Traffic.Limits;
+
+/// <summary>Decides which clients are banned or exempt from limits, for all frontends and loops. Thread-safe.</summary>
+public sealed class ClientGuard
+{
+    private volatile AddressLists _lists = new(ClientLists.None);
+
+    /// <summary>Raised on the caller's thread after <see cref="Lists"/> was replaced.</summary>
+    public event Action? ListsChanged;
+
+    public ClientLists Lists => _lists.Source;
+
+    /// <summary>The temporary bans.</summary>
+    public BanTable Bans { get; } = new();
+
+    /// <summary>The ports on which frontends listen.</summary>
+    public ImmutableHashSet<int> Ports { get; internal set; } = [];
+
+    /// <summary>The ports of frontends whose connections the kernel forwards.</summary>
+    public ImmutableHashSet<int> ForwardedPorts { get; internal set; } = [];
+
+    /// <summary>Applies the allow and ban lists.</summary>
+    public void ApplyLists(ClientLists lists)
+    {
+        _lists = new AddressLists(lists);
+        ListsChanged?.Invoke();
+        // Send all bans to the kernel again, because the allow list may have changed.
+        Bans.RepublishAll();
+    }
+
+    /// <summary>True if the client is currently banned.</summary>
+    /// <param name="address">4 or 16 bytes.</param>
+    internal bool IsBanned(ReadOnlySpan<byte> address) =>
+        (_lists.Banned.Contains(address) || Bans.Contains(address)) && !IsAllowed(address);
+
+    /// <summary>True if the client is exempt from limits and bans.</summary>
+    internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);
+
+    private sealed class AddressLists(ClientLists source)
+    {
+        public ClientLists Source { get; } = source;
+
+        public AddressRanges Allowed { get; } = new(source.Allowed);
+
+        public AddressRanges Banned { get; } = new(source.Banned);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Traffic.Limits;
+
+/// <summary>
+/// The client limits of all frontends, for the code outside the loops that replicates their counts, logs and bans offending clients, and
+/// reports to operators. Thread-safe, but the methods for counts must not be called concurrently.
+/// </summary>
+public interface ILimitRegistry
+{
+    /// <summary>Whether any frontend limits its clients.</summary>
+    bool HasLimits { get; }
+
+    /// <summary>
+    /// Returns the clients that exceeded a limit since the last call. A client that was returned recently is not returned again.
+    /// </summary>
+    /// <param name="max">The maximum number to return; the next call returns the rest.</param>
+    ImmutableArray<LimitHit> TakeHits(int max);
+
+    /// <summary>Returns this node's changed counts, to be sent to its peers.</summary>
+    IEnumerable<LimitCountBatch> TakeChangedCounts();
+
+    /// <summary>The counts of all nodes, read lazily.</summary>
+    IEnumerable<LimitCountBatch> ReadCounts();
+
+    /// <summary>Merges counts from a peer. Returns false if this node has no such limit.</summary>
+    bool TryMergeCounts(LimitCountBatch batch);
+
+    /// <summary>
+    /// Frees expired counts. Returns the limits that have lost counts since the last call because their tables were full.
+    /// </summary>
+    List<(string Frontend, LimitSettings Limit)> SweepCounts();
+
+    /// <summary>All limits by frontend, with the number of connections and requests that each has refused.</summary>
+    ImmutableArray<LimitInfo> ReadLimits();
+
+    /// <summary>Removes the limits of frontends that are no longer configured.</summary>
+    void RetainFrontends(IEnumerable<string> frontends);
+}
+
+/// <summary>A client (source) that exceeded a limit.</summary>
+/// <param name="Network">Null if the source is identified by a header or cookie.</param>
+/// <param name="Source">For display: an address, a network, or the start of a header or cookie value.</param>
+public sealed record LimitHit(string Frontend, LimitSettings Limit, IPNetwork? Network, string Source);
+
+/// <summary>An active limit.</summary>
+/// <param name="Refused">Connections and requests that exceeded it since startup.</param>
+public sealed record LimitInfo(string Frontend, LimitSettings Limit, long Refused);

@@ -1,0 +1,58 @@
+using System.Buffers.Binary;
+
+namespace HaActors.Net.Traffic.Limits;
+
+/// <summary>
+/// A batch of one limit's per-client counts, in the form that nodes send to each other. Times are sent as ages, so the nodes' clocks need
+/// not agree.
+/// </summary>
+/// <param name="Rule">
+/// What the limit counts, by which key and over which period. A node merges the counts only if its own limit has the same value.
+/// </param>
+/// <param name="Origin">See <c>PerNodeCount</c>, also for <paramref name="Window"/> and <paramref name="Version"/>.</param>
+/// <param name="Counts">
+/// Little-endian records of 32 bytes: the source (16), the amount (8), and the age in milliseconds of the first (4) and last count (4).
+/// </param>
+public sealed record LimitCountBatch(
+    string Frontend, string Limit, string Rule, long Origin, long Window, long Version, ReadOnlyMemory<byte> Counts)
+{
+    /// <summary>Max records in a batch: 16 kB.</summary>
+    internal const int MaxRecords = 500;
+
+    internal const int MaxBytes = MaxRecords * RecordBytes;
+
+    private const int RecordBytes = 32;
+
+    // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one hour.
+    private const long MaxAge = 2 * 60 * 60 * 1000;
+
+    internal static byte[] Pack(List<(UInt128 Source, IntervalCount Span)> counts, long now)
+    {
+        var bytes = new byte[counts.Count * RecordBytes];
+        var rest = bytes.AsSpan();
+        foreach (var (source, span) in counts)
+        {
+            BinaryPrimitives.WriteUInt128LittleEndian(rest, source);
+            BinaryPrimitives.WriteInt64LittleEndian(rest[16..], span.Amount);
+            BinaryPrimitives.WriteInt32LittleEndian(rest[24..], (int)Math.Clamp(now - span.First, 0, MaxAge));
+            BinaryPrimitives.WriteInt32LittleEndian(rest[28..], (int)Math.Clamp(now - span.Last, 0, MaxAge));
+            rest = rest[RecordBytes..];
+        }
+
+        return bytes;
+    }
+
+    /// <summary>Reads the records. Values out of range are clamped.</summary>
+    internal IEnumerable<(UInt128 Source, IntervalCount Span)> Unpack(long now)
+    {
+        for (var rest = Counts; rest.Length >= RecordBytes; rest = rest[RecordBytes..])
+            yield return Read(rest.Span, now);
+    }
+
+    private static (UInt128 Source, IntervalCount Span) Read(ReadOnlySpan<byte> record, long now) => (
+        BinaryPrimitives.ReadUInt128LittleEndian(record),
+        new IntervalCount(
+            Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(record[16..]), 0, IntervalCount.MaxAmount),
+            now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[24..]), 0, MaxAge),
+            now - Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(record[28..]), 0, MaxAge)));
+}

@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Core;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>The backends and server connections of one loop. Used by one thread.</summary>
+internal sealed class BackendLoopState(EventLoop loop) : IDisposable
+{
+    private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
+    private readonly int _maxIdle = loop.Memory.Budget.IdleConnections;
+
+    /// <summary>Connects to Unix sockets for a sandboxed process; null to connect directly.</summary>
+    public BrokerClient? Broker { get; init; }
+
+    /// <summary>The active and idle server connections of both modes.</summary>
+    public LoopPool<ServerConnection> Connections { get; } = new(loop, MemoryCost.ServerConnection, () => new ServerConnection(loop));
+
+    public LoopPool<Http2ServerConnection> Http2Connections { get; } =
+        new(loop, MemoryCost.Multiplexer, () => new Http2ServerConnection(loop));
+
+    /// <summary>The number of idle <see cref="Connections"/>.</summary>
+    public int IdleConnections { get; set; }
+
+    /// <summary>
+    /// True if another idle connection may be kept. Their number is limited so that they do not use up the file descriptors that clients
+    /// need.
+    /// </summary>
+    public bool CanKeepIdle => IdleConnections < _maxIdle;
+
+    /// <summary>
+    /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
+    /// thread, but the returned object may be used only on the loop's thread.
+    /// </summary>
+    public LoopBackend Get(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), loop);
+
+    public void Dispose()
+    {
+        foreach (var connection in Connections.All)
+            connection.Close();
+    }
+}
+
+internal static class BackendLoopExtensions
+{
+    extension(EventLoop loop)
+    {
+        public BackendLoopState Backends => loop.Layers.Get<BackendLoopState>();
+    }
+}

@@ -1,0 +1,69 @@
+using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>
+/// Selects an existing server connection for a client's next request in mode http: either the client's private connection or one from the
+/// idle pool. Used only on the loop's thread.
+/// </summary>
+internal sealed class ConnectionReuse
+{
+    /// <summary>The connections of the client connection that sent the request.</summary>
+    public PrivateConnections Private { get; set; } = new();
+
+    /// <summary>True if the request has credentials that authenticate the server connection (NTLM, Negotiate).</summary>
+    public bool AuthenticatesConnection { get; set; }
+
+    /// <summary>True if the request may safely be sent twice.</summary>
+    public bool IsRepeatable { get; set; }
+
+    /// <summary>True for the client's first request.</summary>
+    public bool IsFirst { get; set; }
+
+    /// <summary>Returns a reusable connection to the server, or null.</summary>
+    public ServerConnection? TryAcquire(LoopServer server, Exchange user)
+    {
+        while (Private.Find(server) is { } own)
+        {
+            if (server.UsesHttp2)
+                return own.OpenStream(user, uses: 1);
+            if (AttachAndCheckIdle(own, user))
+                return own;
+            own.Close();
+        }
+
+        var pool = server.Backend.Settings.Http;
+        if (server.UsesHttp2)
+            return pool.ServerClose || server.IsPrivate || AuthenticatesConnection ? null : server.OpenStream(user);
+        if (pool.ServerClose || server.IsPrivate || (IsFirst && !IsRepeatable && pool.Reuse != HttpReuse.Always))
+            return null;
+        while (server.Idle.TakeNewest() is { } idle)
+        {
+            if (AttachAndCheckIdle(idle, user))
+                return idle;
+            idle.Close();
+        }
+
+        return null;
+    }
+
+    /// <summary>Keeps a connection whose response is complete, if it can carry another request.</summary>
+    /// <param name="clientKeepAlive">True if the client may send another request.</param>
+    public void Return(ServerConnection connection, bool clientKeepAlive)
+    {
+        if (!connection.IsPrivate)
+            connection.Release();
+        else if (clientKeepAlive && connection.CanReuse)
+            connection.KeepFor(Private);
+        else
+            connection.Close();
+    }
+
+    // Checks that the connection is still idle. This costs a system call, so it is done only for a request that cannot be resent.
+    private bool AttachAndCheckIdle(ServerConnection connection, Exchange user)
+    {
+        connection.AssignTo(user);
+        return IsRepeatable || Sockets.IsIdle(connection.Fd);
+    }
+}

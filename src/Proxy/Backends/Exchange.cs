@@ -1,0 +1,381 @@
+using System.Runtime.InteropServices;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>
+/// The server side of one TCP session or HTTP request. Both mode tcp and mode http reach servers only through this class. It acquires a
+/// server slot and a connection, retries on failure, releases the slot and the connection, and holds the data for counters and logs. A TCP
+/// session has one exchange; an HTTP/1 session reuses the object for each request. Times are loop time in milliseconds; -1 means that the
+/// step was not reached. Used only on the loop's thread.
+/// </summary>
+/// <remarks>
+/// Transitions:
+/// <list type="bullet">
+/// <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are full.</item>
+/// <item>Queued, on a free slot: as for AcquireServer.</item>
+/// <item>Connecting, once connected: Open.</item>
+/// <item>Connecting, on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item>
+/// <item>Pausing, on the timer: Connecting.</item>
+/// <item>Any state, on Release: None.</item>
+/// </list>
+/// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
+/// </remarks>
+/// <param name="reuse">The source of reusable connections in mode http; null in mode tcp.</param>
+internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, ConnectionReuse? reuse) : WheelTimer, IFaultScope
+{
+    private StickLookup? _stick;    // created for the first backend with a stick table
+    private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
+    private long _deadline;
+    private int _earlyBytes;        // received from the client before a server was connected
+    private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
+    private bool _isCounted;        // counted as a session of the server
+
+    public IExchangeClient Session => session;
+
+    public IExchangeOwner Owner => owner;
+
+    public ConnectionReuse? Reuse => reuse;
+
+    public ExchangeState State { get; private set; }
+
+    /// <summary>The reason why no server could be acquired, or null if there has been no failure.</summary>
+    public SessionOutcome? Failure { get; private set; }
+
+    /// <summary>Created the first time the exchange is queued.</summary>
+    public QueueTicket? Ticket { get; set; }
+
+    /// <summary>The backend that supplies the server. Set before <see cref="AcquireServer"/>.</summary>
+    public LoopBackend? Backend { get; set; }
+
+    /// <summary>The last server that was tried.</summary>
+    public LoopServer? Server { get; private set; }
+
+    /// <summary>True if the exchange holds a slot on <see cref="Server"/>.</summary>
+    public bool HasSlot { get; private set; }
+
+    /// <summary>The server connection, or null if none is open or being opened.</summary>
+    public ServerConnection? Connection { get; private set; }
+
+    /// <summary>The hash of the balancing key, if the backend's algorithm uses one.</summary>
+    public ulong Hash { get; private set; }
+
+    /// <summary>Timings and retries of the server selection, for session listings and logs.</summary>
+    public ServerSelectionStats Search;
+
+    /// <summary>
+    /// True if the client half-closed before a server was connected and the backend treats that as an abort (HAProxy <c>option
+    /// abortonclose</c>).
+    /// </summary>
+    public bool IsAbandoned => session.Client.HungUp && Backend is { Settings.Balancing.AbortOnClose: true };
+
+    /// <summary>The session phase while the exchange is not open.</summary>
+    public SessionPhase Phase => State == ExchangeState.Queued ? SessionPhase.Queue : SessionPhase.Connect;
+
+    /// <summary>Clears the state of the previous request or session.</summary>
+    public void Reset() =>
+        (State, Failure, Backend, Server, Search, _earlyBytes) = (ExchangeState.None, null, null, null, ServerSelectionStats.None, 0);
+
+    /// <summary>Looks up the client's server in the stick table, by source address, header or cookie.</summary>
+    /// <param name="head">Null in mode tcp, where only the address is available.</param>
+    public void FindStickyServer(RequestHead? head, ReadOnlySpan<byte> bytes)
+    {
+        if (_stick is not null || Backend!.Stick is not null)
+            (_stick ??= new StickLookup()).Find(Backend!, session.Endpoints.Source, head, bytes);
+    }
+
+    /// <summary>
+    /// Acquires a server slot and a connection. The caller reads <c>State</c> to see how far the call got. Progress after the call returns
+    /// is reported to the exchange's owner.
+    /// </summary>
+    /// <param name="bound">The server named by a persistence cookie, or null.</param>
+    public void AcquireServer(ulong hash, LoopServer? bound = null)
+    {
+        (Hash, _attempts) = (hash, 0);
+        _tried?.Clear();
+        bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
+        Connect(
+            Backend!.TryAcquireSlot(hash, [], bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
+            SessionOutcome.NoServer);
+    }
+
+    /// <summary>Called when a slot has become free and has been reserved for this exchange.</summary>
+    public void OnSlotGranted(LoopServer server)
+    {
+        try
+        {
+            Connect(server, SessionOutcome.NoServer);
+            owner.Process();
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error, this);
+        }
+    }
+
+    public void OnFault() => session.OnFault();
+
+    public override void Expire()
+    {
+        if (Loop.Now < _deadline)
+        {
+            Loop.Wheel.Set(this, _deadline);
+            return;
+        }
+
+        if (State == ExchangeState.Queued)
+            Fail(SessionOutcome.QueueTimeout);
+        else if (State == ExchangeState.Pausing)
+            RetryAfterPause(Server!);
+        else
+            RetryOrFail(SessionOutcome.ConnectTimeout);
+        owner.Process();
+    }
+
+    /// <summary>Opens a new connection after a reused one turned out to be dead.</summary>
+    public void Reconnect()
+    {
+        CloseConnection();
+        Connect(Server, SessionOutcome.NoServer, forceNew: true);
+    }
+
+    /// <summary>True if the request on the open connection may safely be sent again, and the retries are not used up.</summary>
+    public bool CanRetryRequest => reuse!.IsRepeatable && RequestAttempts <= Backend!.Settings.Balancing.Retries;
+
+    /// <summary>Abandons the open connection and makes the next attempt. Requires <see cref="CanRetryRequest"/>.</summary>
+    public void RetryRequest(SessionOutcome outcome)
+    {
+        _attempts = (ushort)RequestAttempts;
+        CloseConnection();
+        StartNextAttempt(Server!, outcome);
+    }
+
+    /// <summary>Counts bytes from and to the client.</summary>
+    public void CountBytes(long bytesIn, long bytesOut)
+    {
+        session.CountBytes(bytesIn, bytesOut);
+        if (_isCounted)
+            Server!.CountBytes(bytesIn, bytesOut);
+        else
+            _earlyBytes += (int)bytesIn;
+    }
+
+    /// <summary>Closes the connection or stops waiting for one. Keeps the slot.</summary>
+    /// <param name="abort">True to close with RST.</param>
+    public void Disconnect(bool abort)
+    {
+        StopWaiting();
+        Connection?.End(abort);
+        Connection = null;
+    }
+
+    /// <summary>Releases the server after a complete response and keeps the connection for the next request.</summary>
+    /// <param name="clientKeepAlive">True if the next request may come from the same client.</param>
+    public void Finish(bool clientKeepAlive)
+    {
+        reuse!.Return(Connection!, clientKeepAlive);
+        Connection = null;
+        Release();
+    }
+
+    /// <summary>Releases the queue position, the connection and the slot.</summary>
+    public void Release()
+    {
+        StopWaiting();
+        CloseConnection();
+        State = ExchangeState.None;
+        ReleaseSlot();
+    }
+
+    // The number of attempts made to get a response. Unlike <c>_attempts</c>, which counts only new connections, it also counts an attempt
+    // on a reused connection.
+    private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
+
+    private EventLoop Loop { get; } = session.Client.Loop;
+
+    /// <summary>Gets a connection to a server.</summary>
+    /// <param name="server">
+    /// The server on which a slot is held. If null, the exchange waits in its queue, or fails if it is not queued.
+    /// </param>
+    /// <param name="forceNew">True to skip connection reuse.</param>
+    private void Connect(LoopServer? server, SessionOutcome ifNone, bool forceNew = false)
+    {
+        State = server is null && Ticket?.Queue is not null ? ExchangeState.Queued : ExchangeState.Connecting;
+        if (server is null)
+        {
+            if (State == ExchangeState.Queued)
+                SetTimer((long)Backend!.Settings.Balancing.QueueTimeout.TotalMilliseconds);
+            else
+                Fail(ifNone);
+            return;
+        }
+
+        (Server, HasSlot) = (server, true);
+        if (Search.Assigned < 0)
+            Search.Assigned = Loop.Now;
+        Connection = forceNew ? null : reuse?.TryAcquire(server, this);
+        if (Connection is not null)
+        {
+            server.CountReuse();
+            ContinueConnect(ConnectResult.Connected);
+            return;
+        }
+
+        _attempts++;
+        server.CountAttempt();
+        SetTimer(this.ConnectTimeout());
+        Connection = Loop.Backends.Connections.Rent();
+        ContinueConnect(Connection.Connect(server, this, session.Endpoints.Source));
+    }
+
+    /// <summary>Handles the result of a connection attempt: notifies the owner, retries or fails.</summary>
+    public void ContinueConnect(ConnectResult result)
+    {
+        switch (result)
+        {
+            case ConnectResult.Connected:
+                if (reuse is { AuthenticatesConnection: true })
+                    Connection!.PinToClient();
+                if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
+                    Connection = Connection.StartHttp2(this);
+                State = ExchangeState.Open;
+                Search.Connected = Connection!.LastActive = Loop.Now;
+                Loop.Wheel.Cancel(this);
+                if (!_isCounted)
+                {
+                    _isCounted = true;
+                    Server!.CountSession(Loop.Now);
+                    Server.CountBytes(_earlyBytes, 0);
+                }
+
+                _stick?.RecordServer(Server!);
+                owner.OnConnected();
+                break;
+            case ConnectResult.Refused:
+                RetryOrFail(SessionOutcome.ConnectFailed);
+                break;
+            case ConnectResult.HandshakeFailed:
+                RetryOrFail(SessionOutcome.ServerHandshakeFailed);
+                break;
+            case ConnectResult.NoResources:
+                Fail(SessionOutcome.NoResources);
+                break;
+            case ConnectResult.NoPort:
+                RetryOrFail(SessionOutcome.NoResources);
+                break;
+        }
+    }
+
+    /// <summary>Handles a failed attempt: tries another server, retries the same one after a pause, or fails.</summary>
+    private void RetryOrFail(SessionOutcome outcome)
+    {
+        var failed = Server!;
+        CloseConnection();
+        if (outcome == SessionOutcome.NoResources)
+            failed.Counters.Add(ServerCounter.NoPorts, 1);
+        else
+            failed.CountFailure(isRequest: reuse is not null);
+        StartNextAttempt(failed, outcome);
+    }
+
+    private void StartNextAttempt(LoopServer failed, SessionOutcome outcome)
+    {
+        var next = Backend!.Settings.Balancing.NextAttemptAfter(_attempts);
+        if (next == NextAttempt.None)
+        {
+            Fail(outcome);
+            return;
+        }
+        else if (next == NextAttempt.Elsewhere)
+        {
+            ReleaseSlot();
+            var avoided = AvoidServer(failed);
+            var other = Backend.TryAcquireSlot(Hash, avoided, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, avoided, wanted);
+            if (!ReferenceEquals(other, failed))
+            {
+                if (other is not null)
+                {
+                    failed.Counters.Add(ServerCounter.Redispatches, 1);
+                    (Search.Retries, Search.Redispatched) = (Search.Retries + 1, true);
+                }
+
+                Connect(other, outcome);
+                return;
+            }
+
+            HasSlot = true;
+        }
+
+        State = ExchangeState.Pausing;
+        failed.Counters.Add(ServerCounter.Retries, 1);
+        Search.Retries++;
+        SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
+    }
+
+    /// <summary>Returns the servers that the next attempt skips. Once all have failed, the one that failed first is tried again.</summary>
+    private ReadOnlySpan<LoopServer> AvoidServer(LoopServer failed)
+    {
+        _tried ??= [];
+        _tried.Remove(failed);
+        _tried.Add(failed);
+        _tried.RemoveAll(static server => !server.AcceptsNewSessions);
+        if (_tried.Count > 0 && _tried.Count == Backend!.ServerCount)
+            _tried.RemoveAt(0);
+        return CollectionsMarshal.AsSpan(_tried);
+    }
+
+    private void RetryAfterPause(LoopServer server)
+    {
+        if (server.InPool || Backend!.Settings is not ServerPool { SelectsByRole: true })
+        {
+            Connect(server, SessionOutcome.NoServer);
+            return;
+        }
+
+        // A failed primary may have restarted as a replica during the pause.
+        ReleaseSlot();
+        Connect(
+            Backend.TryAcquireSlot(Hash, [], null, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
+            SessionOutcome.NoServer);
+    }
+
+    private void Fail(SessionOutcome outcome)
+    {
+        Failure = outcome;
+        Loop.Wheel.Cancel(this);
+    }
+
+    private void SetTimer(long milliseconds)
+    {
+        _deadline = Loop.Now + milliseconds;
+        Loop.Wheel.Set(this, _deadline);
+    }
+
+    private void StopWaiting()
+    {
+        Loop.Wheel.Cancel(this);
+        Ticket?.Cancel();
+        if (State == ExchangeState.Queued && Search.Assigned < 0)
+            Search.Assigned = Loop.Now;
+    }
+
+    private void CloseConnection()
+    {
+        Connection?.Close();
+        Connection = null;
+    }
+
+    private void ReleaseSlot()
+    {
+        if (!HasSlot)
+            return;
+        if (_isCounted)
+            Server!.Counters.Add(ServerCounter.Ended, 1);
+        HasSlot = _isCounted = false;
+        Server!.ReleaseSlot();
+    }
+}

@@ -1,0 +1,55 @@
+using HaActors.Net.Common;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>
+/// A loop's idle connections to one server. The most recently used connection is reused first, so surplus connections stay idle and time
+/// out. Used by one thread.
+/// </summary>
+internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
+{
+    private readonly LinkedList<ServerConnection> _all = [];    // the newest last
+
+    public int Count => _all.Count;
+
+    public void Add(ServerConnection connection)
+    {
+        _all.AddLast(connection.IdleNode);
+        backend.Loop.Backends.IdleConnections++;
+        if (Slot < 0)
+            backend.Loop.Wheel.Set(this, ExpiryOf(connection));
+    }
+
+    /// <summary>Removes the newest connection. Returns null if the pool is empty.</summary>
+    public ServerConnection? TakeNewest()
+    {
+        if (_all.Last is not { } newest)
+            return null;
+        Remove(newest.Value);
+        return newest.Value;
+    }
+
+    public void Remove(ServerConnection connection)
+    {
+        _all.Remove(connection.IdleNode);
+        backend.Loop.Backends.IdleConnections--;
+    }
+
+    /// <summary>Closes all idle connections.</summary>
+    public void Clear()
+    {
+        while (_all.Last is { } newest)
+            newest.Value.Close();
+    }
+
+    /// <summary>Closes the connections whose idle timeout has passed.</summary>
+    public override void Expire()
+    {
+        while (_all.First is { } oldest && ExpiryOf(oldest.Value) <= backend.Loop.Now)
+            oldest.Value.Close();
+        if (_all.First is { } next)
+            backend.Loop.Wheel.Set(this, ExpiryOf(next.Value));
+    }
+
+    private long ExpiryOf(ServerConnection connection) => connection.LastActive + (long)backend.Settings.Http.IdleTimeout.TotalMilliseconds;
+}

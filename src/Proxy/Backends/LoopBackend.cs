@@ -1,0 +1,348 @@
+using System.Text;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends.Balance;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Stick;
+using HaActors.Proxy.Tls;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>
+/// A backend's state on one loop: its servers, queues and balancers. Used by sessions of both modes; changed only on the loop's thread.
+/// </summary>
+internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
+{
+    // Picking a server is retried, because another event loop may take a connection slot that appeared to be free.
+    private const int MaxPickAttempts = 4;
+
+    private readonly Dictionary<string, LoopServer> _known = [];
+    private LoopServer[] _pool = [];
+    private Balancer? _balancer;
+    private Balancer? _overflow;
+    private SharedQueueState? _queueState;
+    private WaitQueue? _backendQueue;
+
+    public string Name => name;
+
+    public EventLoop Loop => loop;
+
+    /// <summary>
+    /// The backend's counters, indexed by <see cref="ExchangeCounter"/>. They are replaced when this loop receives the backend's first
+    /// server pool, so earlier counts are lost.
+    /// </summary>
+    public CounterCell Counters { get; private set; } = new(ExchangeCounter.Count);
+
+    /// <summary>The backend's configured settings, such as its balancing algorithm.</summary>
+    public BackendPolicy Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
+
+    /// <summary>The number of servers that accept new sessions.</summary>
+    public int ServerCount { get; private set; }
+
+    /// <summary>Mode http: the header for <see cref="BalanceAlgorithm.Header"/>, in lower case.</summary>
+    public byte[] HashHeader { get; private set; } = [];
+
+    /// <summary>Mode http: null without cookie persistence.</summary>
+    public CookiePersistence? Cookie { get; private set; }
+
+    /// <summary>The backend's HTTP processing, or null if it has none.</summary>
+    public HttpRules? Http { get; private set; }
+
+    /// <summary>The stick table, or null if there is none.</summary>
+    public StickTable? Stick { get; private set; }
+
+    /// <summary>Sessions in the backend's queue, across all loops.</summary>
+    public int Waiting => _queueState?.Count ?? 0;
+
+    /// <summary>
+    /// Replaces the servers for new sessions and dispatches queued sessions if slots are now free. Existing sessions keep their server.
+    /// </summary>
+    public void ReplacePool(PoolPlan plan)
+    {
+        if (_queueState is null)
+        {
+            _queueState = plan.Waiting;
+            _backendQueue = new WaitQueue(_queueState, loop.Index);
+        }
+
+        Counters = plan.Cells[loop.Index];
+        var former = _pool;
+        foreach (var server in former)
+            (server.InPool, server.AcceptsNewSessions, server.StickId) = (false, false, -1);
+        var pool = plan.Pool;
+        (Settings, Stick, Http) = (pool, plan.Stick, plan.Http[loop.Index]);
+        LoopServer[] first =
+            [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
+        LoopServer[] overflow =
+            [.. plan.Servers.Where(each => each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
+        _pool = [.. first, .. overflow, .. plan.Servers.Where(each => each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
+        _balancer = Balancer.Create(pool, first, plan.Table, _balancer?.Next ?? 0);
+        _overflow = overflow.Length == 0 ? null : Balancer.Create(pool, overflow, plan.OverflowTable, _overflow?.Next ?? 0);
+        ServerCount = first.Length + overflow.Length;
+        HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
+        Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie);
+        // Stagger the loops, so they do not all start with the same server.
+        if (former.Length == 0)
+        {
+            for (var i = 0; i < loop.Index % Math.Max(first.Length, 1); i++)
+                _balancer.Pick(0, []);
+        }
+
+        foreach (var removed in former.Where(server => !server.InPool))
+        {
+            RequeueWaiters(removed);
+            removed.Idle.Clear();
+            removed.Http2Connections.ForEach(streams => streams.Retire());
+        }
+
+        foreach (var server in plan.Discarded)
+            _known.Remove(server);
+        DispatchWaiting();
+    }
+
+    /// <summary>
+    /// Finds a server by name for session persistence. The search includes servers that accept only sessions already bound to them. Returns
+    /// null if the server is not in the pool.
+    /// </summary>
+    public LoopServer? FindByName(string server) => _known.TryGetValue(server, out var local) && local.InPool ? local : null;
+
+    /// <summary>Like <see cref="FindByName"/>, but looks up a key in the stick table, which must exist.</summary>
+    /// <param name="needsRefresh">True if calling <see cref="StoreStickEntry"/> with the same server would update the entry.</param>
+    public LoopServer? FindByStickKey(ReadOnlySpan<byte> key, out bool needsRefresh)
+    {
+        var number = Stick!.Find(key, StickTable.UnixNow, out needsRefresh);
+        if (number < 0)
+            return null;
+        foreach (var server in _pool)
+        {
+            if (server.StickId == number)
+                return server;
+        }
+
+        return null;
+    }
+
+    /// <summary>Stores a key's server in the stick table, if the backend still has one.</summary>
+    public void StoreStickEntry(ReadOnlySpan<byte> key, LoopServer server)
+    {
+        if (Stick is { } table && server.StickId >= 0 && key.Length == table.KeyLength)
+            table.Put(key, server.StickId, StickTable.UnixNow);
+    }
+
+    /// <summary>Like <see cref="FindByName"/>, but matches the server's cookie value.</summary>
+    public LoopServer? FindByCookie(ReadOnlySpan<byte> value)
+    {
+        foreach (var server in _pool)
+        {
+            if (value.SequenceEqual(server.Cookie))
+                return server;
+        }
+
+        return null;
+    }
+
+    /// <summary>The open sessions of all servers across all loops, for the log.</summary>
+    public long OpenSessions
+    {
+        get
+        {
+            long sum = 0;
+            foreach (var server in _pool)
+                sum += server.Load.Open;
+            return sum;
+        }
+    }
+
+    /// <summary>Hashes the balancing key of a request. Returns 0 if the algorithm has no key.</summary>
+    public ulong HashRequest(in SocketName client, RequestHead head, ReadOnlySpan<byte> bytes) => Settings.Balance switch
+    {
+        BalanceAlgorithm.Uri => StableHash.Compute(head.Path(bytes)),
+        BalanceAlgorithm.Header when head.TryGetValue(bytes, HashHeader, out var value) => StableHash.Compute(value),
+        BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Compute(client),
+        _ => 0,
+    };
+
+    /// <summary>Acquires a server slot, which must be released with <see cref="LoopServer.ReleaseSlot"/>.</summary>
+    /// <param name="failed">The servers that have failed for this session, which are skipped.</param>
+    /// <param name="bound">The server required by persistence, or null.</param>
+    /// <param name="wanted">
+    /// Receives the server that the session must wait for because it has no free slot; null if any server will do.
+    /// </param>
+    /// <returns>Null if there is no server, or all eligible ones are full.</returns>
+    public LoopServer? TryAcquireSlot(ulong hash, ReadOnlySpan<LoopServer> failed, LoopServer? bound, out LoopServer? wanted)
+    {
+        wanted = bound;
+        if (bound is not null)
+            return bound.TryAcquireSlot() ? bound : null;
+        for (var i = 0; i < MaxPickAttempts; i++)
+        {
+            var next = (LoopServer?)_balancer?.Pick(hash, failed);
+            if (_overflow is not null && next is not { HasFreeSlot: true })
+                next = (LoopServer?)_overflow.Pick(hash, failed);
+            if (next is null)
+                return null;
+            if (next.TryAcquireSlot())
+                return next;
+            // Only a hashing algorithm picks a server that has no free slot. The session must then wait for that particular server.
+            wanted = next.HasFreeSlot ? null : next;
+            if (wanted is not null)
+                return null;
+        }
+
+        return null;
+    }
+
+    /// <summary>Queues an exchange after <see cref="TryAcquireSlot"/> found no slot.</summary>
+    /// <returns>
+    /// The server, if a slot became free while the exchange was being queued. Null if the exchange is queued or there is no server to wait
+    /// for.
+    /// </returns>
+    public LoopServer? EnqueueOrAcquire(Exchange exchange, ReadOnlySpan<LoopServer> failed, LoopServer? wanted)
+    {
+        if (wanted is null && ServerCount == 0)
+            return null;
+        // The backend's queue would soon offer a retry the failed server again, because its slots are released the fastest.
+        if (!failed.IsEmpty)
+            wanted ??= FindShortestQueue(failed);
+        var ticket = exchange.Ticket ??= new QueueTicket(exchange);
+        ticket.Since = loop.Now;
+        var position = (wanted?.Queue ?? _backendQueue!).Add(ticket);
+        // A slot may have been released just before the exchange became visible as a waiter.
+        var server = TryAcquireSlot(exchange.Hash, failed, wanted, out _);
+        if (server is not null)
+            ticket.Cancel();
+        else if (wanted is not null)
+            exchange.Search.ServerQueue = position;
+        else
+            exchange.Search.BackendQueue = position;
+        return server;
+    }
+
+    /// <summary>Releases a server slot, or hands it to a waiter.</summary>
+    public void ReleaseSlot(LoopServer server)
+    {
+        // Do not hand over the slot if maxconn has been lowered and the server is now above it.
+        if (HasWaiters(server) && server.Load.Open <= server.MaxConnections && TryHandOverSlot(server))
+            return;
+        server.Load.Release();
+        // Check again: a session may have been queued just before the release, without seeing the free slot.
+        if (HasWaiters(server) && server.TryAcquireSlot() && !TryHandOverSlot(server))
+            server.Load.Release();
+    }
+
+    /// <summary>
+    /// Gives a server slot to the session that has waited longest on this loop. The slot may have been released on any loop.
+    /// </summary>
+    public void GrantSlot(LoopServer server)
+    {
+        var own = server.Queue.First;
+        var any = server.AcceptsNewSessions ? _backendQueue!.First : null;
+        var next = own is null ? any : any is null || own.Since <= any.Since ? own : any;
+        if (next is null)
+            ReleaseSlot(server);
+        else
+            GrantSlotTo(server, next);
+    }
+
+    private static void GrantSlotTo(LoopServer server, QueueTicket ticket)
+    {
+        ticket.Cancel();
+        ticket.Exchange.OnSlotGranted(server);
+    }
+
+    private LoopServer? FindShortestQueue(ReadOnlySpan<LoopServer> failed)
+    {
+        LoopServer? best = null;
+        foreach (var server in _pool)
+        {
+            if (server.AcceptsNewSessions && !failed.Contains(server)
+                && (best is null || server.Load.Waiting.Count < best.Load.Waiting.Count))
+            {
+                best = server;
+            }
+        }
+
+        return best;
+    }
+
+    private bool HasWaiters(LoopServer server) => server.Load.Waiting.Count > 0 || (server.AcceptsNewSessions && _queueState!.Count > 0);
+
+    /// <summary>Hands a slot to the loop with the oldest waiter. Returns false if there is no waiter.</summary>
+    private bool TryHandOverSlot(LoopServer server)
+    {
+        var target = -1;
+        var earliest = long.MaxValue;
+        for (var i = 0; i < _queueState!.Loops; i++)
+        {
+            var since = Math.Min(
+                server.Load.Waiting.OldestWaitingSince(i), server.AcceptsNewSessions ? _queueState.OldestWaitingSince(i) : long.MaxValue);
+            if (since < earliest && server.Load.Locals[i] is not null)
+                (target, earliest) = (i, since);
+        }
+
+        if (target < 0)
+            return false;
+        var there = server.Load.Locals[target]!;
+        // Post the handover even if the waiter is on this event loop, because the session that releases the slot has not finished closing.
+        there.Backend.Loop.Post(there.GrantSlotCallback);
+        return true;
+    }
+
+    // Moves the waiters of a removed server to the backend's queue.
+    private void RequeueWaiters(LoopServer removed)
+    {
+        while (removed.Queue.First is { } ticket)
+        {
+            ticket.Cancel();
+            _backendQueue!.Add(ticket);
+        }
+    }
+
+    private void DispatchWaiting()
+    {
+        foreach (var server in _pool)
+        {
+            while (server.Queue.First is { } ticket && server.TryAcquireSlot())
+                GrantSlotTo(server, ticket);
+        }
+
+        while (_backendQueue!.First is { } ticket
+            && (TryAcquireSlot(ticket.Exchange.Hash, [], null, out _) ?? TryAcquireAnySlot()) is { } server)
+        {
+            GrantSlotTo(server, ticket);
+        }
+    }
+
+    // Acquires a slot on any server, for a session in the backend's queue. Such a session may use another server if the one that its hash
+    // selects is full.
+    private LoopServer? TryAcquireAnySlot()
+    {
+        foreach (var server in _pool)
+        {
+            if (server.AcceptsNewSessions && server.TryAcquireSlot())
+                return server;
+        }
+
+        return null;
+    }
+
+    private LoopServer GetOrCreateServer(PlannedServer planned, TlsConnector? tls)
+    {
+        if (!_known.TryGetValue(planned.Settings.Name, out var server))
+        {
+            _known[planned.Settings.Name] = server =
+                new LoopServer(this, planned.Settings.Name, planned.Load, planned.Cells[loop.Index], loop.Index);
+            planned.Load.Locals[loop.Index] = server;
+        }
+
+        server.Apply(planned.Settings, planned.Settings.SkipsTls ? null : tls);
+        server.StickId = planned.Number;
+        server.InPool = true;
+        server.AcceptsNewSessions = !planned.OnlyBound;
+        return server;
+    }
+}

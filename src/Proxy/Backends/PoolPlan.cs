@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Stick;
+using HaActors.Proxy.Tls;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>
+/// A server pool together with the backend state that all loops share. Created each time the pool is replaced, on the thread that requests
+/// the replacement.
+/// </summary>
+/// <param name="Waiting">The state of the backend's queue, the same for all of its pools.</param>
+/// <param name="Cells">The backend's counters, by loop.</param>
+/// <param name="Table">The hash table of the primary servers; null for non-hashing algorithms.</param>
+/// <param name="Stick">The stick table, or null.</param>
+/// <param name="Tls">The TLS client configuration; null without TLS.</param>
+/// <param name="OverflowTable">The hash table of the overflow servers.</param>
+/// <param name="Http">The backend's HTTP processing, by loop; null entries if it has none.</param>
+internal sealed record PoolPlan(
+    ServerPool Pool,
+    SharedQueueState Waiting,
+    ImmutableArray<CounterCell> Cells,
+    ImmutableArray<PlannedServer> Servers,
+    StickTable? Stick,
+    TlsConnector? Tls,
+    MaglevTable? Table,
+    MaglevTable? OverflowTable,
+    ImmutableArray<HttpRules?> Http)
+{
+    /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
+    public ImmutableArray<string> Discarded { get; init; } = [];
+}
+
+/// <summary>One server of a <see cref="PoolPlan"/>.</summary>
+/// <param name="OnlyBound">True if the server accepts only sessions that are bound to it by persistence.</param>
+/// <param name="Number">Its number in the stick table, or -1.</param>
+/// <param name="Cells">Its counters, by loop.</param>
+internal sealed record PlannedServer(PoolServer Settings, bool OnlyBound, ServerLoad Load, int Number, ImmutableArray<CounterCell> Cells);

@@ -1,0 +1,155 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Stick;
+using HaActors.Proxy.Tls;
+
+namespace HaActors.Proxy.Backends;
+
+/// <summary>The state of a backend that all event loops share: the load and counters of its current and recent servers.</summary>
+internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops)
+{
+    // The maximum number of removed servers whose state is kept. A limit is needed because service discovery can produce any number of
+    // server names. The state is not discarded at once, because the loops may still be using it.
+    private const int MaxRemovedServers = 256;
+
+    // A pseudo-server whose name no real server can have. It accumulates the counts of discarded servers, so that the backend's totals
+    // never decrease.
+    private const string DiscardedServers = "(removed)";
+
+    private readonly Dictionary<string, SharedServer> _servers = [];
+    private readonly StrongBox<bool> _wasUsed = new();      // true once any server has been used
+    private SharedServer[] _sortedServers = [];                     // sorted by name
+    private ImmutableArray<ServerCounters> _cachedCounters = [];    // reused until a server is first used
+    private readonly RateMeter _rate = new();
+    private readonly RateMeter _requestRate = new();
+    private long _plans;
+    private TlsConnector? _tls;
+    private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
+    private readonly SharedQueueState _waiting = new(loops.Length);
+    private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
+
+    /// <summary>The backend's latest pool, kept only if the pool uses a TLS client certificate that may be renewed.</summary>
+    public ServerPool? PoolWithCertificate { get; set; }
+
+    /// <summary>Converts a pool to the form that the event loops use. A server that is added again keeps its counters.</summary>
+    /// <param name="stick">The backend's stick table, or null if it has none.</param>
+    /// <exception cref="ListenException">A TLS file cannot be used.</exception>
+    public PoolPlan CreatePlan(ServerPool pool, StickTable? stick)
+    {
+        if (pool.Tls != _tls?.Settings)
+            _tls = pool.Tls is null ? null : new TlsConnector(pool.Name, pool.Tls);
+        // Rebuild the HTTP rules only if their settings have changed, because compiling regular expressions is slow.
+        if (!ReferenceEquals(pool.Http, _http.Settings))
+            _http = (pool.Http, [.. loops.Select(loop => HttpRules.Create(pool.Http, loop.Rules))]);
+        ImmutableArray<PlannedServer> servers =
+        [
+            .. pool.Servers.Select(server => PlanServer(server, stick, false)),
+            .. pool.BoundOnly.Select(server => PlanServer(server, stick, true)),
+        ];
+        var discarded = DiscardRemovedServers(pool);
+        if (!discarded.IsEmpty)
+            stick?.RetainServers(_servers.Keys.Concat(pool.Members.Select(server => server.Name)).ToHashSet());
+        if (_sortedServers.Length != _servers.Count || !discarded.IsEmpty)
+        {
+            _sortedServers = [.. _servers.OrderBy(server => server.Key, StringComparer.Ordinal).Select(server => server.Value)];
+            _cachedCounters = [];
+        }
+
+        var hashes = pool.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header;
+        return new PoolPlan(
+            pool,
+            _waiting,
+            _cells,
+            servers,
+            stick,
+            _tls,
+            hashes ? CreateHashTable(pool.Servers.Where(server => !server.Overflow)) : null,
+            hashes ? CreateHashTable(pool.Servers.Where(server => server.Overflow)) : null,
+            _http.Loops)
+        {
+            Discarded = discarded,
+        };
+    }
+
+    /// <summary>Samples the rates. Called once a second.</summary>
+    public void SampleRates()
+    {
+        _requestRate.Sample(_cells.Sum(ExchangeCounter.Requests));
+        if (!Volatile.Read(ref _wasUsed.Value))
+            return;
+        long total = 0;
+        foreach (var server in _sortedServers)
+            total += server.SampleRate();
+
+        _rate.Sample(total);
+    }
+
+    /// <param name="loop">The index of the event loop on whose thread the call runs.</param>
+    public void ResetPeaks(int loop)
+    {
+        _rate.ResetPeak();
+        _waiting.ResetPeak();
+        ExchangeCounter.ResetMaxTimes(_cells[loop], 0);
+        foreach (var server in _sortedServers)
+            server.ResetPeaks(loop);
+    }
+
+    /// <summary>Returns the current counters, with servers sorted by name.</summary>
+    public BackendCounters ReadCounters(CacheCounters? cache = null) => new(name, _waiting.Count)
+    {
+        Cache = cache,
+        Servers = ReadServers(),
+        PeakWaiting = _waiting.Peak,
+        Rate = _rate.Current,
+        RequestRate = _requestRate.Current,
+        PeakRate = _rate.Peak,
+        Exchanges = ExchangeCounters.FromCells(_cells, 0),
+    };
+
+    private ImmutableArray<ServerCounters> ReadServers()
+    {
+        if (!Volatile.Read(ref _wasUsed.Value) && _cachedCounters.Length == _sortedServers.Length)
+            return _cachedCounters;
+        return _cachedCounters = [.. _sortedServers.Select(server => server.ReadCounters())];
+    }
+
+    private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
+        new([.. servers.Select(server => (server.Name, server.Weight))]);
+
+    /// <summary>
+    /// Discards the state of the servers that were removed longest ago. A server is kept if it has sessions or was part of the previous
+    /// <c>PoolPlan</c>.
+    /// </summary>
+    private ImmutableArray<string> DiscardRemovedServers(ServerPool pool)
+    {
+        var previousPlan = _plans++ - 1;
+        if (_servers.Count <= pool.Members.Length + MaxRemovedServers)
+            return [];
+
+        var removed = _servers.ExceptBy(pool.Members.Select(server => server.Name).Append(DiscardedServers), each => each.Key)
+            .Where(each => each.Value.LastPlan < previousPlan && each.Value.Load.Open == 0)
+            .OrderByDescending(each => each.Value.LastPlan).Skip(MaxRemovedServers / 2).ToList();
+        foreach (var (server, shared) in removed)
+        {
+            _servers.Remove(server);
+            GetOrAddServer(DiscardedServers).AddCountsOf(shared);
+        }
+
+        return [.. removed.Select(each => each.Key)];
+    }
+
+    private SharedServer GetOrAddServer(string server) =>
+        _servers.TryGetValue(server, out var known) ? known : _servers[server] = new SharedServer(name, server, loops.Length, _wasUsed);
+
+    private PlannedServer PlanServer(PoolServer server, StickTable? stick, bool onlyBound)
+    {
+        var shared = GetOrAddServer(server.Name);
+        shared.LastPlan = _plans;
+        return new PlannedServer(server, onlyBound, shared.Load, stick?.GetOrAddServerId(server.Name) ?? -1, shared.Cells);
+    }
+}

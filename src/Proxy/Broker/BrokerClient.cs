@@ -1,0 +1,66 @@
+using HaActors.Net.Native;
+
+namespace HaActors.Proxy.Broker;
+
+/// <summary>The first byte of a request to the broker.</summary>
+internal enum BrokerRequest : byte
+{
+    /// <summary>Connects to a server. The argument is the path of its socket.</summary>
+    UnixServer = 1,
+
+    /// <summary>Opens a static file.</summary>
+    StaticFile = 2,
+
+    /// <summary>Connects to the syslog daemon.</summary>
+    Syslog = 3,
+}
+
+/// <summary>
+/// Asks the node for the descriptors that the worker may not open itself. Each request carries a socket of its own for the reply, which is
+/// one byte and a descriptor. The node thus keeps no state for a request, and a lost request ends that socket. Thread-safe.
+/// </summary>
+/// <param name="socket">The sending end of the node's request queue.</param>
+public sealed class BrokerClient(int socket)
+{
+    /// <summary>Enough for four paths.</summary>
+    internal const int MaxRequestLength = 16 * 1024;
+
+    /// <summary>Sends a request without waiting or allocating.</summary>
+    /// <returns>The socket that becomes readable with the reply; negative if descriptors have run out or the queue is full.</returns>
+    internal int Begin(BrokerRequest kind, ReadOnlySpan<byte> argument)
+    {
+        if (argument.Length >= MaxRequestLength || !UnixSockets.TryCreatePair(UnixSocketType.Stream, out var own, out var theirs))
+            return -1;
+        Span<byte> request = stackalloc byte[argument.Length + 1];
+        request[0] = (byte)kind;
+        argument.CopyTo(request[1..]);
+        var isSent = UnixSockets.Send(socket, request, theirs, waits: false) > 0;
+        _ = FileDescriptor.Close(theirs);
+        if (isSent)
+            return own;
+        _ = FileDescriptor.Close(own);
+        return -1;
+    }
+
+    /// <summary>Sends a request and waits for the reply.</summary>
+    /// <param name="descriptor">-1 if the reply has none.</param>
+    /// <returns>The byte of the reply; null if the request failed.</returns>
+    internal byte? Call(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor)
+    {
+        descriptor = -1;
+        var reply = Begin(kind, argument);
+        if (reply < 0)
+            return null;
+        byte result = 0;
+        var count = UnixSockets.Receive(reply, new Span<byte>(ref result), out descriptor);
+        _ = FileDescriptor.Close(reply);
+        return count > 0 ? result : null;
+    }
+
+    /// <summary>Takes the descriptor from a reply socket that has become readable. Negative if the request failed.</summary>
+    internal static int TakeDescriptor(int reply)
+    {
+        _ = UnixSockets.Receive(reply, stackalloc byte[1], out var descriptor, waits: false);
+        return descriptor;
+    }
+}

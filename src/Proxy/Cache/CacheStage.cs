@@ -1,0 +1,172 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Cache;
+
+/// <summary>Serves and stores the responses of backends with a cache. A hit allocates nothing and takes no lock.</summary>
+internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : RequestStage("cache")
+{
+    private readonly CacheResponder _responder = new(loop);
+    private readonly FetchWaiters _waiters = new(loop);
+
+    // Room for the URL, the client's headers, and the headers and the target that rules have written.
+    private CacheRequest Request => field ??= new CacheRequest(4 * loop.Memory.BufferSize);
+
+    public override StageResult OnRequest(RequestContext request) =>
+        request.BackendRules is { HasCache: true } && registry.Find(request.Backend!.Name) is { } cache
+            ? LookUp(request, cache)
+            : StageResult.Continue;
+
+    public override void OnResponse(RequestContext request, ref ResponseEditor response)
+    {
+        if (request.Cache.Result == CacheResult.None || response.Head.IsInterim)
+            return;
+        if (request.Interceptor is CacheMiss { Fetch: var fetch })
+        {
+            request.Cache.NotStored = fetch.NotStored;
+            if (fetch.IsReceiving)
+                request.ResponseFilters.Add(fetch);
+        }
+
+        // RFC 9111 section 4.4.
+        var isSafe = request.Head.Method is RequestMethod.Get or RequestMethod.Head or RequestMethod.Options or RequestMethod.Trace;
+        if (!isSafe && response.Head.Status < 400 && Request.TryLoad(request))
+            registry.Find(request.Backend!.Name)?.Invalidate(Request.Url);
+        // As a change, so that a response rule can remove it.
+        response.Changes ??= request.BeginResponseChanges();
+        response.Changes.Headers.TryAppend(CacheStatusHeader.Get(request.Cache.Result, request.Cache.NotStored));
+    }
+
+    /// <summary>A request without its client has no TLS details for a PROXY header, and no authenticated connection.</summary>
+    private static bool CanRefreshInBackground(RequestContext context, CacheRequest request) =>
+        request.Audience != Audience.Authenticated
+        && context.Backend!.Settings is ServerPool pool
+        && pool.Servers.All(server => server.SendProxy == ProxyHeader.None);
+
+    private StageResult LookUp(RequestContext context, ResponseCache cache)
+    {
+        var head = context.Head;
+        if (head.Method is not (RequestMethod.Get or RequestMethod.Head))
+            return Bypass(context, cache, NotStoredReason.Method);
+        if (head.Body != BodyKind.None || head.RequestsUpgrade || !Request.TryLoad(context) || Request.NeedsServer)
+            return Bypass(context, cache, NotStoredReason.Request);
+        var stored = cache.Find(Request, loop.Memory.HeadBuffer, out var vary);
+        if (context.Client.Trace is { } trace)
+            return Explain(context, cache, stored, trace);
+        if (stored is not null && FindUse(context, cache, stored) is not CacheResult.None and var result)
+            return Serve(context, cache, stored, result);
+        return Fetch(context, cache, stored, vary);
+    }
+
+    /// <summary>Returns why a response can be served without asking a server, or None.</summary>
+    private CacheResult FindUse(RequestContext context, ResponseCache cache, StoredResponse stored)
+    {
+        if (stored.GetTimeToLive(loop.Now, cache.Settings) > 0)
+            return CacheResult.Hit;
+        var failure = context.Cache.Waits > 0 ? stored.LastFailure : CacheResult.None;
+        if (context.Backend!.ServerCount == 0)
+            failure = CacheResult.StaleIfDown;
+        return stored.MayServeStale(failure, loop.Now, cache.Settings) ? failure : CacheResult.None;
+    }
+
+    /// <summary>Returns why an expired response can be served while another request refreshes it, or None.</summary>
+    private CacheResult FindUseDuringFetch(ResponseCache cache, StoredResponse? stale)
+    {
+        if (stale is null)
+            return CacheResult.None;
+        if (stale.MayServeStale(CacheResult.StaleWhileRevalidate, loop.Now, cache.Settings))
+            return CacheResult.StaleWhileRevalidate;
+        var failure = stale.LastFailure;
+        return stale.MayServeStale(failure, loop.Now, cache.Settings) ? failure : CacheResult.None;
+    }
+
+    private StageResult Fetch(RequestContext context, ResponseCache cache, StoredResponse? stale, byte[] vary)
+    {
+        var use = FindUseDuringFetch(cache, stale);
+        var canFill = Request is { IsHead: false, HasRange: false, ForbidsStoring: false };
+        var isShared = canFill && (use != CacheResult.None || (cache.Unshared.Find(Request) is null && FetchWaiters.MayWait(context)));
+        var fetch = new CacheFetch(loop, cache, Request.Copy(), stale, context.Http.Settings.RequestIdHeader)
+        {
+            LockKey = isShared ? CreateLockKey(vary) : null,
+        };
+        if (fetch.BeginOrJoin() is { } leader)
+            return use == CacheResult.None ? _waiters.Wait(context, leader) : Serve(context, cache, stale!, use);
+
+        // Another loop may have completed the same fetch since the lookup.
+        if (isShared && cache.Find(Request, loop.Memory.HeadBuffer, out _) is { } newer && newer != stale)
+        {
+            fetch.Release();
+            return LookUp(context, cache);
+        }
+
+        var isInBackground = isShared && use == CacheResult.StaleWhileRevalidate && CanRefreshInBackground(context, Request);
+        if (isInBackground)
+            context.BackgroundReceiver = fetch;
+        else
+            context.Interceptor = new CacheMiss(context, fetch, _responder, cache.Counters, loop.Index);
+        context.Cache.Result = stale is null ? CacheResult.Miss : CacheResult.Expired;
+        fetch.Revalidates = stale is not null && Preconditions.TryAddValidators(context, stale);
+        if (isShared && !fetch.Revalidates)
+            Preconditions.Remove(context);
+        return isInBackground ? Serve(context, cache, stale!, use) : StageResult.Continue;
+    }
+
+    private byte[]? CreateLockKey(byte[] vary)
+    {
+        var writer = new HeadWriter(loop.Memory.HeadBuffer);
+        writer.Add(Request.Url);
+        writer.Add((byte)Request.Audience);
+        Request.WriteSelector(ref writer, vary);
+        return writer.Overflowed ? null : writer.Written.ToArray();
+    }
+
+    private StageResult Serve(RequestContext context, ResponseCache cache, StoredResponse stored, CacheResult result)
+    {
+        context.Cache.Result = result;
+        cache.Counters.Count(loop.Index, result);
+        return _responder.Respond(context, Request, stored);
+    }
+
+    private StageResult Bypass(RequestContext context, ResponseCache cache, NotStoredReason reason)
+    {
+        if (context.Client.Trace is { } trace)
+        {
+            trace.Add(Name, $"bypass: {reason.GetName()}");
+            return StageResult.Continue;
+        }
+
+        context.Cache.Result = CacheResult.Bypass;
+        context.Cache.NotStored = reason;
+        cache.Counters.Count(loop.Index, CacheResult.Bypass);
+        cache.Counters.Count(loop.Index, reason);
+        return StageResult.Continue;
+    }
+
+    private StageResult Explain(RequestContext context, ResponseCache cache, StoredResponse? stored, RouteTrace trace)
+    {
+        var note = cache.Unshared.Find(Request) is { } reason and not NotStoredReason.None
+            ? $"; the last response was not stored: {reason.GetName()}"
+            : "";
+        if (stored is null)
+        {
+            trace.Add(Name, $"miss{note}");
+            return StageResult.Continue;
+        }
+
+        var seconds = stored.GetTimeToLive(loop.Now, cache.Settings) / 1000;
+        var use = FindUse(context, cache, stored);
+        if (use == CacheResult.None && stored.MayServeStale(CacheResult.StaleWhileRevalidate, loop.Now, cache.Settings))
+            use = CacheResult.StaleWhileRevalidate;
+        trace.Add(Name, use switch
+        {
+            CacheResult.Hit => $"hit: fresh for another {seconds} s",
+            CacheResult.None => $"expired {-seconds} s ago{note}",
+            _ => $"{use.GetName()}: expired {-seconds} s ago{note}",
+        });
+        return use == CacheResult.None ? StageResult.Continue : context.Respond(stored.Head, reason: "the response is in the cache");
+    }
+}

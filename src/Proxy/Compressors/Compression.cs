@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Wire.Http1;
+
+namespace HaActors.Proxy.Compressors;
+
+/// <summary>
+/// Decides which responses are compressed and with which coding (HAProxy <c>compression algo</c> and <c>compression type</c>; the rules
+/// follow flt_http_comp.c).
+/// </summary>
+internal sealed class Compression
+{
+    private readonly ImmutableArray<ContentCoding> _codings;
+    private readonly byte[][] _types;
+
+    private Compression(ImmutableArray<ContentCoding> codings, ImmutableArray<string> types) =>
+        (_codings, _types) = (codings, [.. types.Select(Encoding.ASCII.GetBytes)]);
+
+    /// <summary>Returns null if compression is off, so that responses can skip all compression checks.</summary>
+    public static Compression? Create(CompressionSettings settings)
+    {
+        var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
+        return codings.IsEmpty ? null : new Compression(codings, settings.Types);
+    }
+
+    public static ReadOnlySpan<byte> NameOf(ContentCoding coding) => coding == ContentCoding.Brotli ? "br"u8 : "gzip"u8;
+
+    /// <summary>Selects the client's preferred coding. Configuration order breaks ties (RFC 9110 section 12.5.3).</summary>
+    public ContentCoding Negotiate(RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        var (best, wanted) = (0, ContentCoding.None);
+        foreach (var coding in _codings)
+        {
+            var quality = -1;
+            foreach (ref readonly var field in head.Fields)
+            {
+                if (MessageHead.IsNamed(bytes, field, "accept-encoding"u8))
+                    quality = Math.Max(quality, QualityOf(NameOf(coding), head.GetValue(bytes, field)));
+            }
+
+            if (quality > best)
+                (best, wanted) = (quality, coding);
+        }
+
+        return wanted;
+    }
+
+    /// <summary>True if a response may be compressed, based on its head after the response rules have been applied.</summary>
+    /// <param name="added">The header lines that rules have added.</param>
+    public bool CanCompress(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> added)
+    {
+        if (head.Status is < 200 or > 203
+            || head.IsHttp10
+            || head.HasOtherTransferCoding
+            || head.Body is not (BodyKind.Length or BodyKind.Chunked))
+        {
+            return false;
+        }
+
+        var (hasType, tags) = (false, 0);
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (field.Removed)
+                continue;
+            var value = head.GetValue(bytes, field);
+            // Compression turns the ETag into a weak one, which is possible only for a single, quoted tag.
+            if (MessageHead.IsNamed(bytes, field, "etag"u8) && (++tags > 1 || !(value is [(byte)'"', .., (byte)'"'] || IsWeak(value))))
+                return false;
+            if (!AllowsCompression(bytes.Slice(field.Start, field.NameLength), value, ref hasType))
+                return false;
+        }
+
+        foreach (var range in added.Split("\r\n"u8))
+        {
+            var line = added[range];
+            if (line.IndexOf((byte)':') is not (> 0 and var colon))
+                continue;
+            var value = HeadSyntax.Trim(line[(colon + 1)..]);
+            // An ETag set by a rule is sent unchanged, so it must be weak: compressed and plain content must not share a strong ETag.
+            if ((Ascii.EqualsIgnoreCase(line[..colon], "etag"u8) && !IsWeak(value))
+                || !AllowsCompression(line[..colon], value, ref hasType))
+            {
+                return false;
+            }
+        }
+
+        return hasType || _types.Length == 0;
+    }
+
+    /// <summary>Writes the headers of a compressed response and drops those that no longer apply.</summary>
+    public static void WriteHeaders(scoped ref HeadWriter writer, ContentCoding coding, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (ref var field in head.Fields)
+        {
+            if (field.Removed || !MessageHead.IsNamed(bytes, field, "etag"u8) || head.GetValue(bytes, field)[0] != '"')
+                continue;
+            field.Dropped = true;
+            writer.Add("ETag: W/"u8);
+            writer.Add(head.GetValue(bytes, field));
+            writer.Add("\r\n"u8);
+        }
+
+        writer.Add("Vary: Accept-Encoding\r\n"u8);
+        writer.AddField("Content-Encoding"u8, NameOf(coding));
+    }
+
+    private static bool IsWeak(ReadOnlySpan<byte> tag) => tag.StartsWith("W/\""u8);
+
+    /// <summary>Returns false if this header rules out compression.</summary>
+    private bool AllowsCompression(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ref bool hasType)
+    {
+        if (Ascii.EqualsIgnoreCase(name, "cache-control"u8))
+            return !ContainsToken(value, "no-transform"u8);
+        if (!Ascii.EqualsIgnoreCase(name, "content-type"u8))
+            return !Ascii.EqualsIgnoreCase(name, "content-encoding"u8);
+        hasType = true;
+        // gRPC compresses per message. Its clients send Accept-Encoding, but do not decode a Content-Encoding.
+        return !StartsWithIgnoreCase(value, "multipart"u8)
+            && !StartsWithIgnoreCase(value, "application/grpc"u8)
+            && MatchesContentType(value);
+    }
+
+    private bool MatchesContentType(ReadOnlySpan<byte> value)
+    {
+        foreach (var type in _types)
+        {
+            if (StartsWithIgnoreCase(value, type))
+                return true;
+        }
+
+        return _types.Length == 0;
+    }
+
+    /// <summary>Returns the quality value in thousandths, or -1 if the list does not mention the coding.</summary>
+    private static int QualityOf(ReadOnlySpan<byte> coding, ReadOnlySpan<byte> list)
+    {
+        var any = -1;
+        while (HeadSyntax.TryReadElement(ref list, out var element))
+        {
+            var semicolon = element.IndexOf((byte)';');
+            var name = HeadSyntax.Trim(semicolon < 0 ? element : element[..semicolon]);
+            var isNamed = Ascii.EqualsIgnoreCase(name, coding);
+            if (!isNamed && !name.SequenceEqual("*"u8))
+                continue;
+            var weight = semicolon < 0 ? default : HeadSyntax.Trim(element[(semicolon + 1)..]);
+            var quality = !StartsWithIgnoreCase(weight, "q="u8) ? 1000
+                : float.TryParse(weight[2..], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number)
+                    ? (int)(number * 1000)
+                    : 0;
+            if (isNamed)
+                return quality;
+            any = quality;
+        }
+
+        return any;
+    }
+
+    private static bool StartsWithIgnoreCase(ReadOnlySpan<byte> text, ReadOnlySpan<byte> start) =>
+        text.Length >= start.Length && Ascii.EqualsIgnoreCase(text[..start.Length], start);
+
+    private static bool ContainsToken(ReadOnlySpan<byte> list, ReadOnlySpan<byte> word)
+    {
+        while (HeadSyntax.TryReadElement(ref list, out var element))
+        {
+            if (Ascii.EqualsIgnoreCase(element, word))
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text;
+using HaActors.Net.Wire.Http1;
+
+namespace HaActors.Proxy.Compressors;
+
+/// <summary>Recognizes messages that may stay open and silent for a long time, as a tunnel does.</summary>
+internal static class StreamingContent
+{
+    /// <summary>True for a gRPC or gRPC-Web message.</summary>
+    public static bool IsGrpc(MessageHead head, ReadOnlySpan<byte> bytes) => HasContentType(head, bytes, "application/grpc"u8);
+
+    /// <summary>True for a gRPC response or server-sent events.</summary>
+    public static bool IsStreamingResponse(ResponseHead head, ReadOnlySpan<byte> bytes) =>
+        IsGrpc(head, bytes) || HasContentType(head, bytes, "text/event-stream"u8);
+
+    private static bool HasContentType(MessageHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> prefix)
+    {
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (MessageHead.IsNamed(bytes, field, "content-type"u8))
+                return field.ValueLength >= prefix.Length && Ascii.EqualsIgnoreCase(head.GetValue(bytes, field)[..prefix.Length], prefix);
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,20 @@
+namespace HaActors.Proxy.Core;
+
+/// <summary>One stream of a multiplexed connection. A <see cref="Connection"/> uses it in place of a socket.</summary>
+internal interface IStreamChannel
+{
+    /// <summary>True if a read would return data, end of stream or an error.</summary>
+    bool IsReadable { get; }
+
+    /// <summary>See <see cref="Connection.Receive"/>.</summary>
+    int Receive(Span<byte> buffer);
+
+    /// <summary>See <see cref="Connection.Send"/>.</summary>
+    int Send(ReadOnlySpan<byte> bytes, bool isLast);
+
+    void WaitForWritable();
+
+    void ShutdownSend();
+
+    void Close(bool abort);
+}

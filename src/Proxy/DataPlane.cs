@@ -1,0 +1,371 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Processes;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Cache;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Http;
+using HaActors.Proxy.Http2;
+using HaActors.Proxy.Http2.FlowControl;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Stick;
+using HaActors.Proxy.Supervision;
+using HaActors.Proxy.Tracing;
+
+namespace HaActors.Proxy;
+
+/// <summary>
+/// The proxy: a set of event loops, each with its own thread, listening sockets, balancer state and counters. This class runs on its
+/// callers' threads. It guards its state with a lock that no loop takes, and posts changes to the loops.
+/// </summary>
+public sealed class DataPlane : IDataPlane
+{
+    // Matches HAProxy's rate, "over last elapsed second" (management.txt, section 9.1).
+    private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
+
+    // Kernel statistics are read less often than the rates, because reading one statistics file takes as long as sampling all rates.
+    private static readonly TimeSpan KernelInterval = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _lock = new();
+    private readonly LoopGroup _loops;
+    private readonly ResourceBudget _budget;
+    private readonly FrontendRegistry _frontends;
+    private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
+    private readonly StickTableRegistry _stick = new();
+    private readonly CacheRegistry _caches;
+    private readonly ViolationLog _violations = new();
+    private readonly Timer _rateTimer;
+    private readonly Timer _kernelPollTimer;
+    private readonly ListenQueueCounters _kernelBaseline = ListenQueueCounters.Read();
+    private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
+    private readonly SessionLog? _log;
+    private LoopWatchdog? _watchdog;
+    private bool _disposed;
+
+    /// <param name="loops">The number of traffic threads, 1-64; null for one per processor.</param>
+    /// <param name="log">The log for ended sessions, or null. The caller disposes of the log after disposing of the data plane.</param>
+    /// <param name="bufferSize">See <see cref="NodeSettings.BufferSize"/>.</param>
+    /// <param name="descriptors">The file descriptors shared by clients and the rest of the process; null for the process limit.</param>
+    /// <param name="http2MemoryMegabytes">See <see cref="NodeSettings.Http2MemoryMegabytes"/>.</param>
+    /// <param name="memory">The memory budget in bytes; null to derive it from the limits of the process.</param>
+    /// <param name="broker">Opens static files and Unix sockets for a sandboxed process; null to open them directly.</param>
+    /// <exception cref="LinuxException">The process has no descriptors left.</exception>
+    public DataPlane(
+        int? loops = null,
+        SessionLog? log = null,
+        int bufferSize = NodeSettings.MinBufferSize,
+        int? descriptors = null,
+        int http2MemoryMegabytes = NodeSettings.DefaultHttp2MemoryMegabytes,
+        long? memory = null,
+        BrokerClient? broker = null)
+    {
+        _log = log;
+        var count = loops ?? DefaultLoops;
+        ArgumentOutOfRangeException.ThrowIfNotEqual(count, Math.Clamp(count, 1, 64), nameof(loops));
+        var maxDescriptors = Math.Min(descriptors ?? int.MaxValue, DescriptorLimit.Read());
+        _budget = new ResourceBudget(maxDescriptors, count, memory ?? MemoryLimit.Read().Budget);
+        Http2Memory = new WindowAllowance((long)http2MemoryMegabytes << 20, _budget);
+        var factory = new LoopFactory(_budget, bufferSize, log)
+        {
+            Windows = Http2Memory,
+            Violations = _violations,
+            Certificates = Certificates,
+            Faults = Faults,
+            Broker = broker,
+        };
+        _caches = factory.Caches;
+        _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
+        _frontends = new FrontendRegistry(_loops, _budget, Certificates);
+        Certificates.Changed += RefreshCertificates;
+        foreach (var loop in Loops)
+            loop.Start();
+        _rateTimer = new Timer(_ => OnSecond());
+        _kernelPollTimer =
+            new Timer(_ => _kernel = ListenQueueCounters.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
+    }
+
+    /// <summary>One loop per processor, at most 64.</summary>
+    public static int DefaultLoops => Math.Min(Environment.ProcessorCount, 64);
+
+    public ClientGuard Guard => _frontends.Guard;
+
+    public ILimitRegistry Limits => _frontends.Limits;
+
+    internal WindowAllowance Http2Memory { get; }
+
+    public TicketKeyRing TicketKeys => _frontends.TicketKeys;
+
+    public LiveCertificates Certificates { get; } = new();
+
+    /// <summary>The exceptions that the loops have contained.</summary>
+    public FaultQueue Faults { get; } = new();
+
+    internal EventLoop[] Loops => _loops.All;
+
+    /// <inheritdoc cref="LoopGroup.Run"/>
+    internal void RunOnEveryLoop(Action<EventLoop, int> change) => _loops.Run(change);
+
+    /// <summary>Watches the loops until the data plane is disposed. Call it at most once.</summary>
+    public void StartWatchdog(IWatchdogListener listener)
+    {
+        _watchdog = new LoopWatchdog(Loops, listener);
+        _watchdog.Start();
+    }
+
+    /// <summary>Charges the kernel's socket buffers to the budget, in place of the previous measurement.</summary>
+    public void SetSocketBuffers(long bytes) => _budget.SetSocketBuffers(bytes);
+
+    /// <summary>Reads the state of the budget. It takes no lock, so it works while a loop is hung.</summary>
+    public ResourceUsage ReadResources() => new()
+    {
+        MemoryBudget = _budget.Memory,
+        MemoryUsed = _budget.UsedMemory,
+        MaxSockets = _budget.MaxSockets,
+        Sockets = _budget.Sockets,
+        Evictions = Loops.Sum(loop => loop.Frontends.Shedder.Evictions),
+        RefusedStreams = Loops.Sum(loop => loop.Frontends.Shedder.RefusedStreams),
+        AcceptPauses = Loops.Sum(loop => loop.Frontends.Shedder.AcceptPauses),
+        InternalErrors = Faults.Total,
+    };
+
+    public void OpenFrontend(FrontendSettings frontend) =>
+        OpenFrontend(frontend, (settings, endpoint, isOwn) => ListenSockets.Open(settings, endpoint, Loops.Length, isOwn));
+
+    /// <summary>Opens a frontend with listening sockets from another source. The data plane closes the sockets that it has taken.</summary>
+    internal void OpenFrontend(FrontendSettings frontend, BindOpener opener)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            // There are no rates to sample before the first frontend opens.
+            if (_frontends.IsEmpty)
+                _rateTimer.Change(RateInterval, RateInterval);
+            _frontends.Open(frontend, opener);
+        }
+    }
+
+    /// <summary>
+    /// Closes the frontend's listeners. Connections that are already queued are served. The ports are free when the call returns.
+    /// </summary>
+    public void CloseFrontend(string frontend) => ChangeUnlessDisposed(() => _frontends.Close(frontend));
+
+    /// <summary>Like <see cref="CloseFrontend"/>, for every frontend.</summary>
+    public void CloseFrontends() => ChangeUnlessDisposed(_frontends.CloseAll);
+
+    public void HoldBinds() => ChangeUnlessDisposed(() => _frontends.SetHolding(true));
+
+    public void ReleaseBinds() => ChangeUnlessDisposed(() => _frontends.SetHolding(false));
+
+    public void ReplacePool(ServerPool pool)
+    {
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            if (!_backends.TryGetValue(pool.Name, out var shared))
+                _backends[pool.Name] = shared = new SharedBackend(pool.Name, [.. Loops]);
+            shared.PoolWithCertificate = pool.Tls?.Certificate is null ? null : pool;
+            if (pool.Tls is { Certificate: { } certificate } tls)
+                pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
+            var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
+            _caches.Configure(pool.Name, pool.Http.Cache);
+            // Do not wait for the loops to apply the new pool. It is acceptable that a connection arriving meanwhile uses a server of the
+            // previous pool.
+            _loops.Post((loop, _) => loop.Backends.Get(pool.Name).ReplacePool(plan));
+        }
+    }
+
+    public void SetStopping(bool isStopping) =>
+        ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.IsNodeStopping = isStopping));
+
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed)
+    {
+        lock (_lock)
+        {
+            var killed = 0;
+            if (!_disposed)
+                _loops.Run((loop, _) => Interlocked.Add(ref killed, loop.Frontends.KillSessions(filter, outcome)));
+            return killed;
+        }
+    }
+
+    public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max)
+    {
+        lock (_lock)
+        {
+            var found = new ConcurrentBag<SessionInfo>();
+            if (!_disposed)
+                _loops.Run((loop, _) => loop.Frontends.ListSessions(filter, max, found));
+            return [.. found.OrderBy(session => session.Id).Take(max)];
+        }
+    }
+
+    public IReadOnlyList<StickEntry> TakeStickChanges(int max)
+    {
+        lock (_lock)
+            return _stick.TakeChanges(max);
+    }
+
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int max)
+    {
+        lock (_lock)
+            return _stick.Read(backend, from, max);
+    }
+
+    public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries)
+    {
+        lock (_lock)
+            return _stick.Merge(entries);
+    }
+
+    public IReadOnlyList<StickTableInfo> ListStickTables()
+    {
+        lock (_lock)
+            return _stick.Describe();
+    }
+
+    public int PurgeCache(CachePurge purge) => _caches.Purge(purge);
+
+    public ImmutableArray<FailureCount> TakeFailures()
+    {
+        lock (_lock)
+        {
+            if (_disposed || Loops.All(loop => loop.Frontends.Failures.IsEmpty))
+                return [];
+            FailureRecorder[] recorders = [.. Loops.Select(_ => new FailureRecorder())];
+            _loops.Run((loop, i) => (loop.Frontends.Failures, recorders[i]) = (recorders[i], loop.Frontends.Failures));
+            return [.. recorders.SelectMany(recorder => recorder.Read())];
+        }
+    }
+
+    public TopSample TakeTopSample()
+    {
+        lock (_lock)
+        {
+            if (_disposed)
+                return TopSample.Empty;
+            var samples = Loops.Select(loop => loop.Messages.Top.Take()).ToList();
+            foreach (var loop in Loops.Where(loop => loop.Messages.Top.HasRequests))
+                loop.Post(each => each.Messages.Top.Publish());
+            return new([.. samples.SelectMany(sample => sample.Paths)], [.. samples.SelectMany(sample => sample.Clients)]);
+        }
+    }
+
+    public ImmutableArray<RouteStep> TraceRoute(RouteQuery query)
+    {
+        lock (_lock)
+        {
+            if (_disposed || _frontends.Find(query.Frontend) is not { } shared)
+                return [new RouteStep("result", $"The connection is refused, because frontend {query.Frontend} is not open.")];
+            // Run the trace as a task, so that an exception reaches the caller instead of stopping the event loop.
+            var trace = new Task<ImmutableArray<RouteStep>>(new RouteTracer(Loops[0], shared.Loops[0], query).Trace);
+            Loops[0].Post(_ => trace.RunSynchronously(TaskScheduler.Default));
+            return trace.WaitAsync(LoopGroup.ChangeTimeout).GetAwaiter().GetResult();
+        }
+    }
+
+    public void ResetPeaks()
+    {
+        lock (_lock)
+        {
+            _frontends.ResetPeaks();
+            // Reset on each loop's own thread, because only that loop may write to its counter cells.
+            _loops.Run((_, i) =>
+            {
+                foreach (var shared in _backends.Values)
+                    shared.ResetPeaks(i);
+            });
+        }
+    }
+
+    public DataPlaneCounters ReadCounters()
+    {
+        lock (_lock)
+        {
+            return new DataPlaneCounters(
+                _frontends.ReadCounters(),
+                [.. _backends.Select(entry => entry.Value.ReadCounters(_caches.ReadCounters(entry.Key)))])
+            {
+                LostLogLines = _log?.Dropped ?? 0,
+                Places = _frontends.MaxSessions,
+                Descriptors = _budget.Descriptors,
+                Kernel = _kernel,
+                Memory = MemoryLoad.Read(),
+                Resources = ReadResources(),
+                Http2Violations = _violations.Read(),
+                Pipes = Loops.Sum(loop => loop.Memory.HeldPipes),
+            };
+        }
+    }
+
+    /// <summary>Counts the buffers and pipes that sessions currently hold. Both are 0 when there are no sessions.</summary>
+    internal (int Buffers, int Pipes) GetHeldResources()
+    {
+        (var buffers, var pipes) = (0, 0);
+        _loops.Run((loop, _) =>
+        {
+            Interlocked.Add(ref buffers, loop.Memory.HeldBuffers);
+            Interlocked.Add(ref pipes, loop.Memory.HeldPipes);
+        });
+        return (buffers, pipes);
+    }
+
+    /// <summary>
+    /// Resets every session and closes every listener. For a graceful shutdown, first close the frontends and wait for their sessions to
+    /// end.
+    /// </summary>
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            if (_disposed)
+                return;
+            _disposed = true;
+            _watchdog?.Dispose();
+            _rateTimer.Dispose();
+            _kernelPollTimer.Dispose();
+            foreach (var loop in Loops)
+                loop.Stop();
+        }
+    }
+
+    private void ChangeUnlessDisposed(Action change)
+    {
+        lock (_lock)
+        {
+            if (!_disposed)
+                change();
+        }
+    }
+
+    private void OnSecond()
+    {
+        SampleRates();
+        _caches.Shrink();
+    }
+
+    private void SampleRates()
+    {
+        lock (_lock)
+        {
+            _frontends.SampleRates();
+            foreach (var shared in _backends.Values)
+                shared.SampleRates();
+        }
+    }
+
+    private void RefreshCertificates() => ChangeUnlessDisposed(() =>
+    {
+        _frontends.RefreshCertificates();
+        foreach (var pool in _backends.Values.Select(shared => shared.PoolWithCertificate).OfType<ServerPool>())
+            ReplacePool(pool);
+    });
+}

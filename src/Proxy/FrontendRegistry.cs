@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Tls;
+
+namespace HaActors.Proxy;
+
+/// <summary>The open and closed frontends of a data plane. Applies their settings and listeners to the loops. Not thread-safe.</summary>
+internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates)
+{
+    private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
+    private readonly BindTable _binds = new();
+    private readonly SessionLimit _sessionLimit = new();
+
+    public ClientGuard Guard { get; } = new();
+
+    public LimitRegistry Limits { get; } = new();
+
+    public TicketKeyRing TicketKeys { get; } = new();
+
+    public int MaxSessions => _sessionLimit.MaxSessions;
+
+    public bool IsEmpty => _frontends.Count == 0;
+
+    public SharedFrontend? Find(string name) => _frontends.GetValueOrDefault(name);
+
+    /// <inheritdoc cref="IDataPlane.OpenFrontend"/>
+    public void Open(FrontendSettings frontend, BindOpener opener)
+    {
+        var shared = Find(frontend.Name) ?? new SharedFrontend(frontend.Name, loops.All.Length, _sessionLimit);
+        // Load TLS before opening anything, so an unusable certificate changes nothing.
+        var tls = frontend.Tls is null
+            ? null
+            : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, certificates, shared.Loops[0].Tls);
+        // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
+        HttpFrontend?[] http = [.. loops.All.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
+        ConnectionRules?[] rules = [.. loops.All.Select(loop => ConnectionRules.Create(frontend, loop.Rules))];
+        var opened = _binds.OpenMissing(frontend, opener);
+        var taken = _binds.Assign(frontend, opened);
+        var tables = Limits.UpdateLimits(frontend.Name, frontend.Limits);
+        ClientLimits[] limits = [.. loops.All.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
+        _frontends[frontend.Name] = shared;
+        shared.Settings = frontend;
+
+        loops.Run((loop, i) =>
+        {
+            var local = shared.Loops[i];
+            local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
+            foreach (var bind in opened)
+                loop.Frontends.AddListener(local, bind.Sockets[i]);
+            foreach (var bind in taken)
+                loop.Frontends.MoveListener(_frontends[bind.Frontend].Loops[i], local, bind.Sockets[i]);
+        });
+        Close(_binds.RemoveUnconfigured());
+        foreach (var socket in _binds.ByFrontend[frontend.Name].SelectMany(bind => bind.Sockets))
+            ListenSockets.ApplySettings(socket, frontend);
+    }
+
+    public void Close(string frontend) => Close(_binds.Remove(bind => bind.Frontend == frontend));
+
+    public void CloseAll() => Close(_binds.Remove(_ => true));
+
+    /// <summary>See <see cref="IDataPlane.HoldBinds"/>.</summary>
+    public void SetHolding(bool isHolding)
+    {
+        _binds.IsHolding = isHolding;
+        Close(_binds.RemoveUnconfigured());
+    }
+
+    /// <summary>Loads renewed certificates for use in new handshakes. Listeners and open connections are not affected.</summary>
+    public void RefreshCertificates()
+    {
+        foreach (var shared in _frontends.Values)
+        {
+            if (shared.Settings?.Tls is null || shared.Loops[0].Tls is not { } previous || !previous.IsOutdated())
+                continue;
+            var renewed = previous.Renew();
+            loops.Run((_, i) => shared.Loops[i].Tls = renewed);
+        }
+    }
+
+    public void SampleRates()
+    {
+        var binds = _binds.ByFrontend;
+        foreach (var (name, shared) in _frontends)
+            shared.SampleRates(binds[name]);
+    }
+
+    public void ResetPeaks()
+    {
+        foreach (var shared in _frontends.Values)
+            shared.ResetPeaks();
+    }
+
+    public ImmutableArray<FrontendCounters> ReadCounters()
+    {
+        var binds = _binds.ByFrontend;
+        return [.. _frontends.Select(entry => entry.Value.ReadCounters(entry.Key, isOpen: binds.Contains(entry.Key)))];
+    }
+
+    private void Close(List<Bind> removed)
+    {
+        if (removed.Count > 0)
+        {
+            loops.Run((loop, i) =>
+            {
+                foreach (var bind in removed)
+                    loop.Frontends.RemoveListener(_frontends[bind.Frontend].Loops[i], bind.Sockets[i]);
+            });
+        }
+
+        Guard.Ports = _binds.Ports;
+        budget.Listeners = loops.All.Length * _binds.All.Count;
+        _sessionLimit.MaxSessions = budget.MaxSessions(budget.Listeners);
+    }
+}

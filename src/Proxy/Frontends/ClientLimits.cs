@@ -1,0 +1,169 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>Applies a frontend's limits on one loop. Allocates nothing. May be created on any thread.</summary>
+internal sealed class ClientLimits
+{
+    private readonly ClientGuard _guard;
+    private readonly Limit[] _limits;
+    private readonly bool _countsErrors;
+    private readonly bool _countsBytes;
+
+    public ClientLimits(ClientGuard guard, ImmutableArray<LimitTable> limits, bool isHttp, EventLoop loop)
+    {
+        _guard = guard;
+        _limits = [.. limits.Select(table => new Limit(table, isHttp, loop))];
+        _countsErrors = limits.Any(table => table.Settings.Count == LimitCount.Errors);
+        _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
+    }
+
+    /// <summary>True if there are no limits, so requests need no check.</summary>
+    public bool IsEmpty => _limits.Length == 0;
+
+    /// <summary>Counts a new connection and checks its client against the bans and limits.</summary>
+    /// <param name="entered">
+    /// Receives a bit mask of the limits that now count this connection as open. Pass it to <see cref="OnConnectionClosed"/>.
+    /// </param>
+    public LimitDecision OnConnection(IRuleClient session, out uint entered)
+    {
+        entered = 0;
+        var client = session.Source;
+        if (_guard.IsBanned(client.AddressBytes))
+            return LimitDecision.Banned;
+        var now = session.Connection.Loop.Now;
+        var decision = default(LimitDecision);
+        for (var i = 0; i < _limits.Length; i++)
+        {
+            var limit = _limits[i];
+            if (!limit.IsForConnections || !limit.Applies(new MessageView(default, null!, null, 0, session, null)))
+                continue;
+            var source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
+            if (session.Trace is { } trace && limit.Settings.Count is LimitCount.Connections or LimitCount.OpenConnections)
+                trace.Count(limit);
+            else if (limit.Settings.Count == LimitCount.Connections)
+                limit.Table.Count(source, now, 1);
+            else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
+                entered |= 1u << i;
+            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now, session.Trace);
+        }
+
+        return decision;
+    }
+
+    /// <summary>Removes a closed connection from the counts of open connections.</summary>
+    public void OnConnectionClosed(in SocketName client, uint entered)
+    {
+        for (var i = 0; entered != 0; i++, entered >>= 1)
+        {
+            if ((entered & 1) != 0)
+                _limits[i].Table.RemoveConnection(LimitSource.FromAddress(client.AddressBytes, _limits[i].Table.Settings.Key));
+        }
+    }
+
+    /// <summary>Counts a request and checks its client against the limits.</summary>
+    public LimitDecision OnRequest(scoped in MessageView request)
+    {
+        var session = request.Client;
+        var client = session.Source;
+        var now = session.Connection.Loop.Now;
+        var decision = default(LimitDecision);
+        foreach (var limit in _limits)
+        {
+            LimitSource source;
+            if (!limit.IsForRequests || !limit.Applies(request))
+                continue;
+            if (limit.Settings.Key.On == StickKey.Source)
+                source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
+            else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
+                continue;
+            if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
+                trace.Count(limit);
+            else if (limit.Settings.Count == LimitCount.Requests)
+                limit.Table.Count(source, now, 1);
+            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+                decision = limit.Refuse(source, now, session.Trace);
+        }
+
+        return decision;
+    }
+
+    /// <summary>Counts a request that ended with a client error status.</summary>
+    public void OnClientError(in SocketName client, long now)
+    {
+        if (_countsErrors)
+            Count(LimitCount.Errors, client, now, 1);
+    }
+
+    /// <summary>Counts bytes sent to the client.</summary>
+    public void OnBytesSent(in SocketName client, long now, long bytes)
+    {
+        if (_countsBytes)
+            Count(LimitCount.BytesOut, client, now, bytes);
+    }
+
+    private void Count(LimitCount kind, in SocketName client, long now, long amount)
+    {
+        foreach (var limit in _limits)
+        {
+            if (limit.Settings.Count == kind)
+                limit.Table.Count(LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key), now, amount);
+        }
+    }
+
+    /// <summary>One configured client limit, as this loop applies it.</summary>
+    private sealed class Limit
+    {
+        private readonly CompiledCondition? _when;
+
+        public Limit(LimitTable table, bool isHttp, EventLoop loop)
+        {
+            (Table, Settings) = (table, table.Settings);
+            _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop.Rules);
+            IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
+            // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
+            IsForConnections = !IsForRequests
+                || (Settings.Key.On == StickKey.Source && _when is null && Settings.Then is LimitAction.Reject or LimitAction.Ban);
+        }
+
+        public LimitTable Table { get; }
+
+        public LimitSettings Settings { get; }
+
+        public bool IsForConnections { get; }
+
+        public bool IsForRequests { get; }
+
+        public bool Applies(in MessageView message) => _when is null || _when.Evaluate(message);
+
+        public bool IsExceeded(in LimitSource source, long now, RouteTrace? trace) =>
+            Table.IsExceeded(source, now, trace?.CountIn(this) ?? 0);
+
+        public LimitDecision Refuse(in LimitSource source, long now, RouteTrace? trace)
+        {
+            trace?.Add("limit", $"{Settings.Name}: over {Settings.Text}, then {Settings.ThenText}");
+            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now), Settings.RetryAfter);
+        }
+    }
+}
+
+/// <summary>The result of checking a connection or request against the limits. The default value allows it.</summary>
+/// <param name="Then">The action of the exceeded limit, or null.</param>
+/// <param name="ShouldLog">True if this client has not been logged recently.</param>
+/// <param name="RetryAfter">Seconds until the client may be under the limit again.</param>
+internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog, int RetryAfter)
+{
+    public static readonly LimitDecision Banned = new(new LimitAction.Reject(), ShouldLog: false, RetryAfter: 0);
+
+    public bool Blocks => Then is not (null or LimitAction.Log);
+
+    /// <summary>True if, in mode http, the client gets an error response to its first request.</summary>
+    public bool NeedsResponse => Then is LimitAction.Deny or LimitAction.Tarpit;
+}

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using HaActors.Net.Native;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
+using HaActors.Proxy.Log;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>The listeners and sessions of one loop, and what they share. Used by one thread.</summary>
+/// <param name="log">Null if ended sessions are not logged.</param>
+internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisposable
+{
+    private const int MaxLoops = 64;
+
+    private readonly Lazy<SessionRing>? _logRing = log?.CreateRing();
+    private readonly List<Listener> _listeners = [];
+    private long _sessions;
+    private int _sampled;
+
+    public required LoopPool<Session> TcpSessions { get; init; }
+
+    public required LoopPool<Session> HttpSessions { get; init; }
+
+    /// <summary>The requests of clients that multiplex them on one connection.</summary>
+    public required LoopPool<Session> StreamSessions { get; init; }
+
+    public LoadShedder Shedder => field ??= new LoadShedder(loop, [TcpSessions, HttpSessions, StreamSessions]);
+
+    /// <summary>The requests that have failed since the failures were last collected.</summary>
+    public FailureRecorder Failures { get; set; } = new();
+
+    /// <summary>True while the node is draining or stopping.</summary>
+    public bool IsNodeStopping { get; set; }
+
+    private IEnumerable<Session> Sessions => TcpSessions.All.Concat(HttpSessions.All).Concat(StreamSessions.All);
+
+    public void AddListener(LoopFrontend frontend, int fd)
+    {
+        var listener = new Listener(loop, frontend, fd);
+        _listeners.Add(listener);
+        frontend.Listeners.Add(listener);
+        listener.Start();
+    }
+
+    public void RemoveListener(LoopFrontend frontend, int fd)
+    {
+        if (frontend.Listeners.Find(each => each.Fd == fd) is not { } listener)
+            return;
+        frontend.Listeners.Remove(listener);
+        _listeners.Remove(listener);
+        listener.Close();
+        CloseIdleClientsIfClosed(frontend);
+    }
+
+    /// <summary>Gives a listening socket to another frontend.</summary>
+    public void MoveListener(LoopFrontend from, LoopFrontend to, int fd)
+    {
+        if (from.Listeners.Find(each => each.Fd == fd) is not { } listener)
+            return;
+        from.Listeners.Remove(listener);
+        to.Listeners.Add(listener);
+        listener.MoveTo(to);
+        CloseIdleClientsIfClosed(from);
+    }
+
+    private void CloseIdleClientsIfClosed(LoopFrontend frontend)
+    {
+        if (!frontend.IsClosed)
+            return;
+        foreach (var session in HttpSessions.All)
+            session.CloseWhenIdle(frontend);
+    }
+
+    /// <summary>Returns a session ID that is unique within the process.</summary>
+    public long NextSessionId() => (_sessions++ * MaxLoops) + loop.Index + 1;
+
+    /// <summary>Ends the sessions that match the filter.</summary>
+    /// <returns>The number of sessions ended.</returns>
+    public int KillSessions(SessionFilter filter, SessionOutcome outcome)
+    {
+        var killed = 0;
+        foreach (var session in Sessions.Where(session => session.Matches(filter)))
+        {
+            session.Kill(outcome);
+            killed++;
+        }
+
+        return killed;
+    }
+
+    /// <summary>Adds the sessions that match the filter to a collection.</summary>
+    public void ListSessions(SessionFilter filter, int max, ConcurrentBag<SessionInfo> into)
+    {
+        foreach (var session in Sessions.Where(session => session.Matches(filter)).Take(max))
+            into.Add(session.Describe(loop.Now));
+    }
+
+    /// <summary>True if a session log is configured.</summary>
+    public bool HasLog => log is { IsEnabled: true };
+
+    /// <summary>
+    /// Decides whether to log a session or request that has just ended. All failures are logged, and a sample of the rest.
+    /// </summary>
+    public bool SampleForLog(bool succeeded)
+    {
+        if (!HasLog)
+            return false;
+        if (!succeeded)
+            return true;
+        if (++_sampled < log!.Sample)
+            return false;
+        _sampled = 0;
+        return true;
+    }
+
+    /// <summary>Logs an ended session or request, after <see cref="SampleForLog"/>.</summary>
+    public void Log(in SessionRecord record, ReadOnlySpan<byte> text) => _logRing!.Value.Add(record, text);
+
+    /// <summary>Kills every session and closes every listener.</summary>
+    public void Dispose()
+    {
+        foreach (var session in Sessions)
+            session.Kill(SessionOutcome.Killed);
+        foreach (var listener in _listeners)
+            _ = FileDescriptor.Close(listener.Fd);
+    }
+}
+
+internal static class FrontendLoopExtensions
+{
+    extension(EventLoop loop)
+    {
+        public FrontendLoopState Frontends => loop.Layers.Get<FrontendLoopState>();
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>
+/// The <see cref="HttpSettings"/> of a frontend, compiled for the sessions of one loop. May be created on any thread, but is used only on
+/// the loop's.
+/// </summary>
+internal sealed class HttpFrontend : HttpRules
+{
+    public HttpFrontend(HttpSettings settings, EventLoop loop)
+        : base(settings, loop.Rules, settings.RulesSeeChanges)
+    {
+        Settings = settings;
+        RequestIdHeader = Encoding.ASCII.GetBytes(settings.RequestIdHeader);
+        Reserved = ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders())
+            .Concat(settings.SharedIdentityHeaders)
+            .Append(settings.RequestIdHeader)
+            .Where(name => name.Length > 0));
+        MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
+        MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop.Rules);
+        RequestCaptures = new HeaderCaptures(settings.RequestCaptures);
+        ResponseCaptures = new HeaderCaptures(settings.ResponseCaptures);
+    }
+
+    public HttpSettings Settings { get; }
+
+    /// <summary>The timeout for a request head, in milliseconds.</summary>
+    public long RequestTimeout => Settings.RequestTimeout.Ticks / TimeSpan.TicksPerMillisecond;
+
+    /// <summary>The idle timeout between requests, in milliseconds.</summary>
+    public long KeepAliveTimeout => Settings.KeepAliveTimeout.Ticks / TimeSpan.TicksPerMillisecond;
+
+    /// <summary>Empty if none is configured.</summary>
+    public byte[] MonitorUri { get; }
+
+    /// <summary>Empty if none is configured.</summary>
+    public byte[] RequestIdHeader { get; }
+
+    public CompiledCondition? MonitorFail { get; }
+
+    public HeaderCaptures RequestCaptures { get; }
+
+    public HeaderCaptures ResponseCaptures { get; }
+
+    /// <summary>
+    /// Returns the complete error response, preferring the backend's. Empty means that the connection closes without a response.
+    /// </summary>
+    /// <param name="backend">The backend selected for the request, or null.</param>
+    public ReadOnlySpan<byte> GetErrorPage(int status, LoopBackend? backend) =>
+        backend?.Http is { } own && own.Errors.HasFile(status) ? own.Errors.Get(status) : Errors.Get(status);
+}

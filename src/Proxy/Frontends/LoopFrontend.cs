@@ -1,0 +1,192 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Tls;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>A frontend's state on one loop. Changed only on the loop's thread; any thread may read its counters.</summary>
+/// <param name="name">The frontend's name.</param>
+/// <param name="counters">Indexed by <see cref="FrontendCounter"/>.</param>
+internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell counters)
+{
+    /// <summary>
+    /// The frontend's current settings. A change applies from the next accepted connection or request. An open session sees the change the
+    /// next time it reads a setting.
+    /// </summary>
+    public FrontendSettings Settings { get; private set; } = null!;
+
+    public string Name => name;
+
+    public LoopBackend Backend { get; private set; } = null!;
+
+    public CounterCell Counters => counters;
+
+    public List<Listener> Listeners { get; } = [];
+
+    public PendingConnections Pending { get; } = new(limit);
+
+    /// <summary>True if the frontend no longer accepts connections. Open ones should end soon.</summary>
+    public bool IsClosed => Listeners.Count == 0;
+
+    // The timeouts in milliseconds.
+    public long ClientTimeout => ToMilliseconds(Settings.Timeouts.Client);
+
+    public long GreetingDelay => ToMilliseconds(Settings.GreetingDelay);
+
+    public long InspectTimeout => ToMilliseconds(Settings.InspectTimeout);
+
+    /// <summary>The compiled HTTP settings; null in mode tcp.</summary>
+    public HttpFrontend? Http { get; private set; }
+
+    /// <summary>The TLS configuration for clients; null without TLS.</summary>
+    public TlsTerminator? Tls { get; set; }
+
+    /// <summary>Backends by TLS server name; null if the name is not used for routing.</summary>
+    public ServerNameTable? ServerNames { get; private set; }
+
+    /// <summary>The connection rules, or null.</summary>
+    public ConnectionRules? Rules { get; private set; }
+
+    /// <summary>The per-client limits.</summary>
+    public ClientLimits Limits { get; private set; } = null!;
+
+    /// <summary>
+    /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, because a tarpitted client
+    /// occupies a slot.
+    /// </summary>
+    public bool IsHalfFull => limit.Open * 2 > Settings.MaxConnections || limit.IsNodeHalfFull;
+
+    /// <summary>True if the frontend needs the server name from the ClientHello in mode tcp.</summary>
+    public bool NeedsServerName => ServerNames is not null || Rules is { NeedsServerName: true };
+
+    /// <summary>The format of the frontend's log lines.</summary>
+    public LogFormat Format { get; private set; } = LogFormat.Tcp;
+
+    /// <summary>True if the frontend's sessions or, in mode http, its requests are logged.</summary>
+    public bool IsLogging => Settings.Log && Backend.Loop.Frontends.HasLog;
+
+    public void Apply(
+        FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
+    {
+        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backends.Get(settings.Backend), tls, http, rules, limits);
+        ServerNames = settings.ServerNames.IsEmpty
+            ? null
+            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
+        Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
+    }
+
+    /// <summary>True if a new connection is rejected immediately, rather than with a response to its first request.</summary>
+    public bool RejectsConnection(in LimitDecision decision) => decision.Blocks && !(decision.NeedsResponse && Http is not null);
+
+    /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
+    public bool TryAcquireSlot() => limit.TryAcquire(Settings.MaxConnections);
+
+    /// <summary>True if the node has no free slot for any frontend.</summary>
+    public bool IsNodeFull => limit.IsNodeFull;
+
+    /// <summary>Releases a slot that no session used.</summary>
+    public void ReleaseSlot() => limit.Release();
+
+    /// <summary>Counts and logs the end of a session of mode tcp.</summary>
+    public void Log(Session session, SessionOutcome outcome, SessionPhase phase)
+    {
+        var exchange = session.Exchange;
+        var loop = session.Client.Loop;
+        if (FailureRecorder.IsFailure(0, outcome))
+            loop.Frontends.Failures.Record(DescribeFailure(exchange, 0, outcome, session.LimitDecision.Blocks), default, default);
+        if (exchange.Backend is { } backend)
+        {
+            if (outcome == SessionOutcome.NoServer)
+                backend.Counters.Add(ExchangeCounter.NoServer, 1);
+            CountExchange(backend.Counters, 0, session, outcome, loop.Now);
+        }
+
+        if (exchange.Server is { } server)
+            CountExchange(server.Counters, ServerCounter.Exchange, session, outcome, loop.Now);
+        // A client that is rejected repeatedly must not fill the log.
+        if (IsLogging
+            && session.LimitDecision is not { Blocks: true, ShouldLog: false }
+            && loop.Frontends.SampleForLog(succeeded: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
+        {
+            var record = CreateRecord(session, exchange, outcome, phase, loop.Now);
+            Log(ref record, default, loop);
+        }
+    }
+
+    /// <summary>Logs a session, or a request with its text.</summary>
+    public void Log(ref SessionRecord record, ReadOnlySpan<byte> text, EventLoop loop)
+    {
+        (record.OpenOfNode, record.OpenOfFrontend) = ((int)limit.OpenOfAll, (int)limit.Open);
+        loop.Frontends.Log(record, text);
+    }
+
+    /// <summary>Creates a log record with the fields that both modes share.</summary>
+    public SessionRecord CreateRecord(Session session, Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
+    {
+        Client = session.Endpoints.Source,
+        Frontend = Name,
+        Backend = (exchange.Backend ?? Backend).Name,
+        Server = exchange.Server?.Name ?? "",
+        ServerEndpoint = exchange.Server?.Settings?.Endpoint,
+        Format = Format,
+        IsTls = Tls is not null,
+        Began = session.Accepted,
+        Waited = SessionRecord.Elapsed(session.Accepted, exchange.Search.Assigned),
+        Connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected),
+        Total = SessionRecord.Elapsed(session.Accepted, now),
+        Bytes = session.BytesOut,
+        Outcome = outcome,
+        Phase = phase,
+        OpenOfBackend = (int)(exchange.Backend?.OpenSessions ?? 0),
+        OpenOfServer = (int)(exchange.Server?.Load.Open ?? 0),
+        Retries = exchange.Search.Retries,
+        Redispatched = exchange.Search.Redispatched,
+        ServerQueue = exchange.Search.ServerQueue,
+        BackendQueue = exchange.Search.BackendQueue,
+    };
+
+    public FailureKind DescribeFailure(Exchange exchange, int status, SessionOutcome outcome, bool isDenied) =>
+        new(name, exchange.Backend?.Name ?? "", exchange.Server?.Name ?? "", status, outcome, isDenied);
+
+    /// <summary>Counts the end of a request in mode http.</summary>
+    /// <param name="statusClass">See <see cref="ExchangeCounter.StatusClassOf"/>.</param>
+    public void CountRequest(int statusClass, SessionOutcome outcome, bool isIntercepted, bool denied)
+    {
+        counters.Add(FrontendCounter.Requests, 1);
+        counters.Add(FrontendCounter.Responses + statusClass, 1);
+        if (isIntercepted)
+            counters.Add(FrontendCounter.Intercepted, 1);
+        if (denied)
+            counters.Add(FrontendCounter.Denied, 1);
+        else if (outcome is SessionOutcome.BadRequest or SessionOutcome.RequestTimeout)
+            counters.Add(FrontendCounter.BadRequests, 1);
+    }
+
+    /// <summary>Counts the end of a session and resumes listeners that were paused at the limit.</summary>
+    public void OnSessionEnded(SessionOutcome outcome)
+    {
+        limit.Release();
+        counters.Add(FrontendCounter.Ended, 1);
+        counters.Add(FrontendCounter.Outcome + (int)outcome, 1);
+        foreach (var listener in Listeners)
+            listener.ResumeIfPausedAtLimit();
+    }
+
+    private static long ToMilliseconds(TimeSpan time) => time.Ticks / TimeSpan.TicksPerMillisecond;
+
+    private static void CountExchange(CounterCell cell, int first, Session session, SessionOutcome outcome, long now)
+    {
+        var exchange = session.Exchange;
+        var accepted = session.Accepted;
+        var waited = SessionRecord.Elapsed(accepted, exchange.Search.Assigned);
+        var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
+        ExchangeCounter.CountOutcome(cell, first, outcome);
+        ExchangeCounter.AddTimes(cell, first, waited, connect, 0, SessionRecord.Elapsed(accepted, now));
+    }
+}

@@ -1,0 +1,241 @@
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Network;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Preface;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>A client connection in either mode. Times are loop time in milliseconds. Reused for successive clients.</summary>
+internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchangeClient, IRuleClient
+{
+    /// <summary>The client's addresses, which are also reported to servers.</summary>
+    public ClientEndpoints Endpoints;
+
+    private TrackedTables _tracked;
+    private TrackedTables _trackedRequest;
+    private ClientLimits? _limits;      // the limits that count this session while it is open
+    private uint _entered;
+    private bool _yielded;
+
+    protected Session(EventLoop loop) => Client = new Connection(loop) { Target = new EventTarget(this) };
+
+    ref ClientEndpoints IExchangeClient.Endpoints => ref Endpoints;
+
+    TrafficTimeouts IExchangeClient.Timeouts => Frontend.Settings.Timeouts;
+
+    /// <summary>The node for the frontend's <see cref="PendingConnections"/>.</summary>
+    internal LinkedListNode<Session> PendingNode => field ??= new LinkedListNode<Session>(this);
+
+    public long Id { get; private set; }
+
+    public LoopFrontend Frontend { get; private set; } = null!;
+
+    public Connection Client { get; }
+
+    /// <summary>The current or most recent exchange with a backend.</summary>
+    public abstract Exchange Exchange { get; }
+
+    /// <summary>Mode tcp: whether the client sent data during inspection, and whether that data was a TLS ClientHello.</summary>
+    public (bool Exist, bool IsClientHello) FirstBytes { get; protected set; }
+
+    /// <summary>True if a connection rule with the action <c>accept</c> has matched.</summary>
+    public bool IsAcceptedByRule { get; set; }
+
+    /// <summary>True if the proxy terminates TLS for the client.</summary>
+    public bool IsTls => Client.IsSecure;
+
+    /// <summary>The server name of the client's TLS handshake, or empty.</summary>
+    public ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
+
+    string IRuleClient.FrontendName => Frontend.Name;
+
+    Connection IRuleClient.Connection => Client;
+
+    SocketName IRuleClient.Source => Endpoints.Source;
+
+    SocketName IRuleClient.Destination => Endpoints.GetDestination(Client.Fd);
+
+    RouteTrace? IRuleClient.Trace => null;
+
+    protected EventLoop Loop => Client.Loop;
+
+    public long Accepted { get; private set; }
+
+    public long BytesIn { get; private set; }
+
+    public long BytesOut { get; private set; }
+
+    /// <summary>Takes over an accepted socket.</summary>
+    public virtual void Start(LoopFrontend frontend, int client, in SocketName source) => Begin(frontend, client, source);
+
+    /// <summary>Ends the session at the next opportunity if it belongs to the frontend, which has closed.</summary>
+    public virtual void CloseWhenIdle(LoopFrontend frontend)
+    {
+    }
+
+    public void OnFault() => Kill(SessionOutcome.InternalError);
+
+    /// <summary>Handles an event on the client connection.</summary>
+    public abstract void OnEvent(EpollEvents events);
+
+    /// <summary>Schedules the session to continue after the others have had their turn.</summary>
+    public void ScheduleResume()
+    {
+        if (_yielded)
+            return;
+        _yielded = true;
+        Loop.ScheduleResume(this);
+    }
+
+    public void Resume()
+    {
+        _yielded = false;
+        if (CurrentPhase is not null)
+            Process();
+    }
+
+    /// <summary>Ends the session, if there is one, with RST to both sides.</summary>
+    public abstract void Kill(SessionOutcome outcome);
+
+    /// <summary>The current phase; null if the object is not in use.</summary>
+    public abstract SessionPhase? CurrentPhase { get; }
+
+    public virtual SessionWait Wait => SessionWait.None;
+
+    /// <summary>When the session last made progress.</summary>
+    public virtual long WaitingSince => Math.Max(Client.LastActive, Exchange.Connection?.LastActive ?? 0);
+
+    /// <summary>True if the session is active and matches the filter.</summary>
+    public bool Matches(SessionFilter filter) =>
+        CurrentPhase is not null
+        && (filter.Id is null || filter.Id == Id)
+        && (filter.Frontend is null || filter.Frontend == Frontend.Name)
+        && (filter.Backend is not null
+            ? BelongsTo(filter.Backend, filter.Server)
+            : filter.Server is null || Exchange.Server?.Name == filter.Server);
+
+    /// <summary>Describes the session for a listing.</summary>
+    public SessionInfo Describe(long now) => new(
+        Id,
+        Endpoints.Source.ToEndPoint(),
+        Frontend.Name,
+        Exchange.Backend?.Name ?? "",
+        Exchange.Server?.Name ?? "",
+        CurrentPhase ?? SessionPhase.Data,
+        TimeSpan.FromMilliseconds(now - Accepted),
+        BytesIn,
+        BytesOut);
+
+    /// <summary>Makes as much progress as possible.</summary>
+    public abstract void Process();
+
+    /// <summary>Counts the session as an open connection of its client until the session ends.</summary>
+    public void TrackConnection(OpenConnections open) => _tracked.Add(open, Endpoints.Source.AddressBytes);
+
+    /// <summary>Counts the current request as an open connection of its client until <see cref="UntrackRequest"/>.</summary>
+    public void TrackRequest(OpenConnections open) => _trackedRequest.Add(open, Endpoints.Source.AddressBytes);
+
+    public void UntrackRequest()
+    {
+        if (!_trackedRequest.IsEmpty)
+            _trackedRequest.Release(Endpoints.Source.AddressBytes);
+    }
+
+    /// <summary>The result of checking the connection against the client limits.</summary>
+    public LimitDecision LimitDecision { get; private set; }
+
+    /// <summary>Applies the frontend's limits and connection rules. Returns false if the client is rejected.</summary>
+    protected bool TryAdmit(in ClientPreface preface)
+    {
+        _limits = Frontend.Limits;
+        LimitDecision = _limits.OnConnection(this, out _entered);
+        if (Frontend.RejectsConnection(LimitDecision))
+        {
+            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            return false;
+        }
+
+        IRuleBackend? backend = Exchange.Backend;
+        if (Frontend.Rules is not { } rules)
+            return true;
+        var isAdmitted = rules.TryAdmit(this, preface, ref backend);
+        Exchange.Backend = (LoopBackend?)backend;
+        if (!isAdmitted)
+            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+        return isAdmitted;
+    }
+
+    /// <summary>Releases the frontend slot and the per-client counts of an ended session.</summary>
+    protected void LeaveFrontend(SessionOutcome outcome)
+    {
+        Frontend.Pending.Remove(this);
+        if (!_tracked.IsEmpty)
+            _tracked.Release(Endpoints.Source.AddressBytes);
+        _limits?.OnConnectionClosed(Endpoints.Source, _entered);
+        (_limits, LimitDecision) = (null, default);
+        Frontend.OnSessionEnded(outcome);
+    }
+
+    /// <summary>Counts bytes from and to the client.</summary>
+    public void CountBytes(long bytesIn, long bytesOut)
+    {
+        BytesIn += bytesIn;
+        BytesOut += bytesOut;
+        if (bytesIn > 0)
+            Frontend.Counters.Add(FrontendCounter.BytesIn, bytesIn);
+        if (bytesOut > 0)
+        {
+            Frontend.Counters.Add(FrontendCounter.BytesOut, bytesOut);
+            Frontend.Limits.OnBytesSent(Endpoints.Source, Loop.Now, bytesOut);
+        }
+    }
+
+    /// <summary>Takes over an accepted socket.</summary>
+    protected void Begin(LoopFrontend frontend, int client, in SocketName source)
+    {
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), frontend, Loop.Now, 0, 0);
+        Endpoints.Begin(source, frontend.Settings.AcceptProxy);
+        Client.Attach(client, connected: true);
+        Exchange.Reset();
+    }
+
+    /// <summary>Starts a session for one request on a connection that another session owns.</summary>
+    protected void Begin(Session parent)
+    {
+        (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
+        (Endpoints, LimitDecision) = (parent.Endpoints, parent.LimitDecision);
+        Frontend.Pending.Remove(parent);
+        Exchange.Reset();
+    }
+
+    /// <summary>Reads the PROXY header, which precedes all other data, including TLS.</summary>
+    /// <param name="fault">The session's outcome if the result is <see cref="PrefaceState.Invalid"/>.</param>
+    protected PrefaceState ReadProxyHeader(out SessionOutcome fault)
+    {
+        var memory = Loop.Memory;
+        var received = Sockets.Peek(Client.Fd, memory.Input);
+        fault = received > 0 ? SessionOutcome.BadHeader : SessionOutcome.ClientReset;
+        if (received <= 0)
+            return received < 0 && Connection.WouldBlock() ? PrefaceState.Incomplete : PrefaceState.Invalid;
+        var state = Endpoints.ReadProxyHeader(Client.Fd, memory.Input[..received]);
+        // An incomplete header is invalid once the client has closed.
+        return state == PrefaceState.Incomplete && Client.HungUp ? PrefaceState.Invalid : state;
+    }
+
+    /// <summary>
+    /// True if the session uses the given server or, if <c>server</c> is null, any server of the backend. A session that has no server yet
+    /// matches the backend that it is queued for or would use.
+    /// </summary>
+    private bool BelongsTo(string backend, string? server) =>
+        Exchange.HasSlot
+            ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
+            : server is null && (Exchange.State == ExchangeState.Queued ? Exchange.Backend! : Frontend.Backend).Name == backend;
+}
+

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>The data plane's state for an open or closed frontend: its settings and its counters on every loop.</summary>
+internal sealed class SharedFrontend
+{
+    private readonly SessionLimit _limit;
+    private readonly RateMeter _sessionRate = new();
+    private readonly RateMeter _requestRate = new();
+    private long _fullQueues;
+    private int _queueSize;
+
+    /// <param name="all">The session limit across all frontends.</param>
+    public SharedFrontend(string name, int loops, SessionLimit all)
+    {
+        _limit = new SessionLimit(all);
+        Loops = [.. Enumerable.Range(0, loops).Select(_ => new LoopFrontend(name, _limit, new CounterCell(FrontendCounter.Count)))];
+    }
+
+    /// <summary>The settings with which the frontend was last opened.</summary>
+    public FrontendSettings? Settings { get; set; }
+
+    /// <summary>Indexed by loop.</summary>
+    public ImmutableArray<LoopFrontend> Loops { get; }
+
+    /// <summary>Samples the rates and checks the accept queues. Called once a second.</summary>
+    public void SampleRates(IEnumerable<Bind> binds)
+    {
+        foreach (var socket in binds.SelectMany(bind => bind.Sockets))
+        {
+            // The kernel admits one connection more than the backlog (sk_acceptq_is_full, include/net/sock.h).
+            if (Sockets.AcceptQueue(socket) is var (waiting, backlog) && waiting > backlog)
+                (_fullQueues, _queueSize) = (_fullQueues + 1, backlog);
+        }
+
+        _sessionRate.Sample(Sum(FrontendCounter.Accepted));
+        _requestRate.Sample(Sum(FrontendCounter.Requests));
+    }
+
+    public void ResetPeaks()
+    {
+        _limit.ResetPeak();
+        _sessionRate.ResetPeak();
+        _requestRate.ResetPeak();
+    }
+
+    public FrontendCounters ReadCounters(string name, bool isOpen)
+    {
+        // Read the count of ended sessions before the count of started ones, so that their difference is never negative.
+        var ended = Sum(FrontendCounter.Ended);
+        ImmutableArray<long> outcomes =
+            [.. Enum.GetValues<SessionOutcome>().Select(outcome => Sum(FrontendCounter.Outcome + (int)outcome))];
+        var refused = outcomes[(int)SessionOutcome.NoServer] + outcomes[(int)SessionOutcome.ConnectFailed]
+            + outcomes[(int)SessionOutcome.ConnectTimeout];
+        var accepted = Sum(FrontendCounter.Accepted);
+        return new FrontendCounters(
+            name, accepted - ended, accepted, refused, Sum(FrontendCounter.BytesIn), Sum(FrontendCounter.BytesOut))
+        {
+            Outcomes = outcomes,
+            Rate = _sessionRate.Current,
+            PeakRate = _sessionRate.Peak,
+            RequestRate = _requestRate.Current,
+            PeakRequestRate = _requestRate.Peak,
+            Requests = Sum(FrontendCounter.Requests),
+            Answers = [.. Enumerable.Range(FrontendCounter.Responses, ExchangeCounter.StatusClasses).Select(Sum)],
+            Denied = Sum(FrontendCounter.Denied),
+            BadRequests = Sum(FrontendCounter.BadRequests),
+            Intercepted = Sum(FrontendCounter.Intercepted),
+            PeakSessions = _limit.Peak,
+            MaxConnections = Settings?.MaxConnections ?? 0,
+            IsOpen = isOpen,
+            AcceptPauses = Sum(FrontendCounter.AcceptPauses),
+            FullPauses = Sum(FrontendCounter.FullPauses),
+            HalfBodies = Sum(FrontendCounter.BodyTimeouts),
+            FullQueues = _fullQueues,
+            QueueSize = _queueSize,
+            Offences = [.. Enum.GetValues<Http2Abuse>().Select(abuse => Sum(FrontendCounter.Http2Abuses + (int)abuse))],
+        };
+    }
+
+    private long Sum(int counter) => Loops.Sum(loop => loop.Counters.Read(counter));
+}

@@ -1,0 +1,229 @@
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Preface;
+using HaActors.Proxy.Relay;
+
+namespace HaActors.Proxy.Http;
+
+/// <summary>The background requests of one loop. No client slows them down, so their number is limited.</summary>
+internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
+{
+    private const int MaxCount = 64;
+
+    private readonly HashSet<BackgroundRequest> _running = [];
+
+    /// <summary>Sends a GET request to its backend for <see cref="RequestContext.BackgroundReceiver"/>, if there is room.</summary>
+    public void Start(RequestContext request)
+    {
+        var writer = new HeadWriter(loop.Memory.HeadBuffer);
+        var record = default(HttpRecord);
+        var bound = ForwardedRequest.Write(ref writer, request, ref record);
+        if (writer.Overflowed || _running.Count == MaxCount)
+            return;
+        var started = new BackgroundRequest(loop, writer.Written.ToArray(), request.BackgroundReceiver!, _running)
+        {
+            Timeouts = request.Frontend.Settings.Timeouts,
+        };
+        request.BackgroundReceiver = null;
+        started.Start(request, bound);
+    }
+
+    public void Dispose()
+    {
+        foreach (var request in _running.ToList())
+            request.End();
+    }
+}
+
+/// <summary>A request whose client has already received a response. It is not logged. Used only on the loop's thread.</summary>
+internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IResponseReceiver receiver, HashSet<BackgroundRequest> running)
+    : WheelTimer, IExchangeClient, IExchangeOwner, IResumable
+{
+    private static readonly BodyFilterChain NoFilters = new();
+
+    private readonly Pump _request = new();
+    private readonly Pump _body = new();
+    private PendingInput _pending = new(loop);
+    private ClientEndpoints _endpoints;
+    private Exchange _exchange = null!;
+    private bool _hasBegun;
+    private bool _hasHead;
+    private bool _keepsAlive;
+    private bool _isScheduled;
+
+    /// <summary>Has no socket.</summary>
+    public Connection Client { get; } = new(loop);
+
+    public ref ClientEndpoints Endpoints => ref _endpoints;
+
+    public required TrafficTimeouts Timeouts { get; init; }
+
+    private ServerConnection Server => _exchange.Connection!;
+
+    /// <param name="bound">The server named by a persistence cookie, or null.</param>
+    public void Start(RequestContext request, LoopServer? bound)
+    {
+        running.Add(this);
+        _endpoints.Set(request.Client.Source, request.Client.Destination);
+        _exchange = new Exchange(this, this, new ConnectionReuse { IsRepeatable = true });
+        _exchange.Reset();
+        _exchange.Backend = request.Backend;
+        ScheduleResume();
+        _exchange.AcquireServer(request.Backend!.HashRequest(request.Client.Source, request.Head, request.Bytes), bound);
+    }
+
+    public void CountBytes(long bytesIn, long bytesOut)
+    {
+    }
+
+    public void OnConnected()
+    {
+        _request.Release();
+        _request.BeginContent(default, Server);
+        _request.Deliver(default, message);
+        loop.Wheel.Set(this, loop.Now + _exchange.ServerTimeout());
+    }
+
+    public void Resume()
+    {
+        _isScheduled = false;
+        Process();
+    }
+
+    public void Process()
+    {
+        if (!running.Contains(this))
+            return;
+        if (_exchange.Failure is not null)
+            Fail();
+        else if (_exchange.State == ExchangeState.Open && _request.Run() == PumpState.SinkBroken && !_hasBegun)
+            OnServerClosed();
+        else if (_exchange.State == ExchangeState.Open)
+            Receive();
+    }
+
+    public override void Expire()
+    {
+        if (_exchange.State != ExchangeState.Open)
+            return;
+        var deadline = Server.LastActive + _exchange.ServerTimeout();
+        if (loop.Now < deadline)
+            loop.Wheel.Set(this, deadline);
+        else
+            OnBadResponse();
+    }
+
+    public void OnFault() => End();
+
+    public void End()
+    {
+        if (!running.Remove(this))
+            return;
+        loop.Wheel.Cancel(this);
+        _pending.Clear();
+        _request.Release();
+        _exchange.Release();
+        receiver.Release();
+    }
+
+    /// <summary>Reads once, and continues after the other sessions have had their turn.</summary>
+    private void Receive()
+    {
+        var result = _pending.Receive(Server, out var available);
+        if (result == ReceiveResult.Nothing)
+            return;
+        ScheduleResume();
+        if (result == ReceiveResult.Bytes && !_hasHead)
+            ReadHead(available);
+        else if (result == ReceiveResult.Bytes)
+            ReadBody(0, available);
+        // A stream of unknown length ends like a connection.
+        else if (result == ReceiveResult.Closed && _hasHead && Server.IsStream && _body.ConsumeInput(0, 0).IsEmpty && _body.IsAllRead)
+            ReadBody(0, 0);
+        else
+            OnServerClosed();
+    }
+
+    private void ReadHead(int available)
+    {
+        _hasBegun = true;
+        var head = loop.Messages.Response;
+        var bytes = loop.Memory.Input[..available];
+        var error = head.Parse(bytes, isHeadResponse: false);
+        if (error == HeadError.Incomplete && available < loop.Memory.BufferSize)
+            _pending.Store(0, available, isUnread: false);
+        else if (error != HeadError.None || head.Status == 101)
+            OnBadResponse();
+        else if (head.IsInterim)
+            _pending.Store(head.Length, available - head.Length, isUnread: true);
+        else
+            OnFinalHead(head, bytes);
+    }
+
+    private void OnFinalHead(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        _hasHead = true;
+        _keepsAlive = head.KeepsAlive && !ConnectionAuth.IsChallenge(head, bytes) && !_exchange.Backend!.Settings.Http.ServerClose;
+        _pending.Clear();
+        Server.Server.RecordResponse(head.Status);
+        receiver.OnHead(head, bytes);
+        _body.Begin(head.Body, head.ContentLength, Server, null);
+        _body.SetOutput(BodyKind.UntilClose, NoFilters);
+        ReadBody(head.Length, bytes.Length - head.Length);
+    }
+
+    private void ReadBody(int at, int count)
+    {
+        var data = _body.ConsumeInput(LoopMemory.BufferMargin + at, count);
+        if (_body.State == PumpState.Malformed)
+        {
+            OnBadResponse();
+            return;
+        }
+
+        receiver.Transform(data, _body.IsAllRead);
+        if (_body is { IsAllRead: true, ExcessLength: 0 } && _keepsAlive && _request.State == PumpState.Finished)
+            _exchange.Finish(clientKeepAlive: false);
+        if (_body.IsAllRead || !receiver.IsReceiving)
+            End();
+    }
+
+    /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
+    private void OnServerClosed()
+    {
+        if (_hasBegun || Server.Uses == 0)
+        {
+            OnBadResponse();
+            return;
+        }
+
+        ScheduleResume();
+        _exchange.Reconnect();
+    }
+
+    private void OnBadResponse()
+    {
+        Server.Server.RecordBadResponse();
+        Fail();
+    }
+
+    private void Fail()
+    {
+        if (!_hasHead)
+            receiver.OnFailure();
+        End();
+    }
+
+    private void ScheduleResume()
+    {
+        if (!_isScheduled)
+            loop.ScheduleResume(this);
+        _isScheduled = true;
+    }
+}

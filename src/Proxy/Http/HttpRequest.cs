@@ -1,0 +1,199 @@
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Http2;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Relay;
+
+namespace HaActors.Proxy.Http;
+
+/// <summary>
+/// Reads a client's request and forwards it to a server: the rewritten head, then the body. Reused for successive requests. Used only on
+/// the loop's thread.
+/// </summary>
+internal sealed class HttpRequest(HttpSession session)
+{
+    /// <summary>Unprocessed client data: an incomplete head, or the bytes after a request.</summary>
+    public PendingInput Unread = new(session.Client.Loop);
+
+    private PooledBuffer _earlyBody;    // the body bytes that arrived with the head; kept until the response begins
+    private int _earlyLength;
+    private BodyReplay? _replay;        // created for the first body that a server could refuse
+    private Pump? _subrequest;          // created for the first subrequest
+
+    /// <summary>Null between requests, for an invalid head, and in a tunnel.</summary>
+    public RequestContext? Context { get; private set; }
+
+    /// <summary>Forwards the client's request.</summary>
+    public Pump Body { get; } = new();
+
+    /// <summary>Sends to the current server. The client's body stays unread during a subrequest.</summary>
+    public Pump Upstream => IsSubrequest ? _subrequest! : Body;
+
+    public bool IsSubrequest { get; private set; }
+
+    public bool IsHead => Context?.Head.Method == RequestMethod.Head;
+
+    /// <summary>True while the client waits for 100 Continue before sending the body.</summary>
+    public bool AwaitsContinue { get; set; }
+
+    /// <summary>
+    /// True if the client may have sent more data than the proxy has read. False once the proxy has read the client's end of stream,
+    /// because no data can follow it.
+    /// </summary>
+    public bool MayHaveMore =>
+        session.Client.Readable
+        // A TLS client may still send close_notify.
+        || (!session.Client.HungUp && (MayHaveTrailingCrlf || Unread.Count > 0 || session.Client.IsSecure));
+
+    /// <summary>The server named by the client's persistence cookie, or null.</summary>
+    public LoopServer? CookieServer { get; private set; }
+
+    /// <summary>True if all data sent to a server that refused the request can be sent again.</summary>
+    public bool CanReplay => Upstream.Replay is null or { IsComplete: true };
+
+    // Some clients send an extra CRLF after the body (RFC 9112 section 2.2).
+    private bool MayHaveTrailingCrlf => Context?.Head is { Body: not BodyKind.None } or { Method: RequestMethod.Post };
+
+    private EventLoop Loop => session.Client.Loop;
+
+    /// <summary>Reads until the head is complete. A valid head is parsed into a new <see cref="Context"/>.</summary>
+    /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
+    /// <param name="result">The result of the last receive.</param>
+    public HeadError ReadHead(out int available, out ReceiveResult result)
+    {
+        var error = HeadError.Incomplete;
+        while ((result = Unread.Receive(session.Client, out available)) == ReceiveResult.Bytes)
+        {
+            var input = Loop.Memory.Input[..available];
+            Context ??= Loop.Pipeline.Contexts.Rent();
+            error = session.Client.Protocol.ParseRequestHead(Context.Head, input);
+            if (error == HeadError.Incomplete && available == Loop.Memory.BufferSize)
+                error = input.Contains((byte)'\n') ? HeadError.TooLarge : HeadError.TargetTooLong;
+            if (error != HeadError.Incomplete)
+                break;
+            Unread.Store(0, available, isUnread: false);
+        }
+
+        if (error != HeadError.None)
+            ReleaseContext();
+        return error;
+    }
+
+    /// <summary>Saves what followed the head in the loop's input buffer, which other requests may overwrite from now on.</summary>
+    public void BeginBody(int available)
+    {
+        var head = Context!.Head;
+        Body.Begin(head.Body, head.ContentLength, session.Client, null);
+        var early = Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, available - head.Length);
+        Loop.Memory.EnsureSize(ref _earlyBody, early.Length);
+        early.CopyTo(_earlyBody.Span);
+        _earlyLength = early.Length;
+        StorePipelinedInput();
+        CookieServer = null;
+        AwaitsContinue = !Body.IsAllRead && available == head.Length;
+    }
+
+    /// <summary>Returns to the state between requests.</summary>
+    public void Reset() => Body.Begin(BodyKind.None, 0, session.Client, null);
+
+    /// <summary>Prepares the request for its server, after it has passed the pipeline.</summary>
+    /// <param name="record">Receives the state of the persistence cookie, for the log.</param>
+    /// <returns>0 on success, otherwise the error status for the client.</returns>
+    public int Serialize(ref HttpRecord record)
+    {
+        var context = Context!;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        CookieServer = ForwardedRequest.Write(ref writer, context, ref record);
+        context.SetOutgoing(writer.Written);
+        AwaitsContinue = AwaitsContinue && context.Head.TryFind(FieldName.Expect, out _);
+        if (context.MaxBodySize > 0)
+            Body.Limit(context.MaxBodySize);
+        return writer.Overflowed ? 431 : StatusOf(Body.State);
+    }
+
+    /// <summary>Makes <see cref="Upstream"/> send the subrequest of a stage instead of the client's request.</summary>
+    public void BeginSubrequest()
+    {
+        _subrequest ??= new Pump();
+        IsSubrequest = true;
+    }
+
+    public void EndSubrequest()
+    {
+        _subrequest?.Release();
+        IsSubrequest = false;
+    }
+
+    /// <summary>Returns the status for a body that the proxy rejects, or 0.</summary>
+    public static int StatusOf(PumpState state) => state switch
+    {
+        PumpState.Malformed => 400,
+        PumpState.TooLarge => 413,
+        _ => 0,
+    };
+
+    /// <summary>Sends the head and the body bytes that arrived with it. <see cref="Forward"/> sends the rest.</summary>
+    public void SendTo(ServerConnection server)
+    {
+        if (IsSubrequest)
+        {
+            Upstream.BeginContent(default, server);
+            Upstream.Deliver(default, Context!.Outgoing);
+            return;
+        }
+
+        if (!server.Protocol.SupportsRefusal)
+            Body.Replay?.StopRecording();
+        else if (Body.Replay is null && !Body.IsAllRead)
+            (Body.Replay = _replay ??= new BodyReplay(Loop.Streams.Memory)).Begin();
+        _earlyLength = Body.SetSink(server, _earlyBody.Span[.._earlyLength]);
+        Body.Deliver(_earlyBody.Span[.._earlyLength], Context!.Outgoing);
+    }
+
+    /// <summary>Forwards the available body data.</summary>
+    public PumpState Forward(Exchange exchange)
+    {
+        var pump = Upstream;
+        var state = pump.Run();
+        var moved = pump.TakeByteCount();
+        exchange.CountBytes(moved, 0);
+        AwaitsContinue &= moved == 0;
+        if (pump.ExcessLength > 0)
+            StorePipelinedInput();
+        if (state == PumpState.Yielded)
+            session.ScheduleResume();
+        return state;
+    }
+
+    /// <summary>
+    /// Called when the response has begun, after which the request is never resent. The rest of the request body is still forwarded.
+    /// </summary>
+    public void OnResponse()
+    {
+        _replay?.StopRecording();
+        _earlyBody.Return();
+        Context?.ClearOutgoing();
+    }
+
+    /// <summary>Releases everything except <see cref="Unread"/>, which belongs to later requests.</summary>
+    public void Release()
+    {
+        Body.Release();
+        EndSubrequest();
+        _replay?.Clear();
+        _earlyBody.Return();
+        ReleaseContext();
+    }
+
+    private void StorePipelinedInput() => Unread.Store(Body.ExcessStart - LoopMemory.BufferMargin, Body.ExcessLength, isUnread: true);
+
+    private void ReleaseContext()
+    {
+        var context = Context;
+        Context = null;
+        context?.Release();
+    }
+}

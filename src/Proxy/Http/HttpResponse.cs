@@ -1,0 +1,398 @@
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Relay;
+
+namespace HaActors.Proxy.Http;
+
+/// <summary>The state of a server's response.</summary>
+internal enum ResponseState
+{
+    /// <summary>The head is not complete yet.</summary>
+    Pending,
+
+    /// <summary>The head is being sent to the client, and the body follows.</summary>
+    Started,
+
+    /// <summary>Both sides have agreed to switch protocols.</summary>
+    Upgraded,
+
+    /// <summary>The server connection closed before the head was complete.</summary>
+    ServerClosed,
+
+    /// <summary>The response is invalid or cannot be converted for the client.</summary>
+    Invalid,
+
+    /// <summary>The client connection has failed.</summary>
+    ClientFailed,
+
+    /// <summary>A stage has used the response to its subrequest. It is not forwarded.</summary>
+    Consumed,
+
+    /// <summary>The request's interceptor has responded instead. The server's response is not forwarded.</summary>
+    Replaced,
+
+    /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
+    TooLarge,
+
+    /// <summary>
+    /// The status is listed in the <c>retry-on</c> setting, and the request can be sent again. The response is not forwarded.
+    /// </summary>
+    Retryable,
+}
+
+/// <summary>
+/// Forwards a server's response to the client: the rewritten head, then the body. Reused for successive responses. Used only on the loop's
+/// thread.
+/// </summary>
+internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exchange exchange, RequestAccounting accounting)
+{
+    public const string MalformedChunk = "the chunked encoding of the body is malformed";
+
+    // The interim responses to process before yielding to other sessions. A server could send them endlessly.
+    private const int TurnsBeforeYield = 8;
+
+    private PendingInput _pending = new(session.Client.Loop);
+
+    /// <summary>Forwards the body.</summary>
+    public Pump Body { get; } = new();
+
+    /// <summary>True if the server has sent any data since the request was sent.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>True if the server connection may carry another request.</summary>
+    public bool ServerKeepAlive { get; private set; }
+
+    /// <summary>True if the head has announced that the client connection stays open.</summary>
+    public bool ClientKeepAlive { get; private set; }
+
+    /// <summary>True if a tunnel timeout is configured and the response is a stream of gRPC messages or server-sent events.</summary>
+    public bool IsStreaming { get; private set; }
+
+    private EventLoop Loop => session.Client.Loop;
+
+    private RequestContext Context => request.Context!;
+
+    // Unread body bytes would be mistaken for the next request.
+    private bool CanKeepClient =>
+        Context.Head.KeepsAlive && request.Body.IsAllRead && session.Client.Protocol.IsPersistent && session.AllowsKeepAlive;
+
+    /// <summary>Prepares for the response to a request that is being sent.</summary>
+    public void Reset()
+    {
+        HasBegun = ServerKeepAlive = false;
+        // A gRPC call counts as streaming from the start, because servers send the head only together with the first message.
+        IsStreaming = exchange.Backend!.Settings.Http.UsesHttp2 && exchange.TunnelTimeout() > 0 && !request.IsSubrequest
+            && StreamingContent.IsGrpc(Context.Head, Context.Bytes);
+    }
+
+    /// <summary>Reads the head and forwards it with the body bytes received so far.</summary>
+    public ResponseState ReadHead(ServerConnection server)
+    {
+        for (var turn = 0; turn < TurnsBeforeYield; turn++)
+        {
+            // An interim response may still be partly unsent.
+            if (Body.IsBlocked && Body.Run() == PumpState.SinkBroken)
+                return ResponseState.ClientFailed;
+            if (Body.IsBlocked)
+                return ResponseState.Pending;
+            var result = _pending.Receive(server, out var available);
+            if (result != ReceiveResult.Bytes)
+                return result == ReceiveResult.Nothing ? ResponseState.Pending : ResponseState.ServerClosed;
+            HasBegun = true;
+            var head = Loop.Messages.Response;
+            var bytes = Loop.Memory.Input[..available];
+            var error = head.Parse(bytes, request.IsHead);
+            if (error == HeadError.Incomplete && available < Loop.Memory.BufferSize)
+            {
+                _pending.Store(0, available, isUnread: false);
+                server.AckPartialResponse();
+                continue;
+            }
+
+            if (error is HeadError.Incomplete or HeadError.TooLarge)
+            {
+                // This only logs the reason. The server's health is not affected.
+                server.Server.Load.CountInvalidResponse(error.DescribeResponse());
+                return ResponseState.TooLarge;
+            }
+
+            if (error != HeadError.None)
+                return ReportBadResponse(server, error.DescribeResponse());
+            if (!head.IsInterim)
+                return OnFinalHead(server, head, bytes);
+            if (ForwardInterim(server, head, bytes) is var state and not ResponseState.Started)
+                return state;
+            _pending.Store(head.Length, available - head.Length, isUnread: true);
+        }
+
+        session.ScheduleResume();
+        return ResponseState.Pending;
+    }
+
+    /// <summary>Forwards the available body data.</summary>
+    public PumpState Forward()
+    {
+        var state = Body.Run();
+        exchange.CountBytes(0, Body.TakeByteCount());
+        // Do not reuse the server connection if extra bytes follow the response, because they would be mistaken for the next response.
+        if (Body.ExcessLength > 0)
+            ServerKeepAlive = false;
+        if (state == PumpState.Yielded)
+            session.ScheduleResume();
+        return state;
+    }
+
+    /// <summary>Sends the message with which a stage has responded. Returns false if its head is too large.</summary>
+    public bool TrySendMessage()
+    {
+        if (Context.Response.Kind == LocalResponseKind.AsServer)
+            return TrySendAsServer();
+        var message = Context.Outgoing;
+        var headLength = HeadLengthOf(message);
+        ClientKeepAlive = CanKeepClient;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        writer.Add(message[..(headLength - 2)]);
+        writer.Add(Context.ResponseHeaders.All);
+        WriteConnectionHeader(ref writer);
+        writer.Add("\r\n"u8);
+        if (!writer.Overflowed)
+            SendLocal(writer.Written, message[headLength..], Context.Response.Content);
+        return !writer.Overflowed;
+    }
+
+    /// <summary>Sends a complete response after which the client connection closes.</summary>
+    public void SendErrorPage(ReadOnlySpan<byte> page)
+    {
+        ClientKeepAlive = false;
+        var headLength = HeadLengthOf(page);
+        SendLocal(page[..headLength], page[headLength..], default);
+    }
+
+    public void Release()
+    {
+        _pending.Clear();
+        Body.Release();
+    }
+
+    private static int HeadLengthOf(ReadOnlySpan<byte> message) => message.IndexOf("\r\n\r\n"u8) + 4;
+
+    private bool TrySendAsServer()
+    {
+        var head = Loop.Messages.Response;
+        var bytes = Loop.Memory.Input;
+        if (!Context.Outgoing.TryCopyTo(bytes) || head.Parse(bytes[..Context.Outgoing.Length], request.IsHead) != HeadError.None)
+            return false;
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        if (RewriteFinalHead(null, ref response) is not { } framing)
+            return false;
+        if (head.Body == BodyKind.None)
+            Body.BeginContent(default, session.Client);
+        else
+            Body.BeginContent(Context.Response.Content, session.Client, Context.ContentSource);
+        Body.SetOutput(framing, Context.ResponseFilters);
+        Body.DeliverContent(response.Writer.Written);
+        exchange.CountBytes(0, head.Length);
+        return true;
+    }
+
+    private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
+    {
+        if (request.IsHead)
+        {
+            body = default;
+            content = default;
+        }
+
+        Release();
+        Body.BeginContent(content, session.Client);
+        Body.IsLast = !ClientKeepAlive;
+        Body.Deliver(body, head);
+        exchange.CountBytes(0, head.Length + body.Length);
+    }
+
+    private ResponseState OnFinalHead(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        var upgrades = ForwardedRequest.Upgrades(Context);
+        if (head.Status == 101 && !upgrades)
+            return ReportBadResponse(server, "status 101 without a complete upgrade request");
+        // The new protocol begins after the request body (RFC 9110 section 7.8).
+        if (head.Status == 101 && !request.Body.IsDone)
+        {
+            _pending.Store(0, bytes.Length, isUnread: true);
+            return ResponseState.Pending;
+        }
+
+        _pending.Clear();
+        if (upgrades && head.Status != 101 && session.Client.Protocol.IsUpgradeStatus(head.Status))
+            return ResponseState.Invalid;
+        if (head.HadAmbiguousLength)
+            server.Server.Load.CountInvalidResponse(HeadError.AmbiguousLength.DescribeResponse());
+        if (ConnectionAuth.IsChallenge(head, bytes))
+            server.PinToClient();
+        var settings = server.Server.Backend.Settings.Http;
+        ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !settings.ServerClose;
+        if (head.Status >= 400 && settings.RetryStatuses.Contains(head.Status) && exchange.CanRetryRequest)
+        {
+            server.Server.RecordResponse(head.Status);
+            return ResponseState.Retryable;
+        }
+
+        if (Context.Interceptor is { } interceptor && !request.IsSubrequest)
+            return Intercept(interceptor, server, head, bytes);
+        if (!request.IsSubrequest)
+            return ForwardFinal(server, head, bytes);
+        if (Loop.Pipeline.StageOf(Context).OnSubresponse(Context, head, bytes))
+            return Discard(server, head, bytes);
+        Context.SelectBackend(server.Server.Backend);
+        return ForwardFinal(server, head, bytes);
+    }
+
+    private ResponseState Intercept(IResponseInterceptor interceptor, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        Context.HasLogin |= server.PinsClient;
+        if (!interceptor.TryReplaceResponse(head, bytes))
+            return ForwardFinal(server, head, bytes);
+        accounting.OnResponse(head, bytes);
+        Discard(server, head, bytes);
+        return ResponseState.Replaced;
+    }
+
+    private ResponseState Discard(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        server.Server.RecordResponse(head.Status);
+        // If the body did not arrive with the head, close the connection, which is quicker than waiting for the rest.
+        Body.Begin(head.Body, head.ContentLength, server, null);
+        Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
+        ServerKeepAlive &= Body.IsAllRead && Body.ExcessLength == 0;
+        Body.Begin(BodyKind.None, 0, session.Client, null);
+        return ResponseState.Consumed;
+    }
+
+    private static ResponseState ReportBadResponse(ServerConnection server, string reason)
+    {
+        server.Server.Load.CountInvalidResponse(reason);
+        server.Server.RecordBadResponse();
+        return ResponseState.Invalid;
+    }
+
+    private ResponseState ForwardInterim(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        // HTTP/1.0 does not support interim responses (RFC 9110 section 15.2).
+        if (Context.Head.IsHttp10 || request.IsSubrequest)
+            return ResponseState.Started;
+        request.AwaitsContinue &= head.Status != 100;
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        RunStages(server.Server, ref response);
+        if (!TryCompleteHead(server.Server, ref response))
+            return ResponseState.TooLarge;
+        Body.BeginContent(default, session.Client);
+        Body.Deliver(default, response.Writer.Written);
+        return Body.State == PumpState.SinkBroken ? ResponseState.ClientFailed : ResponseState.Started;
+    }
+
+    private ResponseState ForwardFinal(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        // The proxy decodes only "chunked" for an HTTP/1.0 client and cannot announce other transfer codings to it.
+        if (Context.Head.IsHttp10 && head.Body == BodyKind.Chunked && head.HasOtherTransferCoding)
+            return ResponseState.Invalid;
+        accounting.OnResponse(head, bytes);
+        IsStreaming |= exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
+        if (!AdvertisesUpgrade(head))
+            head.DropFields(FieldName.Upgrade);
+        var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        if (RewriteFinalHead(server.Server, ref response) is not { } framing)
+            return ResponseState.TooLarge;
+
+        var upgrades = head.Status == 101;
+        Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client);
+        Body.SetOutput(framing, Context.ResponseFilters);
+        Body.IsLast = !ClientKeepAlive && request.Upstream.IsDone;
+        var data = Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
+        if (Body.State == PumpState.Malformed)
+            return ReportBadResponse(server, MalformedChunk);
+        if (!Body.IsAllRead)
+            server.AckPartialResponse();
+        server.Server.RecordResponse(head.Status);
+        ServerKeepAlive &= Body.ExcessLength == 0;
+        Body.Deliver(data, response.Writer.Written);
+        exchange.CountBytes(0, head.Length + Body.TakeByteCount());
+        return upgrades ? ResponseState.Upgraded : ResponseState.Started;
+    }
+
+    /// <param name="server">Null if a stage responds in place of a server.</param>
+    /// <returns>The framing of the body for the client, or null if the head does not fit.</returns>
+    private BodyKind? RewriteFinalHead(LoopServer? server, ref ResponseEditor response)
+    {
+        RunStages(server, ref response);
+        var framing = SelectFraming(ref response);
+        ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
+        return TryCompleteHead(server, ref response) ? framing : null;
+    }
+
+    private void RunStages(LoopServer? server, ref ResponseEditor response)
+    {
+        response.Writer.Add("HTTP/1.1"u8);
+        response.Writer.Add(response.Head.StatusLine(response.Bytes)[8..]);
+        response.Writer.Add("\r\n"u8);
+        Context.ServerName = server?.Name;
+        Loop.Pipeline.OnResponse(Context, ref response);
+    }
+
+    /// <summary>Determines how the client recognizes the end of the body, and adjusts the headers that declare it.</summary>
+    private BodyKind SelectFraming(ref ResponseEditor response)
+    {
+        var head = response.Head;
+        var losesLength = head.Body == BodyKind.Length && Context.ResponseFilters.ChangesLength;
+        if (losesLength)
+            head.DropFields(FieldName.ContentLength);
+        if (Context.Head.IsHttp10)
+        {
+            // RFC 9112 section 6.1: never send Transfer-Encoding to an HTTP/1.0 client, even in a response without a body.
+            head.DropFields(FieldName.TransferEncoding);
+            return losesLength || head.Body == BodyKind.Chunked ? BodyKind.UntilClose : head.Body;
+        }
+
+        if (!losesLength)
+            return head.Body;
+        response.Writer.Add("Transfer-Encoding: chunked\r\n"u8);
+        return BodyKind.Chunked;
+    }
+
+    /// <returns>False if the head does not fit.</returns>
+    private bool TryCompleteHead(LoopServer? server, ref ResponseEditor response)
+    {
+        ref var writer = ref response.Writer;
+        var head = response.Head;
+        var cookie = head.IsInterim ? null : server?.Backend.Cookie;
+        cookie?.DropFromResponse(response.Bytes, head);
+        writer.AddFields(response.Bytes, head);
+        if (!head.HasDate && !head.IsInterim && response.Changes is not { SetsDate: true })
+            writer.Add(Loop.Messages.Date.Get(Loop.Now));
+        if (response.Changes is { } changes)
+            writer.Add(changes.Headers.All);
+        if (!head.IsInterim)
+            writer.Add(Context.ResponseHeaders.All);
+        cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record);
+        if (AdvertisesUpgrade(head))
+            writer.Add("Connection: upgrade\r\n"u8);
+        if (head.Status != 101 && !head.IsInterim)
+            WriteConnectionHeader(ref writer);
+        writer.Add("\r\n"u8);
+        return !writer.Overflowed && response.Changes is not { Failed: true };
+    }
+
+    private void WriteConnectionHeader(scoped ref HeadWriter writer)
+    {
+        if (!ClientKeepAlive)
+            writer.Add("Connection: close\r\n"u8);
+        else if (Context.Head.IsHttp10)
+            writer.Add("Connection: keep-alive\r\n"u8);
+    }
+
+    // A 426 response lists the supported protocols in Upgrade (RFC 9110 section 15.5.22).
+    private static bool AdvertisesUpgrade(ResponseHead head) => head.Status is 101 or 426;
+}

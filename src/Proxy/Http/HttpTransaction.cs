@@ -1,0 +1,608 @@
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Relay;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Http;
+
+/// <summary>
+/// One HTTP request and its response. Runs the <see cref="RequestPipeline"/>, performs its decision and reports the outcome. Reused for
+/// successive requests. Used only on the loop's thread.
+/// </summary>
+/// <remarks>
+/// Transitions:
+/// <list type="bullet">
+/// <item>Ended, on a valid head: Routing.</item>
+/// <item>Routing: Connecting after the last stage or for a subrequest; otherwise Suspended, Tarpit or Responding.</item>
+/// <item>Suspended, on Resume: Routing.</item>
+/// <item>Connecting, once connected: AwaitingResponse.</item>
+/// <item>AwaitingResponse: Responding; Connecting for a retry; Routing after a subrequest; Ended on status 101.</item>
+/// <item>Any phase: Responding with an error page on Fail; Ended when the response is complete or on Abort.</item>
+/// </list>
+/// </remarks>
+internal sealed class HttpTransaction : IExchangeOwner
+{
+    private readonly HttpSession _session;
+    private readonly ConnectionReuse _reuse = new();
+    private TransactionPhase _phase;
+    private SessionPhase _abortedIn;
+    private int _refusals;     // how often servers have refused the request without processing it
+
+    /// <param name="session">The owning session. It must call <see cref="Process"/> from its own <c>Process</c> method.</param>
+    public HttpTransaction(HttpSession session)
+    {
+        _session = session;
+        Exchange = new Exchange(session, this, _reuse);
+        Accounting = new RequestAccounting(session, Exchange);
+        Request = new HttpRequest(session);
+        Response = new HttpResponse(session, Request, Exchange, Accounting);
+    }
+
+    public Exchange Exchange { get; }
+
+    public RequestAccounting Accounting { get; }
+
+    public HttpRequest Request { get; }
+
+    public HttpResponse Response { get; }
+
+    public HttpFrontend Http { get; set; } = null!;
+
+    /// <summary>The session's outcome if it ends with this transaction.</summary>
+    public SessionOutcome Outcome { get; private set; }
+
+    /// <summary>Valid once <see cref="Process"/> has returned true.</summary>
+    public AfterTransaction Next { get; private set; }
+
+    public SessionWait Wait => _phase switch
+    {
+        _ when Response.Body.IsBlocked || Request.Upstream.IsBlocked || Client.HoldsTlsBuffers => SessionWait.Transfer,
+        // Server-sent events and gRPC streams may be quiet for hours, like a tunnel.
+        TransactionPhase.Responding when !IsResponseComplete => SessionWait.None,
+        _ => Request.Body.IsAllRead ? SessionWait.Server : SessionWait.Transfer,
+    };
+
+    /// <summary>The phase for logs and session listings.</summary>
+    public SessionPhase Phase => _phase switch
+    {
+        TransactionPhase.Ended => _abortedIn,
+        TransactionPhase.Routing => SessionPhase.Request,
+        TransactionPhase.Connecting => Exchange.Phase,
+        TransactionPhase.Suspended or TransactionPhase.AwaitingResponse => SessionPhase.Response,
+        _ => SessionPhase.Data,
+    };
+
+    /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
+    public long Deadline => _phase switch
+    {
+        TransactionPhase.Suspended or TransactionPhase.Tarpit => Context.Deadline,
+        TransactionPhase.Ended or TransactionPhase.Routing or TransactionPhase.Connecting => long.MaxValue,
+        _ when UsesTunnelTimeout => Math.Max(Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout(),
+        _ => Math.Min(ClientDeadline, ServerDeadline),
+    };
+
+    private Connection Client => _session.Client;
+
+    private RequestContext Context => Request.Context!;
+
+    /// <summary>Null if the proxy generates the response.</summary>
+    private ServerConnection? Server => Exchange.Connection;
+
+    private bool UsesTunnelTimeout => Response.IsStreaming && Server is not null && !IsResponseComplete && Exchange.TunnelTimeout() > 0;
+
+    private bool IsResponseComplete => _phase == TransactionPhase.Responding && Response.Body.IsDone;
+
+    private bool AwaitsUpload =>
+        Server is not null
+        && Request.Upstream is { IsDone: false, IsBlocked: false } and ({ IsAllRead: false } or { AwaitsTrailers: true });
+
+    // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the proxy is
+    // not waiting for the server to accept earlier data. The server's timeout works the same way.
+    private long ClientDeadline =>
+        Response.Body.IsBlocked || Response.Body.AwaitsContent || AwaitsUpload
+            ? Client.LastActive + _session.Frontend.ClientTimeout
+            : long.MaxValue;
+
+    private long ServerDeadline =>
+        Server is not null && (Request.Upstream.IsBlocked || AwaitsServerData)
+            ? Server.LastActive + Exchange.ServerTimeout()
+            : long.MaxValue;
+
+    private bool AwaitsServerData =>
+        !IsResponseComplete && !Response.Body.IsBlocked && Request.Upstream is { IsAllRead: true } or { IsDone: true };
+
+    /// <summary>Prepares for the first request of a new client.</summary>
+    public void Reset()
+    {
+        _phase = TransactionPhase.Ended;
+        _abortedIn = SessionPhase.Request;
+        Outcome = SessionOutcome.ClientClosed;
+        Request.Reset();
+        Response.Body.Begin(BodyKind.None, 0, Client, null);
+    }
+
+    /// <summary>Starts a request whose head has been read.</summary>
+    /// <param name="available">The number of bytes in the loop's input buffer, starting with the head.</param>
+    /// <param name="isFirst">True for the first of a connection's successive requests.</param>
+    public void Begin(int available, bool isFirst)
+    {
+        // A reload applies to existing connections from their next request.
+        Http = _session.Http;
+        _phase = TransactionPhase.Routing;
+        _reuse.IsFirst = isFirst;
+        Context.Begin(_session, _session.Frontend, Http, Client.Loop.Memory.Input);
+        Accounting.Begin(Http, Context.Head, Context.Bytes);
+        Request.BeginBody(available);
+    }
+
+    /// <summary>Continues a suspended request, unless it has timed out, or a response that waits for content.</summary>
+    public void Resume()
+    {
+        if (_phase == TransactionPhase.Suspended)
+            _phase = TransactionPhase.Routing;
+        else if (!Response.Body.AwaitsContent)
+            return;
+        _session.ScheduleResume();
+    }
+
+    void IExchangeOwner.Process() => _session.Process();
+
+    /// <summary>Makes as much progress as possible. Returns true once the transaction has ended.</summary>
+    public bool Process()
+    {
+        if (_phase == TransactionPhase.Routing)
+            Route();
+        if (_phase == TransactionPhase.Tarpit && Client.HungUp)
+            Abort(SessionOutcome.ClientReset);
+        if (_phase == TransactionPhase.Connecting && Exchange.Failure is { } failure)
+            Fail(failure == SessionOutcome.NoResources ? 500 : 503, failure);
+        if (_phase == TransactionPhase.Connecting && Exchange.IsAbandoned)
+            Abort(SessionOutcome.ClientReset);
+        if (_phase is TransactionPhase.AwaitingResponse or TransactionPhase.Responding && Server is not null && !Request.Upstream.IsDone)
+            ForwardRequest();
+        if (_phase == TransactionPhase.AwaitingResponse)
+            ReadResponse();
+        if (_phase == TransactionPhase.Responding)
+            ForwardResponse();
+        return _phase == TransactionPhase.Ended;
+    }
+
+    /// <summary>Handles the deadline. Call <see cref="Process"/> afterwards for the resulting state.</summary>
+    public void OnTimeout()
+    {
+        if (_phase == TransactionPhase.Tarpit)
+            Fail(Context.Response.Status, Context.Response.Outcome);
+        else if (_phase == TransactionPhase.Suspended)
+            Fail(503, SessionOutcome.NoResources);
+        else if (ClientDeadline <= ServerDeadline)
+            OnClientTimeout();
+        else
+            OnServerTimeout();
+    }
+
+    /// <summary>Sends an error response, after which the client connection closes.</summary>
+    /// <param name="retryAfter">The Retry-After value in seconds; 0 omits the header.</param>
+    public void Fail(int status, SessionOutcome outcome, int retryAfter = 0)
+    {
+        if (Response.Body.IsBlocked)
+        {
+            // An interim response is partly sent, so no other response can follow.
+            Abort(outcome);
+            return;
+        }
+
+        if (status >= 500 && Request.Context?.Interceptor?.TryReplaceFailure() == true)
+        {
+            Exchange.Release();
+            SendReplacement(status, outcome);
+            return;
+        }
+
+        Accounting.Fail(status, Phase);
+        Exchange.Release();
+        Outcome = outcome;
+        var page = Http.GetErrorPage(status, Exchange.Backend);
+        if (page.IsEmpty)
+        {
+            Abort(outcome, AfterTransaction.Close);
+            return;
+        }
+
+        var memory = Client.Loop.Memory;
+        ref var id = ref Request.Context is null ? ref Accounting.Record.Id : ref Context.Id;
+        if (Http.RequestIdHeader.Length > 0)
+            page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
+        var added = Request.Context is null ? default : Context.ResponseHeaders.All;
+        Response.SendErrorPage(ErrorResponses.WithHeaders(page, added, retryAfter, memory.HeadBuffer));
+        OnResponseStarted();
+    }
+
+    /// <summary>Cleans up when the session ends, in any state.</summary>
+    public void End(SessionOutcome outcome, SessionPhase phase)
+    {
+        _phase = TransactionPhase.Ended;
+        Request.Unread.Clear();
+        Response.Release();
+        ReleaseRequest();
+        _session.UntrackRequest();
+        Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
+        Exchange.Release();
+        // As in HAProxy, an abort during an upload is logged in the data phase.
+        if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)
+            phase = SessionPhase.Data;
+        Accounting.End(outcome, phase);
+    }
+
+    /// <summary>Sends the available part of the request once the server is connected.</summary>
+    public void OnConnected()
+    {
+        _phase = TransactionPhase.AwaitingResponse;
+        Client.LastActive = Client.Loop.Now;
+        Response.Reset();
+        Request.SendTo(Server!);
+        if (Request.Upstream.State != PumpState.SinkBroken)
+            return;
+        // A failed write on a reused connection means that it was stale. Any data received on it earlier is not a response to this request.
+        if (Server!.Uses > 0)
+            OnServerClosed();
+        else
+            OnServerWriteFailed();
+    }
+
+    private void Route()
+    {
+        var result = Client.Loop.Pipeline.Run(Context);
+        Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
+        if (result == StageResult.Continue)
+            SendToBackend();
+        else if (result == StageResult.Respond)
+            Respond(Context.Response);
+        else if (Context.SubrequestBackend is not null)
+            SendSubrequest();
+        else
+            _phase = TransactionPhase.Suspended;
+    }
+
+    private void Respond(in LocalResponse response)
+    {
+        Accounting.LimitDecision = response.Limit;
+        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        switch (response.Kind)
+        {
+            case LocalResponseKind.ErrorPage:
+                Fail(response.Status, response.Outcome, response.Limit.RetryAfter);
+                return;
+            case LocalResponseKind.Tarpit:
+                _phase = TransactionPhase.Tarpit;
+                return;
+            case LocalResponseKind.Reset:
+                Abort(response.Outcome);
+                return;
+            case LocalResponseKind.UnloggedMessage:
+                Accounting.Discard();
+                break;
+        }
+
+        Accounting.Record.IsLocal = true;
+        SendMessage();
+        if (Context.BackgroundReceiver is not null)
+            Client.Loop.Layers.Get<BackgroundRequests>().Start(Context);
+    }
+
+    /// <summary>Sends the response of the request's interceptor, after the server has been released.</summary>
+    private void SendReplacement(int replacedStatus, SessionOutcome replacedOutcome)
+    {
+        Accounting.OnReplaced(replacedStatus, replacedOutcome);
+        Outcome = SessionOutcome.ClientClosed;
+        Request.Upstream.Release();
+        Response.Release();
+        SendMessage();
+    }
+
+    private void SendMessage()
+    {
+        Accounting.Record.Status = Context.Response.Status;
+        if (Response.TrySendMessage())
+            OnResponseStarted();
+        else
+            Fail(500, SessionOutcome.BadRequest);
+    }
+
+    private void SendToBackend()
+    {
+        // Before the head is rewritten, which may drop the cookie that is the key.
+        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        if (Request.Serialize(ref Accounting.Record) is not 0 and var status)
+        {
+            Fail(status, SessionOutcome.BadRequest);
+            return;
+        }
+
+        // A client may hold back its body until the head is acknowledged (Nagle's algorithm).
+        if (_reuse.IsFirst && !Request.Body.IsAllRead)
+            Client.QuickAck();
+        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        AcquireServer(isRepeatable: Context.Head.IsIdempotent && Request.Body.IsAllRead);
+    }
+
+    private void SendSubrequest()
+    {
+        Request.BeginSubrequest();
+        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        AcquireServer(isRepeatable: true);
+    }
+
+    private void AcquireServer(bool isRepeatable)
+    {
+        _phase = TransactionPhase.Connecting;
+        _refusals = 0;
+        _reuse.IsRepeatable = isRepeatable;
+        _reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
+        Exchange.AcquireServer(Exchange.Backend!.HashRequest(_session.Endpoints.Source, Context.Head, Context.Bytes), Request.CookieServer);
+    }
+
+    private void ForwardRequest()
+    {
+        var state = Request.Forward(Exchange);
+        if (state == PumpState.SinkBroken)
+            OnServerWriteFailed();
+        else if (state == PumpState.SourceBroken)
+            Interrupt(SessionOutcome.ClientReset, status: 0);
+        else if (HttpRequest.StatusOf(state) is not 0 and var status)
+            Interrupt(SessionOutcome.BadRequest, status);
+    }
+
+    private void ReadResponse()
+    {
+        switch (Response.ReadHead(Server!))
+        {
+            case ResponseState.Started:
+                OnResponseStarted();
+                break;
+            case ResponseState.Upgraded:
+                _phase = TransactionPhase.Ended;
+                Next = AfterTransaction.Tunnel;
+                ReleaseRequest();
+                break;
+            case ResponseState.Consumed:
+                ReleaseServer(keepsClient: true);
+                Exchange.Reset();
+                Request.EndSubrequest();
+                _phase = TransactionPhase.Suspended;
+                Context.Resume();
+                break;
+            case ResponseState.Replaced:
+                ReleaseServer(keepsClient: true);
+                SendReplacement(Accounting.Record.Status, SessionOutcome.ClientClosed);
+                break;
+            case ResponseState.Retryable:
+                Retry(SessionOutcome.NoServer);
+                break;
+            case ResponseState.ClientFailed:
+                Abort(SessionOutcome.ClientReset);
+                break;
+            case ResponseState.Invalid:
+                Fail(502, SessionOutcome.BadResponse);
+                break;
+            case ResponseState.TooLarge:
+                Fail(502, SessionOutcome.HeadersTooLarge);
+                break;
+            case ResponseState.ServerClosed:
+                OnServerClosed();
+                break;
+        }
+    }
+
+    private void OnResponseStarted()
+    {
+        _phase = TransactionPhase.Responding;
+        Request.OnResponse();
+    }
+
+    private void ForwardResponse()
+    {
+        var state = Response.Forward();
+        switch (state)
+        {
+            // A response may end before its request. HAProxy also forwards the rest of the upload (http_ana.c).
+            case PumpState.Finished when Request.Upstream.IsDone || Request.AwaitsContinue || Server is not { HungUp: false }:
+                Finish();
+                break;
+            case PumpState.Waiting when !Request.Body.IsAllRead && (Server is null || Request.Upstream.IsDone):
+                // No server takes the upload, and the client may not read a long response until it has sent everything.
+                if (Client.DiscardInput(out _))
+                    Client.HungUp = true;
+                else if (Client.Readable)
+                    _session.ScheduleResume();
+                break;
+            case PumpState.SinkBroken:
+                Abort(SessionOutcome.ClientReset);
+                break;
+            case PumpState.SourceBroken:
+                Server?.Server.RecordBadResponse();
+                Abort(SessionOutcome.ServerReset);
+                break;
+            case PumpState.Malformed:
+                Server!.Server.RecordBadResponse();
+                Server.Server.Load.CountInvalidResponse(HttpResponse.MalformedChunk);
+                Abort(SessionOutcome.BadResponse);
+                break;
+        }
+    }
+
+    private void OnClientTimeout()
+    {
+        if (Request.Upstream is { IsDone: false, IsAllRead: false } && !Response.Body.IsBlocked)
+            _session.Frontend.Counters.Add(FrontendCounter.BodyTimeouts, 1);
+        Interrupt(SessionOutcome.ClientTimeout, 408);
+    }
+
+    private void OnServerTimeout()
+    {
+        if (!IsResponseComplete)
+            Server!.Server.RecordBadResponse();
+        if (!Response.HasBegun && Exchange.Backend!.Settings.Http.RetriesResponseTimeout && Exchange.CanRetryRequest)
+            Retry(SessionOutcome.ServerTimeout);
+        else
+            Interrupt(SessionOutcome.ServerTimeout, 504);
+    }
+
+    /// <summary>Handles a server connection that closed before the response head was complete.</summary>
+    private void OnServerClosed()
+    {
+        var server = Server!;
+        var wasRefused = server.WasRefused && !Response.HasBegun;
+        if (server.IsWebSocketDenied)
+            Fail(502, SessionOutcome.ServerReset);
+        else if (wasRefused && Request.CanReplay)
+            Resend();
+        // The proxy cannot replay the body, but the client can.
+        else if (wasRefused && Client.Protocol.TryRefuse())
+            Abort(SessionOutcome.ServerReset);
+        else if (!Response.HasBegun && server.Uses > 0)
+            OnStaleConnection();
+        else
+            OnServerFailed(server.Server);
+    }
+
+    /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
+    private void OnStaleConnection()
+    {
+        if (_reuse.IsRepeatable)
+        {
+            Rewind();
+            Exchange.Reconnect();
+        }
+        else if (!_reuse.IsFirst && Client.Protocol.IsPersistent)
+        {
+            // Close the client connection: the client sees a stale keep-alive connection and knows how to recover, whereas a 502 would be
+            // shown to the user. HAProxy does the same (http_ana.c, abort_keep_alive).
+            Abort(SessionOutcome.ServerReset, AfterTransaction.Close);
+        }
+        else
+        {
+            Fail(502, SessionOutcome.ServerReset);
+        }
+    }
+
+    private void OnServerFailed(LoopServer server)
+    {
+        if (!Response.HasBegun)
+            server.RecordConnectionError();
+        server.RecordBadResponse();
+        if (!Response.HasBegun && server.Backend.Settings.Http.RetriesEmptyResponse && Exchange.CanRetryRequest)
+            Retry(SessionOutcome.ServerReset);
+        else
+            Fail(502, SessionOutcome.ServerReset);
+    }
+
+    /// <summary>The server may have responded before the write failed. Marks the connection readable, so that this is noticed.</summary>
+    private void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
+
+    /// <summary>Sends the request again because of <c>retry-on</c>.</summary>
+    /// <param name="outcome">Reported if there is no server for the next attempt.</param>
+    private void Retry(SessionOutcome outcome)
+    {
+        Rewind();
+        Exchange.RetryRequest(outcome);
+    }
+
+    /// <summary>
+    /// Resends a request that a server refused without processing it, which is safe for any method (RFC 9113 section 8.7). After the first
+    /// refusal, which is routine, the request is sent on a new connection. Later refusals count as failed connection attempts.
+    /// </summary>
+    private void Resend()
+    {
+        Rewind();
+        if (_refusals++ == 0)
+            Exchange.Reconnect();
+        else
+            Exchange.ContinueConnect(ConnectResult.Refused);
+    }
+
+    private void Rewind()
+    {
+        _phase = TransactionPhase.Connecting;
+        Request.Upstream.Rewind();
+        _session.ScheduleResume();
+    }
+
+    /// <summary>Ends a transaction that cannot continue, without harming a response that is already complete.</summary>
+    /// <param name="status">The error to send if no response has begun; 0 for none.</param>
+    private void Interrupt(SessionOutcome outcome, int status)
+    {
+        Outcome = outcome;
+        if (IsResponseComplete)
+            Finish();
+        else if (_phase == TransactionPhase.AwaitingResponse && status != 0)
+            Fail(status, outcome);
+        else
+            Abort(outcome);
+    }
+
+    private void Finish()
+    {
+        Next = SelectNext();
+        ReleaseServer(keepsClient: Client.Protocol.IsPersistent ? Next == AfterTransaction.NextRequest : !Client.IsBroken);
+        _phase = TransactionPhase.Ended;
+        ReleaseRequest();
+        Accounting.End(Outcome, Accounting.FailedPhase);
+        _session.UntrackRequest();
+        if (Next == AfterTransaction.NextRequest)
+            Request.Reset();
+        else
+            Request.Unread.Clear();
+    }
+
+    private AfterTransaction SelectNext()
+    {
+        var hasFailed = Outcome != SessionOutcome.ClientClosed;
+        if (Response.ClientKeepAlive && !hasFailed)
+            return AfterTransaction.NextRequest;
+        var isUploading = Request.Body is { IsAllRead: false, State: not (PumpState.Malformed or PumpState.SourceBroken) }
+            && !Client.HungUp && Outcome != SessionOutcome.ClientTimeout;
+        // A gRPC client reads while it sends, and its request may never end.
+        if (isUploading && !StreamingContent.IsGrpc(Context.Head, Context.Bytes))
+            return AfterTransaction.DiscardUpload;
+        var mayHaveMore = (hasFailed && !Client.HungUp) || Request.MayHaveMore;
+        return mayHaveMore && Client.Protocol.IsPersistent ? AfterTransaction.Linger : AfterTransaction.Close;
+    }
+
+    /// <param name="keepsClient">True if the client connection may send another request.</param>
+    private void ReleaseServer(bool keepsClient)
+    {
+        if (Server is not null && Response.ServerKeepAlive && Request.Upstream.State == PumpState.Finished)
+            Exchange.Finish(keepsClient);
+        else
+            Exchange.Release();
+    }
+
+    private void ReleaseRequest()
+    {
+        var context = Request.Context;
+        if (context is not null)
+        {
+            Accounting.Record.Id = context.Id;
+            Accounting.User = context.User;
+        }
+
+        Request.Release();
+        // Only the release decides whether a response that was being stored is incomplete.
+        if (context is not null)
+            Accounting.Record.Cache = context.Cache;
+    }
+
+    private void Abort(SessionOutcome outcome, AfterTransaction next = AfterTransaction.Reset)
+    {
+        _abortedIn = Phase;
+        _phase = TransactionPhase.Ended;
+        Outcome = outcome;
+        Next = next;
+    }
+}

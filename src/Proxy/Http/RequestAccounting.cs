@@ -1,0 +1,219 @@
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Top;
+
+namespace HaActors.Proxy.Http;
+
+/// <summary>
+/// Counts and logs the successive requests of a session. Times are loop time in milliseconds; -1 means that the step was not reached. Used
+/// only on the loop's thread.
+/// </summary>
+internal sealed class RequestAccounting(Session session, Exchange exchange)
+{
+    private HttpFrontend _http = null!;
+    // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
+    private RequestLogText? _logText;
+    private HttpRecord _record;
+    private RequestExcerpt _excerpt;
+    private TopKey _path;
+    private bool _isOpen;
+    private long _headAt;
+    private long _responseAt;
+    private long _bytesBefore;
+    private short _replacedStatus;      // 0 unless a stage has replaced the backend's response
+    private SessionOutcome _replacedOutcome;
+
+    /// <summary>When the first byte of the request head arrived.</summary>
+    public long StartedAt { private get; set; }
+
+    /// <summary>The status and cookie fields of the log entry.</summary>
+    public ref HttpRecord Record => ref _record;
+
+    /// <summary>The result of applying the client limits to the request.</summary>
+    public LimitDecision LimitDecision { get; set; }
+
+    /// <summary>The name that a basic-auth rule has verified, or null.</summary>
+    public byte[]? User { private get; set; }
+
+    /// <summary>The phase in which the request failed.</summary>
+    public SessionPhase FailedPhase { get; private set; }
+
+    private EventLoop Loop => session.Client.Loop;
+
+    /// <summary>Starts accounting once the head is complete.</summary>
+    /// <param name="http">The frontend, which specifies the headers to capture.</param>
+    public void Begin(HttpFrontend http, RequestHead head, ReadOnlySpan<byte> bytes)
+    {
+        Begin();
+        _http = http;
+        _headAt = Loop.Now;
+        _excerpt.Set(head.RequestLine(bytes));
+        head.TryGetValue(bytes, "host"u8, out var host);
+        _path.SetPath(host, head.Path(bytes));
+        if (!session.Frontend.IsLogging)
+            return;
+        _logText = Loop.Messages.LogTexts.Rent();
+        _logText.Begin(head.RequestLine(bytes));
+        if (session.Frontend.Format.NeedsDetails)
+            _logText.AddDetails(head, bytes);
+        if (!http.RequestCaptures.IsEmpty)
+            _logText.AddRequest(http.RequestCaptures, head, bytes);
+    }
+
+    /// <summary>Records the server's response head.</summary>
+    public void OnResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        _responseAt = Loop.Now;
+        _record.Status = head.Status;
+        if (_logText is not null && !_http.ResponseCaptures.IsEmpty)
+            _logText.AddResponse(_http.ResponseCaptures, head, bytes);
+    }
+
+    /// <summary>Records that a complete or partial request failed with an error status.</summary>
+    public void Fail(int status, SessionPhase phase)
+    {
+        if (!_isOpen)
+            Begin();
+        FailedPhase = phase;
+        _record.Status = status;
+        _responseAt = -1;
+    }
+
+    /// <summary>
+    /// Records what the client would have received if a stage had not replaced it. The backend, the server and the list of failures count
+    /// that, so that a cache does not hide an outage from the operator.
+    /// </summary>
+    public void OnReplaced(int status, SessionOutcome outcome)
+    {
+        _replacedStatus = (short)status;
+        _replacedOutcome = outcome;
+        _record.IsLocal = _responseAt < 0;
+    }
+
+    /// <summary>Logs a failed TLS handshake, without counting it as a request.</summary>
+    public void FailHandshake()
+    {
+        Begin();
+        _isOpen = false;
+        StartedAt = session.Accepted;
+        if (session.Frontend.IsLogging)
+            Log(SessionOutcome.HandshakeFailed, SessionPhase.Request, -1, -1, -1, (int)(Loop.Now - StartedAt));
+    }
+
+    /// <summary>Counts and logs the current request, if there is one.</summary>
+    public void End(SessionOutcome outcome, SessionPhase phase)
+    {
+        if (!_isOpen)
+            return;
+        var wait = SessionRecord.Elapsed(_headAt, exchange.Search.Assigned);
+        var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
+        var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
+        var total = (int)(Loop.Now - StartedAt);
+        var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
+        session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(_record.Status), outcome, _record.IsLocal, isDenied);
+        var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
+        var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;
+        var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
+        if (FailureRecorder.IsFailure(backendStatus, backendOutcome))
+            RecordFailure(backendStatus, backendOutcome, isDenied);
+        if (_headAt >= 0)
+            RecordPathAndClient(outcome, isDenied);
+        if (exchange.Backend is { } backend)
+        {
+            backend.Counters.Add(ExchangeCounter.Responses + statusClass, 1);
+            backend.Counters.Add(ExchangeCounter.Requests, 1);
+            if (backendOutcome == SessionOutcome.NoServer)
+                backend.Counters.Add(ExchangeCounter.NoServer, 1);
+            ExchangeCounter.CountOutcome(backend.Counters, 0, backendOutcome);
+            ExchangeCounter.AddTimes(backend.Counters, 0, wait, connect, response, total);
+        }
+
+        if (exchange.Server is { } server)
+        {
+            // Count the response in the server's statistics only if it came from the server, not from the proxy itself.
+            if (_responseAt >= 0)
+                server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Responses + statusClass, 1);
+            server.Counters.Add(ServerCounter.Exchange + ExchangeCounter.Requests, 1);
+            ExchangeCounter.CountOutcome(server.Counters, ServerCounter.Exchange, backendOutcome);
+            ExchangeCounter.AddTimes(server.Counters, ServerCounter.Exchange, wait, connect, response, total);
+        }
+
+        // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
+        // on client errors and never be admitted.
+        if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
+            session.Frontend.Limits.OnClientError(session.Endpoints.Source, Loop.Now);
+        if (session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
+            Log(outcome, phase, wait, connect, response, total);
+        Discard();
+    }
+
+    /// <summary>Ends the request without counting or logging it.</summary>
+    public void Discard()
+    {
+        _isOpen = false;
+        if (_logText is not null)
+            Loop.Messages.LogTexts.Return(_logText);
+        _logText = null;
+    }
+
+    private void Begin()
+    {
+        (_isOpen, LimitDecision) = (true, default);
+        User = null;
+        _replacedStatus = 0;
+        _headAt = _responseAt = -1;
+        FailedPhase = SessionPhase.Data;
+        _record = new HttpRecord { Status = -1 };
+        _bytesBefore = session.BytesOut;
+        exchange.Reset();
+    }
+
+    private void RecordFailure(int status, SessionOutcome outcome, bool isDenied) => Loop.Frontends.Failures.Record(
+        session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), outcome, isDenied),
+        _record.Id.GetOrCreate(),
+        _headAt >= 0 ? _excerpt : default);
+
+    private void RecordPathAndClient(SessionOutcome outcome, bool isDenied)
+    {
+        var isRejected = isDenied || _record.Status is >= 400 and < 500;
+        var isError = !isRejected && FailureRecorder.IsFailure(_record.Status, outcome);
+        // The time of the response body is left out, because it depends on the client.
+        var respondedAt = _responseAt >= 0 ? _responseAt : Loop.Now;
+        var latency = _record.IsLocal ? 0 : respondedAt - _headAt;
+        var counts = new TopCounts(1, isError ? 1 : 0, isRejected ? 1 : 0, latency, latency);
+        Loop.Messages.Top.Record(_path, session.Endpoints.Source.AddressBytes, counts);
+    }
+
+    private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)
+    {
+        var succeeded = outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed && _record.Status < 500;
+        // Skip a request whose log text was not captured, because a reload enabled the log after the request began.
+        if ((_headAt >= 0 && _logText is null) || !Loop.Frontends.SampleForLog(succeeded))
+            return;
+        var record = session.Frontend.CreateRecord(session, exchange, outcome, phase, Loop.Now);
+        record.Http = _record;
+        (record.Began, record.Waited, record.Connect, record.Total) = (StartedAt, wait, connect, total);
+        // As in HAProxy, the frontend's name is logged until a backend has been selected.
+        record.Backend = exchange.Backend?.Name ?? session.Frontend.Name;
+        record.Bytes = session.BytesOut - _bytesBefore;
+        ref var http = ref record.Http;
+        (http.RequestTime, http.ResponseTime) = (SessionRecord.Elapsed(StartedAt, _headAt), response);
+        ReadOnlySpan<byte> text = default;
+        if (_logText is not null)
+        {
+            text = _logText.Complete(User);
+            (http.DetailsLength, record.HttpSettings) = (_logText.DetailsLength, _http.Settings);
+            (http.CapturesRequest, http.CapturesResponse) = (!_http.RequestCaptures.IsEmpty, !_http.ResponseCaptures.IsEmpty);
+            (http.LineLength, http.RequestHeadersLength, http.ResponseHeadersLength) =
+                (_logText.LineLength, _logText.RequestHeadersLength, _logText.ResponseHeadersLength);
+        }
+
+        session.Frontend.Log(ref record, text, Loop);
+    }
+}

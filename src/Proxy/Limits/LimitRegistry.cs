@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
+
+namespace HaActors.Proxy.Limits;
+
+/// <summary>Holds the client limits of all frontends, which all loops share.</summary>
+public sealed class LimitRegistry : ILimitRegistry
+{
+    private const int PrefixBytes = 8;
+
+    private readonly Lock _lock = new();
+    private readonly LimitHitQueue _hitQueue = new();
+    private readonly SortedDictionary<string, ImmutableArray<LimitTable>> _limits = new(StringComparer.Ordinal);
+
+    public bool HasLimits
+    {
+        get
+        {
+            lock (_lock)
+                return _limits.Values.Any(tables => !tables.IsEmpty);
+        }
+    }
+
+    public ImmutableArray<LimitHit> TakeHits(int max)
+    {
+        lock (_lock)
+        {
+            var hits = ImmutableArray.CreateBuilder<LimitHit>();
+            while (hits.Count < max && _hitQueue.TryTake(out var table, out var source))
+            {
+                hits.Add(
+                    new LimitHit(
+                        table.Frontend, table.Settings, NetworkOf(source, table.Settings.Key), FormatSource(source, table.Settings.Key)));
+            }
+
+            return hits.ToImmutable();
+        }
+    }
+
+    public IEnumerable<LimitCountBatch> TakeChangedCounts() => GetTables().SelectMany(table => table.Counters.TakeChanges(GetNowMs));
+
+    public IEnumerable<LimitCountBatch> ReadCounts() => GetTables().SelectMany(table => table.Counters.ReadAll(GetNowMs));
+
+    public bool TryMergeCounts(LimitCountBatch batch)
+    {
+        ImmutableArray<LimitTable> tables;
+        lock (_lock)
+            tables = _limits.GetValueOrDefault(batch.Frontend, []);
+
+        var counters = tables.FirstOrDefault(table => table.Settings.Name == batch.Limit && table.Counters.Rule == batch.Rule)?.Counters;
+        counters?.Merge(batch, GetNowMs());
+        return counters is not null;
+    }
+
+    public List<(string Frontend, LimitSettings Limit)> SweepCounts()
+    {
+        var full = new List<(string, LimitSettings)>();
+        foreach (var table in GetTables())
+        {
+            table.Counters.RemoveExpired(GetNowMs());
+            if (table.Counters.TakeOverflowCount() > 0)
+                full.Add((table.Frontend, table.Settings));
+        }
+
+        return full;
+    }
+
+    public ImmutableArray<LimitInfo> ReadLimits()
+    {
+        lock (_lock)
+        {
+            return
+            [
+                .. _limits.Values.SelectMany(tables => tables)
+                    .Select(table => new LimitInfo(table.Frontend, table.Settings, table.Refused)),
+            ];
+        }
+    }
+
+    public void RetainFrontends(IEnumerable<string> frontends)
+    {
+        lock (_lock)
+        {
+            foreach (var gone in _limits.Keys.Except(frontends).ToArray())
+                _limits.Remove(gone);
+        }
+    }
+
+    /// <summary>
+    /// Rebuilds a frontend's limits from its settings. A limit keeps its counts if its metric, key and period are unchanged.
+    /// </summary>
+    internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
+    {
+        lock (_lock)
+        {
+            var former = _limits.GetValueOrDefault(frontend, []);
+            var tables = limits.Select(limit =>
+                new LimitTable(frontend, limit, _hitQueue, former.FirstOrDefault(table => table.Settings.Name == limit.Name)));
+            return _limits[frontend] = [.. tables];
+        }
+    }
+
+    // The clock of the event loops.
+    private static long GetNowMs() => Environment.TickCount64;
+
+    private LimitTable[] GetTables()
+    {
+        lock (_lock)
+            return [.. _limits.Values.SelectMany(tables => tables)];
+    }
+
+    private static IPNetwork? NetworkOf(in LimitSource source, LimitKey key) =>
+        key.On == StickKey.Source ? Networks.FromUInt128(source.Number, key.Length4, key.Length6) : null;
+
+    // The header or cookie value that identifies the client may be a secret, so show only enough of it for its owner to recognize it.
+    private static string FormatSource(in LimitSource source, LimitKey key)
+    {
+        if (key.On == StickKey.Source)
+            return Networks.Format(Networks.FromUInt128(source.Number, key.Length4, key.Length6));
+        var start = source.Start;
+        var characters = Enumerable.Range(1, PrefixBytes)
+            .Select(index => (char)(byte)(start >> (8 * (PrefixBytes - index))))
+            .TakeWhile(character => character != '\0');
+        return $"{key.Name} {string.Concat(characters.Select(character => character is > ' ' and <= '~' ? character : '?'))}…";
+    }
+}

@@ -1,0 +1,95 @@
+using HaActors.Net.Model;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Limits;
+
+/// <summary>
+/// Counts each client's usage of one limit, across all loops. The table has a fixed size; counting is lock-free and allocation-free.
+/// </summary>
+internal sealed class LimitTable
+{
+    private const int ReportSlots = 1024;
+
+    // The minimum time between two reports of the same client, in milliseconds. It keeps the client from filling the log even if the
+    // limit's period is only a second.
+    private const long MinReportInterval = 10_000;
+
+    // The report interval for limits on open connections, which have no period to derive it from.
+    private const long ConnectionReportInterval = 60_000;
+
+    // The report interval for limits that ban, in milliseconds. It is short because the report triggers the ban, and a client that exceeds
+    // the limit again after its ban must be banned again.
+    private const long BanReportInterval = 1000;
+
+    // The clients that have already been reported. In each entry, the upper 32 bits identify the client and the lower 32 bits the report
+    // interval.
+    private readonly long[] _reported = new long[ReportSlots];
+    private readonly long _reportInterval;
+    private readonly LimitHitQueue _hitQueue;
+    private long _refused;
+
+    /// <param name="former">The limit's table before a reload, or null.</param>
+    public LimitTable(string frontend, LimitSettings settings, LimitHitQueue hitQueue, LimitTable? former)
+    {
+        (Frontend, Settings, _hitQueue) = (frontend, settings, hitQueue);
+        Key = new RequestKey(settings.Key.On, settings.Key.Name);
+        _refused = former?.Refused ?? 0;
+        Counters = former is not null && former.CountsSameThingAs(settings) ? former.Counters : new LimitCounters(frontend, settings);
+        if (former is not null && former.Counters != Counters && former.Counters.Rule == Counters.Rule)
+            Counters.CopyFrom(former.Counters, Environment.TickCount64);
+        _reportInterval = settings.Then is LimitAction.Ban ? BanReportInterval
+            : settings.Count == LimitCount.OpenConnections ? ConnectionReportInterval
+            : Math.Max((long)settings.Period.TotalMilliseconds, MinReportInterval);
+    }
+
+    public string Frontend { get; }
+
+    public LimitSettings Settings { get; }
+
+    /// <summary>The counts per client. They survive a reload unless the reload changes what the limit counts.</summary>
+    public LimitCounters Counters { get; }
+
+    /// <summary>Reads the key of clients that are identified by a header or cookie.</summary>
+    public RequestKey Key { get; }
+
+    /// <summary>Connections and requests that exceeded the limit.</summary>
+    public long Refused => Volatile.Read(ref _refused);
+
+    /// <summary>Counts an open connection. Returns false if there is no free slot.</summary>
+    public bool TryAddConnection(in LimitSource source) => Counters.TryAddConnection(source.Number);
+
+    /// <summary>Removes a connection that <see cref="TryAddConnection"/> has counted.</summary>
+    public void RemoveConnection(in LimitSource source) => Counters.RemoveConnection(source.Number);
+
+    /// <param name="now">Loop time in milliseconds.</param>
+    public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number, now, amount);
+
+    /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
+    /// <param name="uncounted">An amount to add to the counted one.</param>
+    public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) =>
+        Counters.GetClusterTotal(source.Number, now) + uncounted > Settings.Max;
+
+    /// <summary>Counts a refusal.</summary>
+    /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>
+    public bool RecordRefusal(in LimitSource source, long now)
+    {
+        Interlocked.Increment(ref _refused);
+        var key = Counters.KeyOf(source.Number);
+        ref var reported = ref _reported[key % ReportSlots];
+        var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _reportInterval));
+        // Another loop may refuse the same source concurrently. Only one of them reports it.
+        if (Volatile.Read(ref reported) is var before
+            && (before == mark || Interlocked.CompareExchange(ref reported, mark, before) != before))
+        {
+            return false;
+        }
+
+        if (_hitQueue.TryAdd(this, source))
+            return true;
+        Volatile.Write(ref reported, 0);
+        return false;
+    }
+
+    private bool CountsSameThingAs(LimitSettings settings) =>
+        (settings.Key, settings.Count, settings.Period, settings.Size) == (Settings.Key, Settings.Count, Settings.Period, Settings.Size);
+}

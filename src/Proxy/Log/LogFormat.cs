@@ -1,0 +1,157 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Net.Syntax;
+
+namespace HaActors.Proxy.Log;
+
+/// <summary>
+/// The format of a session log line: text with HAProxy's variables (configuration.txt, section 8.2.6). <c>%{+Q}r</c> quotes one variable,
+/// <c>%{+Q}o</c> quotes all that follow, and <c>%%</c> is a percent sign. Parsed once and used on the log's thread.
+/// </summary>
+public sealed partial class LogFormat
+{
+    private readonly List<(byte[] Text, LogValueWriter? Variable, LogFlags Flags)> _parts = [];
+
+    private LogFormat()
+    {
+    }
+
+    /// <summary>HAProxy's httplog format, for requests.</summary>
+    public static LogFormat Http { get; } =
+        Parse("%ci:%cp [%tr] %ft %b/%s %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r");
+
+    /// <summary>HAProxy's tcplog format, for connections.</summary>
+    public static LogFormat Tcp { get; } = Parse("%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq");
+
+    /// <summary>The names of the supported variables.</summary>
+    public static IEnumerable<string> Names => Variables.Select(variable => variable.Name[1..]);
+
+    /// <summary>The variables, each with an example of its value.</summary>
+    public static IEnumerable<SyntaxEntry> Variables => LogVariables.All;
+
+    /// <summary>The fields of the format <c>json</c>, each with an example of its value.</summary>
+    public static IEnumerable<SyntaxEntry> JsonFields => JsonLogFields.Connection.AddRange(JsonLogFields.Request);
+
+    /// <summary>True if the format reads a <see cref="RequestDetail"/>.</summary>
+    internal bool NeedsDetails { get; private set; }
+
+    /// <summary>Returns the format for a value of <c>log-format</c>.</summary>
+    internal static LogFormat FromSetting(string text, bool isHttp) => text switch
+    {
+        "" => isHttp ? Http : Tcp,
+        "json" => CreateJson(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
+        _ => Parse(text),
+    };
+
+    /// <exception cref="FormatException">A variable or flag is unknown.</exception>
+    public static LogFormat Parse(string text)
+    {
+        var format = new LogFormat();
+        var literal = new StringBuilder();
+        var defaults = JsonObjectPattern().IsMatch(text) ? LogFlags.Json : LogFlags.None;
+        for (var i = 0; i < text.Length; i++)
+        {
+            if (text[i] != '%' || text.AsSpan(i).StartsWith("%%"))
+            {
+                literal.Append(text[i]);
+                if (text[i] == '%')
+                    i++;
+                continue;
+            }
+
+            var flags = defaults;
+            if (text.AsSpan(i + 1).StartsWith("{") && text.IndexOf('}', i) is > 0 and var close)
+            {
+                flags = ApplyFlags(flags, text[(i + 2)..close]);
+                i = close;
+            }
+
+            var end = i + 1;
+            while (end < text.Length && char.IsAsciiLetterOrDigit(text[end]))
+                end++;
+            var name = text[(i + 1)..end];
+            i = end - 1;
+            if (name == "o")
+            {
+                defaults = flags;
+                continue;
+            }
+
+            var variable = LogVariables.All.FirstOrDefault(each => each.Name == $"%{name}")
+                ?? throw new KeywordException($"%{name}", "log variable", Variables);
+            format.NeedsDetails |= variable.NeedsDetails;
+            format.AddText(literal);
+            format._parts.Add(([], variable.Write, flags));
+        }
+
+        format.AddText(literal);
+        return format;
+    }
+
+    /// <summary>Writes a line. As in HAProxy, the spaces around an empty field collapse into one.</summary>
+    /// <param name="text">
+    /// The request line, captured headers and details, concatenated. <see cref="HttpRecord"/> holds the length of each part.
+    /// </param>
+    internal void Append(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
+    {
+        foreach (var (literal, variable, flags) in _parts)
+        {
+            if (variable is null)
+            {
+                line.Add(literal is [(byte)' ', ..] && line.Written is [.., (byte)' '] ? literal.AsSpan(1) : literal);
+                continue;
+            }
+
+            var isQuoted = (flags & LogFlags.Quote) != 0;
+            if (isQuoted)
+                line.Add((byte)'"');
+            var start = line.Written.Length;
+            line.Flags = flags;
+            variable(ref line, record, text, clock);
+            if (isQuoted)
+                line.Add((byte)'"');
+            else if ((flags & LogFlags.Mandatory) != 0 && line.Written.Length == start)
+                line.Add((byte)'-');
+        }
+    }
+
+    private static LogFormat CreateJson(ImmutableArray<LogField> fields) =>
+        new() { NeedsDetails = true, _parts = { ([], JsonLogFields.CreateObjectWriter(fields), LogFlags.None) } };
+
+    private static LogFlags ApplyFlags(LogFlags flags, string text)
+    {
+        if (!FlagListPattern().IsMatch(text))
+            throw new FormatException($"%{{{text}}}: flags must be Q, E, M or X, each after + or -, as in %{{+Q,+E}}r");
+        var isSet = true;
+        foreach (var character in text)
+        {
+            isSet = character == '+' || (isSet && character != '-');
+            var flag = character switch
+            {
+                'Q' => LogFlags.Quote,
+                'E' => LogFlags.Escape,
+                'M' => LogFlags.Mandatory,
+                'X' => LogFlags.Hex,
+                _ => LogFlags.None,
+            };
+            flags = isSet ? flags | flag : flags & ~flag;
+        }
+
+        return flags;
+    }
+
+    [GeneratedRegex(@"^(?:[+-][QEMX]|[, ])*\z")]
+    private static partial Regex FlagListPattern();
+
+    // Matches the start of a JSON log format: an opening brace and a quoted key, optionally after a prefix such as "@cee:" or %{+E}o.
+    [GeneratedRegex("""\{\s*(?:%\{[^}]*\}o\s*)?"[^"]*"\s*:""")]
+    private static partial Regex JsonObjectPattern();
+
+    private void AddText(StringBuilder literal)
+    {
+        if (literal.Length > 0)
+            _parts.Add((Encoding.UTF8.GetBytes(literal.ToString()), null, LogFlags.None));
+        literal.Clear();
+    }
+}

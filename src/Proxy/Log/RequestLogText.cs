@@ -1,0 +1,61 @@
+using HaActors.Net.Wire.Http1;
+
+namespace HaActors.Proxy.Log;
+
+/// <summary>Holds the request line and captured headers for the log while a request is in progress. Used by one thread.</summary>
+internal sealed class RequestLogText
+{
+    public const int MaxLength = MaxLineLength + (2 * MaxHeadersLength) + MaxDetailsLength;
+
+    /// <summary>Separates captured values. No value can contain it.</summary>
+    public const byte Separator = (byte)'\n';
+
+    private const int MaxLineLength = 1024;       // HAProxy's REQURI_LEN, include/haproxy/defaults.h
+    private const int MaxHeadersLength = 1024;
+    private const int MaxDetailsLength = ((int)RequestDetail.User + 1) * (RequestDetails.MaxValueLength + 1);
+
+    private readonly byte[] _bytes = new byte[MaxLength];
+
+    public int LineLength { get; private set; }
+
+    public int RequestHeadersLength { get; private set; }
+
+    public int ResponseHeadersLength { get; private set; }
+
+    public int DetailsLength { get; private set; }
+
+    /// <param name="line">The request line without CRLF. It is truncated if too long.</param>
+    public void Begin(ReadOnlySpan<byte> line)
+    {
+        LineLength = Math.Min(line.Length, MaxLineLength);
+        RequestHeadersLength = ResponseHeadersLength = DetailsLength = 0;
+        line[..LineLength].CopyTo(_bytes);
+    }
+
+    // Captures the request details. They are stored at the end of the buffer until the length of the response headers is known.
+    public void AddDetails(RequestHead head, ReadOnlySpan<byte> bytes) =>
+        DetailsLength = RequestDetails.Headers.Write(head, bytes, _bytes.AsSpan(^MaxDetailsLength));
+
+    /// <summary>Returns the request line, the captured request and response headers, and the details. Call it once per request.</summary>
+    /// <param name="user">The authenticated user, or empty.</param>
+    public ReadOnlySpan<byte> Complete(ReadOnlySpan<byte> user)
+    {
+        var start = LineLength + RequestHeadersLength + ResponseHeadersLength;
+        if (DetailsLength > 0)
+        {
+            var details = new HeadWriter(_bytes.AsSpan(start));
+            details.Add(_bytes.AsSpan(^MaxDetailsLength)[..DetailsLength]);
+            details.Add(Separator);
+            details.Add(user[..Math.Min(user.Length, RequestDetails.MaxValueLength)]);
+            DetailsLength = details.Length;
+        }
+
+        return _bytes.AsSpan(0, start + DetailsLength);
+    }
+
+    public void AddRequest(HeaderCaptures captures, MessageHead head, ReadOnlySpan<byte> bytes) =>
+        RequestHeadersLength = captures.Write(head, bytes, _bytes.AsSpan(LineLength, MaxHeadersLength));
+
+    public void AddResponse(HeaderCaptures captures, MessageHead head, ReadOnlySpan<byte> bytes) =>
+        ResponseHeadersLength = captures.Write(head, bytes, _bytes.AsSpan(LineLength + RequestHeadersLength, MaxHeadersLength));
+}

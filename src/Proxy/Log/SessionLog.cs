@@ -1,0 +1,157 @@
+using HaActors.Net.Native.Processes;
+
+namespace HaActors.Proxy.Log;
+
+/// <summary>A destination for log lines. Called only on the log's thread; never throws.</summary>
+public interface ILogSink : IDisposable
+{
+    /// <summary>Writes one line, given without a line ending. The buffer is not retained.</summary>
+    /// <returns>The number of lines found to be lost, which may include earlier ones.</returns>
+    int Write(ReadOnlySpan<byte> line);
+
+    /// <summary>Ends a batch, which may be empty, and sends its buffered lines.</summary>
+    /// <returns>See <see cref="Write"/>.</returns>
+    int Flush();
+}
+
+/// <summary>
+/// Formats the loops' records as lines on its own thread. A slow disk or a full socket can delay or drop lines, but never delays a session.
+/// </summary>
+public sealed class SessionLog : IDisposable
+{
+    // Lines are batched for this long, so that a burst costs one write. Under load the interval is shorter, because formatting a large
+    // batch would delay an event loop that shares the processor.
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(5);
+    private const int BusyLines = 100;
+
+    // The number of records, about 250 bytes each, that one loop may queue. Together with their request text, they take 3 MB per loop.
+    private const int Capacity = 8192;
+    private const int TextCapacity = 1024 * 1024;
+
+    // Enough for the longest request line and captured headers with every byte escaped, plus the other fields.
+    private const int MaxLineLength = 16 * 1024;
+
+    private readonly Lock _lock = new();      // never held while writing
+    private readonly AutoResetEvent _wake = new(false);
+    private readonly List<Lazy<SessionRing>> _ringsOfLoops = [];
+    private readonly LogClock _clock = new();
+    private readonly byte[] _line = new byte[MaxLineLength];
+    private readonly byte[] _text = new byte[RequestLogText.MaxLength];
+    private volatile SessionRing[] _rings = [];
+    private volatile ILogSink? _configured;
+    private ILogSink? _inUse;                 // the sink that the thread has adopted and must dispose of
+    private Thread? _thread;
+    private volatile bool _isDisposed;
+    private long _lost;
+
+    /// <inheritdoc cref="Configure"/>
+    public SessionLog(ILogSink? sink, int sample = 1) => Configure(sink, sample);
+
+    public bool IsEnabled => _configured is not null;
+
+    /// <summary>See <see cref="Configure"/>.</summary>
+    public int Sample { get; private set; }
+
+    /// <summary>Lines lost because a ring was full or the sink rejected them.</summary>
+    public long Dropped => _rings.Sum(ring => ring.Dropped) + Volatile.Read(ref _lost);
+
+    /// <summary>
+    /// Sets the log destination, starting with the next batch. The log thread and the ring buffers are created when a destination is first
+    /// set.
+    /// </summary>
+    /// <param name="sink">Disposed of by the log. Null turns logging off.</param>
+    /// <param name="sample">One in this many successful sessions is logged, 1-1000000. Failed sessions are always logged.</param>
+    public void Configure(ILogSink? sink, int sample)
+    {
+        lock (_lock)
+        {
+            if (_isDisposed)
+            {
+                sink?.Dispose();
+                return;
+            }
+
+            if (sink is not null && _thread is null)
+            {
+                _rings = [.. _ringsOfLoops.Select(ring => ring.Value)];
+                _inUse = sink;
+                _thread = NamedThread.Create("ha-session-log", Run);
+                _thread.Start();
+            }
+
+            if (_configured != _inUse)
+                _configured?.Dispose();
+            (Sample, _configured) = (sample, sink);
+        }
+
+        _wake.Set();
+    }
+
+    /// <summary>Registers the ring buffer of a loop. It exists whenever <see cref="IsEnabled"/> is true.</summary>
+    internal Lazy<SessionRing> CreateRing()
+    {
+        var ring = new Lazy<SessionRing>(() => new SessionRing(Capacity, TextCapacity));
+        lock (_lock)
+        {
+            _ringsOfLoops.Add(ring);
+            if (_thread is not null)
+                _rings = [.. _rings, ring.Value];
+        }
+
+        return ring;
+    }
+
+    /// <summary>Writes the remaining records and stops the thread.</summary>
+    public void Dispose()
+    {
+        lock (_lock)
+            _isDisposed = true;
+        _wake.Set();
+        _thread?.Join();
+    }
+
+    private void Run()
+    {
+        for (var (lines, isLast) = (0, false); !isLast;)
+        {
+            _wake.WaitOne(_inUse is null ? Timeout.InfiniteTimeSpan : lines < BusyLines ? Interval : BusyInterval);
+            isLast = _isDisposed;
+            var former = _inUse;
+            lock (_lock)
+                _inUse = _configured;
+            // When logging is turned off, the former sink still receives what is queued.
+            lines = (_inUse ?? former) is { } sink ? WriteAll(sink) : 0;
+            if (former != _inUse)
+                former?.Dispose();
+        }
+
+        _inUse?.Dispose();
+    }
+
+    /// <summary>Writes all queued records and returns their number.</summary>
+    private int WriteAll(ILogSink sink)
+    {
+        _clock.Set(DateTimeOffset.Now, Environment.TickCount64);
+        var lines = 0;
+        foreach (var ring in _rings)
+        {
+            while (ring.TryTake(out var record, _text))
+            {
+                lines++;
+                var line = new LogLineWriter(_line);
+                record.Format.Append(ref line, record, _text, _clock);
+                CountLost(sink.Write(line.Written));
+            }
+        }
+
+        CountLost(sink.Flush());
+        return lines;
+    }
+
+    private void CountLost(int lines)
+    {
+        if (lines > 0)
+            Volatile.Write(ref _lost, _lost + lines);
+    }
+}

@@ -1,0 +1,71 @@
+using HaActors.Net.Certificates;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Cache;
+using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Http;
+using HaActors.Proxy.Http2;
+using HaActors.Proxy.Http2.FlowControl;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Stages;
+using HaActors.Proxy.Tcp;
+
+namespace HaActors.Proxy;
+
+/// <summary>Creates the event loops of a data plane, each with the state of every layer. Holds the objects that the loops share.</summary>
+/// <param name="bufferSize">See <see cref="LoopMemory.BufferSize"/>.</param>
+/// <param name="log">Null if ended sessions are not logged.</param>
+internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, SessionLog? log = null)
+{
+    private readonly RateTableRegistry _rates = new();
+
+    public WindowAllowance Windows { get; init; } = new(0, budget);
+
+    public ViolationLog Violations { get; init; } = new();
+
+    public LiveCertificates Certificates { get; init; } = new();
+
+    public FaultQueue Faults { get; init; } = new();
+
+    public BrokerClient? Broker { get; init; }
+
+    public CacheRegistry Caches { get; } = new(budget);
+
+    public EventLoop Create(int index)
+    {
+        var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
+        loop.Layers.Add(new Http2LoopState(loop, Windows, Violations));
+        loop.Layers.Add(new HttpWorkspace(loop));
+        loop.Layers.Add(new EncodingBuffer(2 * bufferSize));
+        loop.Layers.Add(new SharedCompressors());
+        loop.Layers.Add(new RuleEnvironment(loop.Memory)
+        {
+            Rates = _rates,
+            GetBackend = name => loop.Backends.Get(name),
+            IsNodeStopping = () => loop.Frontends.IsNodeStopping,
+        });
+        loop.Layers.Add(Caches);
+        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, Broker)));
+        loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
+        loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });
+        loop.Layers.Add(new BackgroundRequests(loop));
+        loop.Layers.Add(new FrontendLoopState(loop, log)
+        {
+            TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
+            HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
+            StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
+        });
+        loop.OnMemoryShort = () =>
+        {
+            if (!Caches.TryShrink())
+                loop.Frontends.Shedder.OnMemoryShort();
+        };
+        return loop;
+    }
+}

@@ -1,0 +1,33 @@
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Messages;
+
+namespace HaActors.Proxy.Pipeline;
+
+/// <summary>
+/// Lets a stage respond after all, when its request has already gone to a server. To do so, a method calls <c>Respond</c> on the request
+/// and returns true. It may use the loop's head buffer.
+/// </summary>
+internal interface IResponseInterceptor
+{
+    /// <summary>Receives the final head of the server's response, before the stages.</summary>
+    bool TryReplaceResponse(ResponseHead head, ReadOnlySpan<byte> bytes);
+
+    /// <summary>Called instead of sending an error page, if no server has delivered a valid response.</summary>
+    bool TryReplaceFailure();
+
+    /// <summary>Called when the request ends, in any state.</summary>
+    void Release();
+}
+
+/// <summary>Receives the response to a request that continues without its client. The body arrives as it does at a filter.</summary>
+internal interface IResponseReceiver : IBodyFilter
+{
+    /// <summary>True while the body is wanted.</summary>
+    bool IsReceiving { get; }
+
+    /// <summary>Receives the final head. It may use the loop's head buffer.</summary>
+    void OnHead(ResponseHead head, ReadOnlySpan<byte> bytes);
+
+    /// <summary>Called if no server has delivered a valid head.</summary>
+    void OnFailure();
+}

@@ -1,0 +1,234 @@
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Messages;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Pipeline;
+
+/// <summary>
+/// One request, from its head until the end of its response. It owns a copy of the head and all changes to it, so it can be suspended
+/// while the loop handles other requests. Pooled; an idle connection has none. Used only on the loop's thread.
+/// </summary>
+internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<RequestContext> pool) : IRequestState
+{
+    /// <summary>The progress through the frontend's rules, and then through the backend's.</summary>
+    public RuleCursor Rules;
+
+    /// <summary>For the cache's stage and the log. It stays valid after <see cref="Release"/>, until the next request begins.</summary>
+    public CacheRecord Cache;
+
+    private PooledBuffer _received;
+    private PooledBuffer _outgoing;
+    private int _outgoingLength;
+    private RequestId _id;
+    private uint? _draw;
+    private IAwaitedWork? _awaited;
+    private MessageChanges? _responseChanges;
+
+    public LoopMemory Memory => loop.Memory;
+
+    public IPipelineClient Client { get; private set; } = null!;
+
+    public LoopFrontend Frontend { get; private set; } = null!;
+
+    /// <summary>The frontend's settings when the request began. A reload does not change them.</summary>
+    public HttpFrontend Http { get; private set; } = null!;
+
+    public RequestHead Head => head;
+
+    /// <summary>The text to which the offsets of <see cref="Head"/> refer.</summary>
+    public ReadOnlySpan<byte> Bytes => _received.Span[..head.Length];
+
+    public MessageChanges Changes => ChangesIfAny ??= new MessageChanges(loop.Rules);
+
+    /// <summary>Null until a request needs <see cref="Changes"/>, so that a site without rules does not pay for them.</summary>
+    public MessageChanges? ChangesIfAny { get; private set; }
+
+    /// <summary>The position in the <see cref="RequestPipeline"/>.</summary>
+    public int StageIndex { get; set; }
+
+    /// <summary>Null until it has been selected.</summary>
+    public LoopBackend? Backend { get; private set; }
+
+    /// <summary>The backend's rules when it was selected, or null if it has none.</summary>
+    public HttpRules? BackendRules { get; private set; }
+
+    public string? BackendName => Backend?.Name;
+
+    public string? ServerName { get; set; }
+
+    public ref RequestId Id => ref _id;
+
+    public uint Draw => _draw ??= (uint)Random.Shared.NextInt64();
+
+    public byte[]? User { get; set; }
+
+    /// <summary>True if a login rule applies to the request, or it was sent on an authenticated server connection.</summary>
+    public bool HasLogin { get; set; }
+
+    /// <summary>The authentication rule for which the request was suspended, or null.</summary>
+    public CompiledRule? PendingLogin { get; set; }
+
+    /// <summary>The limit for a body of unknown length, in bytes; 0 for none.</summary>
+    public long MaxBodySize { get; set; }
+
+    /// <summary>Header lines that are added to the final response, whether a server or the proxy sends it.</summary>
+    public FieldLines ResponseHeaders { get; } = new(loop.Rules);
+
+    /// <summary>The filters for the response body. Add one in <see cref="RequestStage.OnResponse"/>, if the response has a body.</summary>
+    public BodyFilterChain ResponseFilters { get; } = new();
+
+    /// <summary>Supplies the body of an <see cref="LocalResponseKind.AsServer"/> response that is not in memory.</summary>
+    public IContentSource? ContentSource { get; set; }
+
+    /// <summary>May replace the server's response or an error page.</summary>
+    public IResponseInterceptor? Interceptor { get; set; }
+
+    /// <summary>If set when a stage responds, the request still goes to a server, and this receives that response.</summary>
+    public IResponseReceiver? BackgroundReceiver { get; set; }
+
+    /// <summary>Valid after <see cref="StageResult.Respond"/>.</summary>
+    public LocalResponse Response { get; private set; }
+
+    /// <summary>The message to send next: a local response, a subrequest, or the request's head for its server.</summary>
+    public ReadOnlySpan<byte> Outgoing => _outgoing.Span[.._outgoingLength];
+
+    /// <summary>The backend of the subrequest for which the request is suspended, or null.</summary>
+    public LoopBackend? SubrequestBackend { get; private set; }
+
+    /// <summary>The loop time at which a suspension or a tarpit ends.</summary>
+    public long Deadline { get; private set; }
+
+    /// <summary>Starts a request after <see cref="Head"/> has been parsed.</summary>
+    public void Begin(IPipelineClient client, LoopFrontend frontend, HttpFrontend http, ReadOnlySpan<byte> received)
+    {
+        Client = client;
+        Frontend = frontend;
+        Http = http;
+        Cache = default;
+        _received = Memory.Rent(head.Length);
+        received[..head.Length].CopyTo(_received.Span);
+        head.NormalizesPath = http.Settings.NormalizesPath;
+        head.NormalizesHost = http.Settings.NormalizesHost;
+        http.Reserved?.RemoveFrom(head, received);
+    }
+
+    /// <summary>Returns the request as the input of conditions and templates.</summary>
+    /// <param name="changes">Null to view the request as it was received.</param>
+    public MessageView View(MessageChanges? changes = null) =>
+        new(Bytes, head, head, 0, Client, changes) { State = this, Identity = ChangesIfAny?.Identity };
+
+    public void SelectBackend(LoopBackend backend)
+    {
+        Backend = backend;
+        BackendRules = backend.Http;
+        Rules = default;
+    }
+
+    /// <summary>Returns empty changes for a response, with the variables of the request.</summary>
+    public MessageChanges BeginResponseChanges()
+    {
+        _responseChanges ??= new MessageChanges(loop.Rules);
+        _responseChanges.Clear();
+        _responseChanges.Variables.TryAppend(Changes.Variables.All);
+        return _responseChanges;
+    }
+
+    public StageResult Respond(in LocalResponse response)
+    {
+        Response = response;
+        return StageResult.Respond;
+    }
+
+    /// <param name="message">A complete head with Content-Length. A short body may follow it, except with <c>AsServer</c>.</param>
+    /// <param name="content">See <see cref="LocalResponse.Content"/>.</param>
+    public StageResult Respond(
+        scoped ReadOnlySpan<byte> message, ReadOnlyMemory<byte> content = default, string? reason = null, LocalResponseKind kind = default)
+    {
+        SetOutgoing(message);
+        HeadSyntax.TryParseDigits(message[9..12], out var status);
+        return Respond(new LocalResponse(kind, (int)status, SessionOutcome.ClientClosed) { Content = content, Reason = reason });
+    }
+
+    /// <summary>Responds with an error page.</summary>
+    /// <param name="reason">See <see cref="LocalResponse.Reason"/>.</param>
+    public StageResult Fail(int status, string? reason, SessionOutcome outcome = SessionOutcome.BadRequest) =>
+        Respond(new LocalResponse(LocalResponseKind.ErrorPage, status, outcome) { Reason = reason });
+
+    public void SetDeadline(TimeSpan time) => Deadline = loop.Now + (long)time.TotalMilliseconds;
+
+    /// <summary>Waits until the work calls <see cref="Resume"/>. After the timeout, the client receives 503.</summary>
+    public StageResult Suspend(IAwaitedWork work, TimeSpan timeout)
+    {
+        _awaited = work;
+        SetDeadline(timeout);
+        return StageResult.Suspend;
+    }
+
+    /// <summary>Sends a request without a body to a backend, and waits for <see cref="RequestStage.OnSubresponse"/>.</summary>
+    public StageResult SendSubrequest(LoopBackend backend, scoped ReadOnlySpan<byte> message)
+    {
+        SubrequestBackend = backend;
+        SetOutgoing(message);
+        return StageResult.Suspend;
+    }
+
+    /// <summary>Makes the request enter its stage again, after the current event.</summary>
+    public void Resume()
+    {
+        _awaited = null;
+        SubrequestBackend = null;
+        Client.ResumeRequest();
+    }
+
+    public void SetOutgoing(scoped ReadOnlySpan<byte> message)
+    {
+        Memory.EnsureSize(ref _outgoing, message.Length);
+        message.CopyTo(_outgoing.Span);
+        _outgoingLength = message.Length;
+    }
+
+    public void ClearOutgoing()
+    {
+        _outgoing.Return();
+        _outgoingLength = 0;
+    }
+
+    /// <summary>Ends the request in any state, and returns the context to its pool.</summary>
+    public void Release()
+    {
+        pool.Return(this);
+        _received.Return();
+        ClearOutgoing();
+        ChangesIfAny?.Clear();
+        _responseChanges?.Clear();
+        ResponseHeaders.Clear();
+        ResponseFilters.Release();
+        _awaited?.Cancel(this);
+        _awaited = null;
+        ContentSource?.Release();
+        ContentSource = null;
+        Interceptor?.Release();
+        Interceptor = null;
+        BackgroundReceiver?.Release();
+        BackgroundReceiver = null;
+        HasLogin = false;
+        _id = default;
+        _draw = null;
+        Client = null!;
+        Http = null!;
+        Rules = default;
+        Response = default;
+        StageIndex = 0;
+        MaxBodySize = 0;
+        Backend = SubrequestBackend = null;
+        BackendRules = null;
+        ServerName = null;
+        User = null;
+        PendingLogin = null;
+    }
+}

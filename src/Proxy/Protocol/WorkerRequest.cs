@@ -1,0 +1,140 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text.Json.Serialization;
+using HaActors.Net.Certificates;
+using HaActors.Net.Files;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Proxy.Protocol;
+
+/// <summary>A request whose reply has this type.</summary>
+internal abstract record WorkerRequest<T> : WorkerRequest;
+
+/// <summary>What the node asks of a worker. Most requests stand for the method of <see cref="IDataPlane"/> with the same name.</summary>
+/// <remarks>
+/// After an upgrade, the node sends these requests to workers of the previous release: ConfigureLog, KillSessions, ListSessions,
+/// ReadStickEntries, ReadCounts, ReadCounters, ResetPeaks, Retire and Stop. They and their replies may gain only numbers and nullable
+/// properties.
+/// </remarks>
+[JsonDerivedType(typeof(Start), nameof(Start))]
+[JsonDerivedType(typeof(OpenFrontend), nameof(OpenFrontend))]
+[JsonDerivedType(typeof(CloseFrontend), nameof(CloseFrontend))]
+[JsonDerivedType(typeof(SetHolding), nameof(SetHolding))]
+[JsonDerivedType(typeof(ReplacePool), nameof(ReplacePool))]
+[JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
+[JsonDerivedType(typeof(SetClientLists), nameof(SetClientLists))]
+[JsonDerivedType(typeof(SetBans), nameof(SetBans))]
+[JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
+[JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
+[JsonDerivedType(typeof(SetChallenges), nameof(SetChallenges))]
+[JsonDerivedType(typeof(ConfigureLog), nameof(ConfigureLog))]
+[JsonDerivedType(typeof(KillSessions), nameof(KillSessions))]
+[JsonDerivedType(typeof(ListSessions), nameof(ListSessions))]
+[JsonDerivedType(typeof(TakeStickChanges), nameof(TakeStickChanges))]
+[JsonDerivedType(typeof(ReadStickEntries), nameof(ReadStickEntries))]
+[JsonDerivedType(typeof(MergeStickEntries), nameof(MergeStickEntries))]
+[JsonDerivedType(typeof(ListStickTables), nameof(ListStickTables))]
+[JsonDerivedType(typeof(TakeLimitHits), nameof(TakeLimitHits))]
+[JsonDerivedType(typeof(TakeChangedCounts), nameof(TakeChangedCounts))]
+[JsonDerivedType(typeof(ReadCounts), nameof(ReadCounts))]
+[JsonDerivedType(typeof(MergeCounts), nameof(MergeCounts))]
+[JsonDerivedType(typeof(SweepCounts), nameof(SweepCounts))]
+[JsonDerivedType(typeof(ReadRefusals), nameof(ReadRefusals))]
+[JsonDerivedType(typeof(RetainLimits), nameof(RetainLimits))]
+[JsonDerivedType(typeof(PurgeCache), nameof(PurgeCache))]
+[JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
+[JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
+[JsonDerivedType(typeof(TraceRoute), nameof(TraceRoute))]
+[JsonDerivedType(typeof(ResetPeaks), nameof(ResetPeaks))]
+[JsonDerivedType(typeof(ReadCounters), nameof(ReadCounters))]
+[JsonDerivedType(typeof(ReadHealth), nameof(ReadHealth))]
+[JsonDerivedType(typeof(Retire), nameof(Retire))]
+[JsonDerivedType(typeof(Stop), nameof(Stop))]
+internal abstract record WorkerRequest
+{
+    /// <summary>A request whose reply is true.</summary>
+    internal abstract record Command : WorkerRequest<bool>;
+
+    /// <summary>The first request. Carries the broker's socket and the lifeline, whose end kills the worker.</summary>
+    /// <param name="Build">The node's <see cref="WorkerJson.Build"/>.</param>
+    internal sealed record Start(Guid Build, int Loops, ProxyLimits Limits) : WorkerRequest<WorkerStarted>;
+
+    /// <summary>Carries the listening sockets of each endpoint in <paramref name="Opened"/>.</summary>
+    internal sealed record OpenFrontend(FrontendSettings Frontend, FileSnapshot Files, ImmutableArray<IPEndPoint> Opened) : Command;
+
+    internal sealed record CloseFrontend(string Frontend) : Command;
+
+    internal sealed record SetHolding(bool IsHolding) : Command;
+
+    /// <param name="KeepsHttp">True if the pool's HTTP settings are omitted, because they are those of its predecessor.</param>
+    internal sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;
+
+    internal sealed record SetStopping(bool IsStopping) : Command;
+
+    internal sealed record SetClientLists(ClientLists Lists) : Command;
+
+    internal sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
+
+    /// <param name="Keys">Exported, the current one first.</param>
+    internal sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;
+
+    /// <param name="Files">Those of the pools with a client certificate, which load them again.</param>
+    internal sealed record SetCertificates(CertificateReplacements Certificates, FileSnapshot Files) : Command;
+
+    internal sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
+
+    /// <summary>Carries the log file, if there is one. Without a file or syslog, the log is off.</summary>
+    internal sealed record ConfigureLog(int Sample, SyslogHeader? Syslog) : Command;
+
+    internal sealed record KillSessions(SessionFilter Filter, SessionOutcome Outcome) : WorkerRequest<int>;
+
+    internal sealed record ListSessions(SessionFilter Filter, int Max) : WorkerRequest<ImmutableArray<SessionInfo>>;
+
+    internal sealed record TakeStickChanges(int Max) : WorkerRequest<ImmutableArray<StickEntry>>;
+
+    internal sealed record ReadStickEntries(string? Backend, StickCursor From, int Max) : WorkerRequest<StickPage>;
+
+    internal sealed record MergeStickEntries(ImmutableArray<StickEntry> Entries) : WorkerRequest<ImmutableArray<StickEntry>>;
+
+    internal sealed record ListStickTables : WorkerRequest<ImmutableArray<StickTableInfo>>;
+
+    internal sealed record TakeLimitHits(int Max) : WorkerRequest<ImmutableArray<NamedLimitHit>>;
+
+    internal sealed record TakeChangedCounts : WorkerRequest<ImmutableArray<LimitCountBatch>>;
+
+    /// <summary>Reads the next page of all counts. An empty page is the last.</summary>
+    /// <param name="Cursor">Any number that identifies the reader. A new one starts at the beginning.</param>
+    internal sealed record ReadCounts(long Cursor) : WorkerRequest<ImmutableArray<LimitCountBatch>>;
+
+    internal sealed record MergeCounts(LimitCountBatch Batch) : WorkerRequest<bool>;
+
+    internal sealed record SweepCounts : WorkerRequest<ImmutableArray<LimitName>>;
+
+    internal sealed record ReadRefusals : WorkerRequest<ImmutableArray<LimitRefusals>>;
+
+    internal sealed record RetainLimits(ImmutableArray<string> Frontends) : Command;
+
+    internal sealed record PurgeCache(CachePurge Purge) : WorkerRequest<int>;
+
+    internal sealed record TakeFailures : WorkerRequest<ImmutableArray<FailureCount>>;
+
+    internal sealed record TakeTopSample : WorkerRequest<TopSample>;
+
+    internal sealed record TraceRoute(RouteQuery Query) : WorkerRequest<ImmutableArray<RouteStep>>;
+
+    internal sealed record ResetPeaks : Command;
+
+    /// <param name="IsFirst">False if the reply may omit the servers whose counters are those of the previous reply.</param>
+    internal sealed record ReadCounters(bool IsFirst) : WorkerRequest<DataPlaneCounters>;
+
+    internal sealed record ReadHealth : WorkerRequest<ProxyHealth>;
+
+    /// <summary>Closes all listeners. The open sessions continue.</summary>
+    internal sealed record Retire : Command;
+
+    /// <summary>Resets the sessions and writes the rest of the log. The worker then exits.</summary>
+    internal sealed record Stop : Command;
+}

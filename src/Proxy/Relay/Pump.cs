@@ -1,0 +1,431 @@
+using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Messages;
+
+namespace HaActors.Proxy.Relay;
+
+/// <summary>
+/// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
+/// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
+/// no parsing are spliced through a pipe, or read into a large buffer if either side has TLS or HTTP/2.
+/// </summary>
+internal sealed class Pump
+{
+    // The consecutive reads before yielding to other sessions.
+    private const int TurnsBeforeYield = 8;
+
+    // A source counts as a bulk transfer, and is spliced, after this many consecutive reads that fill the buffer. One full read is not
+    // enough: it may be a short response, and the two splice calls cost about as much as copying a 16 kB buffer. A long body of known
+    // length is spliced from the start.
+    private const int BulkAfterFullReads = 2;
+
+    // For fewer than MinSpliceLength bytes, splicing costs more than copying. A splice that moved fewer than MinSpliceResult bytes was not
+    // worth its two system calls.
+    private const int MinSpliceLength = 2 * NodeSettings.MinBufferSize;
+    private const int MinSpliceResult = NodeSettings.MinBufferSize / 2;
+
+    private BodyInput _input;
+    private Backlog _backlog;
+    private Connection? _sink;
+    private bool _isOutputChunked;
+    private BodyFilterChain? _filters;
+    private ReadOnlyMemory<byte> _content;
+    private IContentSource? _moreContent;
+    private int _fullReads;
+    private int _moved;
+    private bool _promisedMore;         // the sink holds bytes back for the next read
+
+    public PumpState State { get; private set; }
+
+    /// <summary>True if the pump has finished or failed, so it will deliver no more data.</summary>
+    public bool IsDone => State >= PumpState.Finished;
+
+    /// <summary>True if the pump holds bytes that the sink has not accepted yet.</summary>
+    public bool IsBlocked => !_backlog.IsEmpty;
+
+    /// <summary>True once the whole body has been read from the source.</summary>
+    public bool IsAllRead => _input.IsAllRead;
+
+    /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
+    public bool IsLast { get; set; }
+
+    /// <summary>Records the body, so it can be resent after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
+    public BodyReplay? Replay { get; set; }
+
+    /// <summary>True if all data has been forwarded, and the sink waits for the source's trailers or end.</summary>
+    public bool AwaitsTrailers => _input.IsAllRead && _sink?.Protocol is { UsesChunkedCoding: false, AwaitsEnd: true };
+
+    /// <summary>True if the pump needs the next part from its <see cref="IContentSource"/>.</summary>
+    public bool AwaitsContent => _moreContent is { IsComplete: false } && _content.IsEmpty;
+
+    /// <summary>Returns the number of bytes read since the last call.</summary>
+    public int TakeByteCount()
+    {
+        (var moved, _moved) = (_moved, 0);
+        return moved;
+    }
+
+    /// <summary>
+    /// The offset in the loop's input buffer of any bytes that follow the body. Valid only directly after a call that has read from the
+    /// source.
+    /// </summary>
+    public ushort ExcessStart { get; private set; }
+
+    public ushort ExcessLength { get; private set; }
+
+    /// <summary>Begins a body.</summary>
+    /// <param name="length">The length for <see cref="BodyKind.Length"/>.</param>
+    public void Begin(BodyKind kind, long length, Connection source, Connection? sink)
+    {
+        _input.Begin(kind, length, source, sink);
+        _sink = sink;
+        _isOutputChunked = kind == BodyKind.Chunked;
+        _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
+        _moved = ExcessLength = 0;
+        _promisedMore = false;
+        Replay = null;
+        State = PumpState.Waiting;
+        IsLast = false;
+    }
+
+    /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
+    /// <param name="more">Supplies the rest of the body.</param>
+    public void BeginContent(ReadOnlyMemory<byte> content, Connection sink, IContentSource? more = null)
+    {
+        Begin(BodyKind.None, 0, sink, sink);
+        _input.UseContent();
+        // A first part that is ready shares a packet with the head.
+        _content = content.IsEmpty && more is { IsComplete: false } ? more.TakeNext() : content;
+        _moreContent = more;
+        _input.IsAllRead = IsContentComplete;
+    }
+
+    /// <summary>Passes the body through filters, or changes its framing. Call it before any input is consumed.</summary>
+    /// <param name="kind">The framing that the forwarded head declares.</param>
+    public void SetOutput(BodyKind kind, BodyFilterChain filters)
+    {
+        _isOutputChunked = kind == BodyKind.Chunked;
+        _filters = filters.IsEmpty ? null : filters;
+        if (_filters is not null || !_isOutputChunked)
+            _input.DecodeChunks();
+    }
+
+    /// <summary>Limits the content of a chunked body. Call it before the first <see cref="Run"/>.</summary>
+    public void Limit(long maxLength)
+    {
+        _input.Limit(maxLength);
+        if (_input.IsTooLarge)
+            State = PumpState.TooLarge;
+    }
+
+    /// <summary>Sets the sink of a body that began without one.</summary>
+    /// <param name="consumed">The output of <see cref="ConsumeInput"/> so far. It is converted in place if the sink requires that.</param>
+    /// <returns>Its new length.</returns>
+    public int SetSink(Connection sink, Span<byte> consumed)
+    {
+        _sink = sink;
+        return sink.Protocol.UsesChunkedCoding ? consumed.Length : _input.DecodeChunks(consumed);
+    }
+
+    /// <summary>Prepares to send the body to another sink. What was read so far must be in <see cref="Replay"/>.</summary>
+    public void Rewind()
+    {
+        Release();
+        (State, _sink) = (PumpState.Waiting, null);
+        _promisedMore = false;
+        Replay?.Rewind();
+    }
+
+    /// <summary>Processes body bytes that are already in the loop's input buffer.</summary>
+    /// <param name="at">Their offset in <see cref="LoopMemory.InputWithMargin"/>.</param>
+    /// <param name="count">
+    /// Their length. Bytes after the end of the body are not forwarded, and are reported in <c>ExcessStart</c> and <c>ExcessLength</c>.
+    /// </param>
+    /// <returns>The bytes to forward, in the same buffer.</returns>
+    public ReadOnlySpan<byte> ConsumeInput(int at, int count)
+    {
+        var consumed = _input.Consume(Memory.InputWithMargin, at, count, out var output);
+        if (_input.IsMalformed)
+            State = PumpState.Malformed;
+        else if (_input.IsTooLarge)
+            State = PumpState.TooLarge;
+        _moved += consumed;
+        ExcessStart = (ushort)(at + consumed);
+        ExcessLength = (ushort)(count - consumed);
+        return output;
+    }
+
+    /// <summary>Sends the next part of the message, or buffers it until the sink is writable.</summary>
+    /// <param name="head">The message's head, with its first part.</param>
+    public void Deliver(ReadOnlySpan<byte> data, ReadOnlySpan<byte> head = default)
+    {
+        var isLastData = _input.IsAllRead && Replay is not { HasUnsent: true };
+        var protocol = _sink!.Protocol;
+        // Chunked coding cannot add an end later, so it does not wait for trailers after a body of known length.
+        var isEnd = isLastData && (protocol.UsesChunkedCoding || _input.End == MessageEnd.Complete);
+        var part = new MessagePart
+        {
+            Head = head,
+            Data = _filters is null ? data : _filters.Transform(data, isLastData),
+            Trailers = isEnd ? _input.Trailers : default,
+            IsEnd = isEnd,
+            NeedsFraming = _isOutputChunked && !_input.ForwardsChunks,
+        };
+        Write(protocol.Encode(part, Source.Loop), IsLast && isLastData);
+    }
+
+    /// <summary>Sends the next part of a body that began with <see cref="BeginContent"/>. Call <see cref="Run"/> afterwards.</summary>
+    /// <param name="head">The message's head, with its first part.</param>
+    public void DeliverContent(ReadOnlySpan<byte> head = default)
+    {
+        var isBulk = head.IsEmpty && IsVerbatim && _sink!.Encrypts && Memory.CanRentBulkBuffer;
+        var data = _content.Span[..Math.Min(_content.Length, isBulk ? LoopMemory.BulkBufferSize : Memory.BufferSize)];
+        _content = _content[data.Length..];
+        _input.IsAllRead = IsContentComplete;
+        _moved += data.Length;
+        _promisedMore = !_content.IsEmpty && _filters is null;
+        Deliver(data, head);
+    }
+
+    /// <param name="isLast">See <see cref="Connection.Send"/>.</param>
+    private void Write(ReadOnlySpan<byte> bytes, bool isLast)
+    {
+        if (bytes.IsEmpty)
+            return;
+        var sent = _sink!.Writable ? _sink.Send(bytes, isLast, _promisedMore) : 0;
+        if (sent < 0)
+        {
+            if (!Connection.WouldBlock())
+            {
+                State = PumpState.SinkBroken;
+                return;
+            }
+
+            sent = 0;
+        }
+
+        if (sent == bytes.Length)
+            return;
+        _backlog.Store(Memory, bytes[sent..]);
+        if (_sink.Writable)
+            _sink.WaitForWritable();
+    }
+
+    /// <summary>Moves as much data as possible.</summary>
+    public PumpState Run()
+    {
+        var state = TransferData();
+        if (_promisedMore && state != PumpState.Yielded)
+        {
+            _promisedMore = false;
+            _sink?.Uncork();
+        }
+
+        return state;
+    }
+
+    private PumpState TransferData()
+    {
+        ExcessLength = 0;
+        for (var turn = 0; !IsDone; turn++)
+        {
+            if (IsBlocked && !Flush())
+                break;
+            if (IsBlocked || Replay?.TryReplay(this) == true)
+                continue;
+            if (_input.IsAllRead)
+            {
+                State = ForwardEnd();
+                break;
+            }
+
+            if (!Source.Readable && _input.Framing != BodyFraming.Content)
+                return State = PumpState.Waiting;
+            if (turn >= TurnsBeforeYield)
+                return State = PumpState.Yielded;
+            if (AwaitsContent && !TryTakeContent())
+                break;
+            if (_input.Framing == BodyFraming.Content)
+                SendContent();
+            else if (!TryReadInBulk())
+                Copy();
+        }
+
+        if (IsDone)
+            Release();
+        return State;
+    }
+
+    /// <summary>Releases the buffer and the pipe.</summary>
+    public void Release()
+    {
+        _backlog.Release(Source);
+        _filters = null;
+        _content = default;
+        _moreContent = null;
+    }
+
+    private Connection Source => _input.Source;
+
+    private LoopMemory Memory => Source.Loop.Memory;
+
+    private bool IsContentComplete => _content.IsEmpty && _moreContent is not { IsComplete: false };
+
+    /// <summary>True if content reaches the sink without being filtered or framed.</summary>
+    private bool IsVerbatim => _filters is null && (!_isOutputChunked || _input.ForwardsChunks);
+
+    private PumpState ForwardEnd()
+    {
+        if (!AwaitsTrailers)
+            return PumpState.Finished;
+        if (_input.End != MessageEnd.Complete)
+            return _input.End == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
+        _sink!.Protocol.WriteEnd(_input.Trailers);
+        return PumpState.Finished;
+    }
+
+    private bool TryTakeContent()
+    {
+        _content = _moreContent!.TakeNext();
+        State = _moreContent.HasFailed ? PumpState.SourceBroken : PumpState.Waiting;
+        if (!_content.IsEmpty)
+            _sink!.LastActive = Source.Loop.Now;
+        return !_content.IsEmpty;
+    }
+
+    /// <summary>Content that needs no encoding is sent with one call. A full socket leaves at most one buffer to copy.</summary>
+    private void SendContent()
+    {
+        if (_content.Length > Memory.BufferSize && IsVerbatim && _sink is { IsPlain: true, Writable: true })
+        {
+            _promisedMore = _moreContent is { IsComplete: false };
+            var sent = Math.Max(_sink.Send(_content.Span, more: _promisedMore), 0);
+            _content = _content[sent..];
+            _input.IsAllRead = IsContentComplete;
+            _moved += sent;
+            if (_content.IsEmpty)
+                return;
+        }
+
+        DeliverContent();
+    }
+
+    private void Copy()
+    {
+        // Request one byte more than the body has. A short read then proves that nothing follows, which saves a system call before the next
+        // message.
+        var max = _input.Framing == BodyFraming.Length ? (int)Math.Min(_input.OpaqueBytes + 1, Memory.BufferSize) : Memory.BufferSize;
+        var received = Source.Receive(Memory.Input[..max]);
+        if (received <= 0)
+        {
+            OnEmptyRead(received);
+            return;
+        }
+
+        _fullReads = received == Memory.BufferSize ? _fullReads + 1 : 0;
+        var data = ConsumeInput(LoopMemory.BufferMargin, received);
+        if (IsDone)
+            return;
+        Replay?.Record(data);
+        // After a read that filled the buffer, more data usually follows. Sending with MSG_MORE lets the kernel build segments of up to 64
+        // kB instead of 16 kB.
+        if (!data.IsEmpty)
+            _promisedMore = _fullReads > 0 && !_input.IsAllRead && _filters is null;
+        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
+        if (_input.Framing == BodyFraming.UntilClose && IsVerbatim)
+            Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
+        else
+            Deliver(data);
+    }
+
+    /// <summary>Reads a long run of bytes that need no parsing into the backlog. Returns false if the pump must copy instead.</summary>
+    private bool TryReadInBulk()
+    {
+        if (_fullReads < BulkAfterFullReads || _input.OpaqueBytes < MinSpliceLength || !IsVerbatim || Source.IsStream || Replay is not null)
+            return false;
+        if (Source.IsPlain && _sink!.IsPlain)
+        {
+            if (!_backlog.TryRentPipe(Memory))
+                return false;
+            OnBulkRead(_backlog.FillPipe(Source, _input.OpaqueBytes));
+            return true;
+        }
+
+        // Each read may send a window update to the source, so large reads save packets as well as system calls.
+        if (!Memory.CanRentBulkBuffer)
+            return false;
+        var received = _backlog.FillBulkBuffer(Source, _input.OpaqueBytes);
+        OnBulkRead(received);
+        if (received > 0)
+            _promisedMore = !_input.IsAllRead;
+        return true;
+    }
+
+    private void OnBulkRead(int received)
+    {
+        if (received <= 0)
+        {
+            OnEmptyRead(received);
+            return;
+        }
+
+        if (received < MinSpliceResult)
+            _fullReads = 0;
+        Source.LastActive = Source.Loop.Now;
+        _moved += received;
+        _input.Skip(received);
+    }
+
+    private void OnEmptyRead(int received)
+    {
+        var wouldBlock = received < 0 && Connection.WouldBlock();
+        _backlog.Release(Source);
+        if (wouldBlock)
+        {
+            State = PumpState.Waiting;
+            _sink!.Uncork();
+        }
+        else if (received == 0 && _input.Framing is BodyFraming.UntilClose or BodyFraming.Frames)
+        {
+            _input.IsAllRead = true;
+            if (!IsVerbatim)
+                Deliver(default);
+        }
+        else
+        {
+            State = PumpState.SourceBroken;
+        }
+
+        Source.Readable = false;
+    }
+
+    /// <summary>Sends the buffered bytes. Returns false if the sink is full or has failed.</summary>
+    private bool Flush()
+    {
+        State = PumpState.Waiting;
+        if (!_sink!.Writable)
+            return false;
+        var sent = _backlog.SendTo(_sink, _promisedMore);
+        if (sent < 0)
+        {
+            if (Connection.WouldBlock())
+                _sink.WaitForWritable();
+            else
+                State = PumpState.SinkBroken;
+            return false;
+        }
+
+        _sink.LastActive = Source.Loop.Now;
+
+        // The proxy did not read from the source while the sink was full, so restart the source's timeout now.
+        if (!IsBlocked)
+            Source.LastActive = Source.Loop.Now;
+
+        // A short send means that the socket is full; a short splice may only mean that one more call is needed.
+        if (_backlog.IsEmpty || _backlog.IsInPipe)
+            return true;
+        _sink.WaitForWritable();
+        return false;
+    }
+}

@@ -1,0 +1,191 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Matching;
+using HaActors.Proxy.Preface;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>
+/// A condition compiled for one loop and evaluated without allocation. Regular expressions have state, so each loop needs its own instance.
+/// </summary>
+internal abstract class CompiledCondition
+{
+    public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment) => condition switch
+    {
+        HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Compile(part, environment))]),
+        HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Compile(part, environment))]),
+        HttpCondition.Not not => new Negation(Compile(not.Part, environment)),
+        HttpCondition.Text text => new TextCondition(text, environment.ConditionBuffer),
+        HttpCondition.HeaderCount count => new HeaderCountCondition(count),
+        HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
+        HttpCondition.Source source => new SourceAddressCondition(source.Networks),
+        HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
+        HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.Connections open => new ConnectionCountCondition(environment.Rates.GetConnectionCounts(open.Table), open.Above),
+        HttpCondition.Stopping => new NodeStoppingCondition(environment),
+        HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
+        HttpCondition.Payload payload => new PayloadCondition(payload),
+        HttpCondition.FirstRequest first => new FirstRequestCondition(first.Test is null ? null : Compile(first.Test, environment)),
+        HttpCondition.Tls => new TlsCondition(),
+        HttpCondition.Port port => new PortCondition(port.First, port.Last),
+        HttpCondition.Status status => new StatusCondition(status.First, status.Last),
+        _ => throw new ArgumentOutOfRangeException(nameof(condition), condition, null),
+    };
+
+    /// <summary>
+    /// The host names that this condition requires; it is false for any other host. A name that starts with a dot matches as a domain
+    /// suffix. Null if any host may match.
+    /// </summary>
+    public virtual IEnumerable<byte[]>? RequiredHosts => null;
+
+    public abstract bool Evaluate(in MessageView message);
+
+    private sealed class AllOf(CompiledCondition[] parts) : CompiledCondition
+    {
+        public override IEnumerable<byte[]>? RequiredHosts =>
+            parts.Select(part => part.RequiredHosts).FirstOrDefault(hosts => hosts is not null);
+
+        public override bool Evaluate(in MessageView message)
+        {
+            foreach (var part in parts)
+            {
+                if (!part.Evaluate(message))
+                    return false;
+            }
+
+            return true;
+        }
+    }
+
+    private sealed class AnyOf(CompiledCondition[] parts) : CompiledCondition
+    {
+        public override IEnumerable<byte[]>? RequiredHosts =>
+            parts.Select(part => part.RequiredHosts).ToArray() is var all && all.Contains(null) ? null : all.SelectMany(hosts => hosts!);
+
+        public override bool Evaluate(in MessageView message)
+        {
+            foreach (var part in parts)
+            {
+                if (part.Evaluate(message))
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
+    private sealed class Negation(CompiledCondition part) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => !part.Evaluate(message);
+    }
+
+    private sealed class StatusCondition(int first, int last) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => message.Status >= first && message.Status <= last;
+    }
+
+    private sealed class HeaderCountCondition(HttpCondition.HeaderCount test) : CompiledCondition
+    {
+        private readonly byte[] _name = Encoding.ASCII.GetBytes(test.Name.ToLowerInvariant());
+
+        public override bool Evaluate(in MessageView message)
+        {
+            var count = 0;
+            for (var position = 0; message.TryGetNextHeader(_name, ref position, out var value);)
+            {
+                if (!test.SplitsAtCommas)
+                    count++;
+                for (var at = 0; test.SplitsAtCommas && at <= value.Length; count++)
+                    HeaderItems.ReadNextItem(value, ref at);
+            }
+
+            return count >= test.First && count <= test.Last;
+        }
+    }
+
+    private sealed class PercentCondition(HttpCondition.Percent test, byte[] buffer) : CompiledCondition
+    {
+        // A fixed hash seed, so that a sampling condition selects the same requests on all nodes. It differs from the balancers' seed,
+        // because with the same seed the selected requests would hash to only some of the servers.
+        private const ulong Seed = 100;
+
+        private readonly TextFormat _key = TextFormat.Parse(test.Key);
+
+        public override bool Evaluate(in MessageView message)
+        {
+            var key = new HeadWriter(buffer);
+            _key.Write(ref key, message, form: UriForm.Normalized);
+            var position = (key.Length == 0 ? message.Draw : (uint)StableHash.Compute(key.Written, Seed)) * 100.0 / (1L << 32);
+            return position >= test.From && position < test.To;
+        }
+    }
+
+    private sealed class FirstBytesCondition(bool isClientHello) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) =>
+            isClientHello ? message.FirstBytes.IsClientHello : message.FirstBytes.Exist;
+    }
+
+    private sealed class FirstRequestCondition(CompiledCondition? test) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => test is null
+            ? HttpDetector.Read(message.Preface.Content) == PrefaceState.Complete
+            : message.Request is not null && test.Evaluate(message);
+    }
+
+    private sealed class TlsCondition : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => message.IsTls;
+    }
+
+    private sealed class PortCondition(int first, int last) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => message.Destination.Port is var port && port >= first && port <= last;
+    }
+
+    private sealed class RateCondition(RateTable rates, int above) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message)
+        {
+            var source = message.Source;
+            return rates.GetRate(source.AddressBytes, message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
+        }
+    }
+
+    private sealed class ConnectionCountCondition(OpenConnections open, int above) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message)
+        {
+            var source = message.Source;
+            return open.GetCount(source.AddressBytes) + Math.Min(message.Client.Trace?.CountIn(open) ?? 0, 1) > above;
+        }
+    }
+
+    private sealed class ServerCountCondition(IRuleBackend backend, int below) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => backend.ServerCount < below;
+    }
+
+    private sealed class NodeStoppingCondition(RuleEnvironment environment) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => environment.IsNodeStopping();
+    }
+
+    private sealed class SourceAddressCondition(ImmutableArray<IPNetwork> networks) : CompiledCondition
+    {
+        private readonly AddressRanges _ranges = new(networks);
+
+        public override bool Evaluate(in MessageView message)
+        {
+            var source = message.Source;
+            return _ranges.Contains(source.AddressBytes);
+        }
+    }
+}

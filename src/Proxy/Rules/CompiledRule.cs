@@ -1,0 +1,91 @@
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Limits;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>A rule compiled for one loop.</summary>
+internal sealed class CompiledRule
+{
+    public CompiledRule(HttpRule rule, RuleEnvironment environment)
+    {
+        (Source, Action) = (rule, rule.Action);
+        When = rule.When is null ? null : CompiledCondition.Compile(rule.When, environment);
+        var (name, _) = GetNameAndText(rule.Action);
+        Name = Encoding.ASCII.GetBytes(name);
+        LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
+        Field = FieldNames.Identify(Name);
+        Text = ParseText(rule.Action);
+        Backend = rule.Action is HttpAction.UseBackend use ? environment.GetBackend(use.Backend) : null;
+        Pattern = rule.Action switch
+        {
+            HttpAction.ReplacePath path => new CapturePattern(path.Regex),
+            HttpAction.ReplaceHeader header => new CapturePattern(header.Regex),
+            _ => null,
+        };
+        Rates = rule.Action is HttpAction.Track track ? environment.Rates.GetRates(track.Table, track.Period) : null;
+        ConnectionCounts = rule.Action is HttpAction.Track connections ? environment.Rates.GetConnectionCounts(connections.Table) : null;
+        LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
+        Response = LocalResponses.Serialize(rule.Action);
+    }
+
+    public HttpRule Source { get; }
+
+    public CompiledCondition? When { get; }
+
+    public HttpAction Action { get; }
+
+    public byte[] Name { get; }
+
+    public byte[] LowerName { get; }
+
+    public FieldName Field { get; }
+
+    public TextFormat Text { get; }
+
+    public IRuleBackend? Backend { get; }
+
+    /// <summary>For replace rules: the pattern that the path or value must match.</summary>
+    public CapturePattern? Pattern { get; }
+
+    /// <summary>For <see cref="HttpAction.Track"/>: the table of rates.</summary>
+    public RateTable? Rates { get; }
+
+    /// <summary>For tracking rules: the table of open connections.</summary>
+    public OpenConnections? ConnectionCounts { get; }
+
+    /// <summary>For <see cref="HttpAction.ForwardAuth"/>: the service.</summary>
+    public IRuleBackend? LoginBackend { get; }
+
+    /// <summary>For rules with a fixed response: the response head, followed by the body unless the body comes from a file.</summary>
+    public byte[] Response { get; }
+
+    /// <summary>For tracking rules: counts the client in <see cref="Rates"/>.</summary>
+    public void CountRate(scoped in MessageView message)
+    {
+        var source = message.Source;
+        if (message.Client.Trace is { } trace)
+            trace.Count(Rates!);
+        else
+            Rates!.Count(source.AddressBytes, message.Now);
+    }
+
+    /// <summary>Parses the text with placeholders that an action has; empty if it has none.</summary>
+    public static TextFormat ParseText(HttpAction action) =>
+        TextFormat.Parse(GetNameAndText(action).Text, hasGroups: action is HttpAction.ReplacePath or HttpAction.ReplaceHeader);
+
+    private static (string Name, string Text) GetNameAndText(HttpAction action) => action switch
+    {
+        HttpAction.SetHeader set => (set.Name, set.Value),
+        HttpAction.AddHeader add => (add.Name, add.Value),
+        HttpAction.ReplaceHeader replace => (replace.Name, replace.With),
+        HttpAction.DeleteHeader delete => (delete.Name, ""),
+        HttpAction.SetVariable variable => (variable.Name, variable.Value),
+        HttpAction.SetPath path => ("", path.Path),
+        HttpAction.ReplacePath replace => ("", replace.With),
+        HttpAction.Redirect redirect => ("", redirect.Location),
+        _ => ("", ""),
+    };
+}

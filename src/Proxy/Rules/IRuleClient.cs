@@ -1,0 +1,43 @@
+using HaActors.Net.Native.Network;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Limits;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>A client as rules and limits see it: a session, or the hypothetical client of a route trace.</summary>
+internal interface IRuleClient
+{
+    /// <summary>Unique in the process.</summary>
+    long Id { get; }
+
+    string FrontendName { get; }
+
+    /// <summary>Has no socket in a trace.</summary>
+    Connection Connection { get; }
+
+    SocketName Source { get; }
+
+    /// <summary>The address that the client connected to.</summary>
+    SocketName Destination { get; }
+
+    /// <summary>True if the proxy terminates TLS for the client.</summary>
+    bool IsTls { get; }
+
+    /// <summary>The server name of the client's TLS handshake, or empty.</summary>
+    ReadOnlySpan<byte> TlsServerName { get; }
+
+    /// <summary>Mode tcp: whether the client sent data during inspection, and whether that data was a TLS ClientHello.</summary>
+    (bool Exist, bool IsClientHello) FirstBytes { get; }
+
+    /// <summary>True if a connection rule with the action <c>accept</c> has matched.</summary>
+    bool IsAcceptedByRule { get; set; }
+
+    /// <summary>Null for a real client. Otherwise nothing may be counted, stored or sent, except in the trace.</summary>
+    RouteTrace? Trace { get; }
+
+    /// <summary>Counts the client in the table until its connection ends.</summary>
+    void TrackConnection(OpenConnections open);
+
+    /// <summary>Counts the client in the table until its current request ends.</summary>
+    void TrackRequest(OpenConnections open);
+}

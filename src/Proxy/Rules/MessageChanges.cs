@@ -1,0 +1,197 @@
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>
+/// The changes that rules have made to one message. Later rules see them, and they are applied when the message is forwarded.
+/// They are kept in pooled buffers until <see cref="Clear"/>.
+/// </summary>
+internal sealed class MessageChanges(RuleEnvironment environment)
+{
+    private PooledBuffer _target;
+    private int _pathLength;
+    private int _targetLength;
+
+    /// <summary>Header lines appended after the message's own.</summary>
+    public FieldLines Headers { get; } = new(environment);
+
+    /// <summary>
+    /// The <see cref="Headers"/> that came from forward-auth services. Rules always see these headers, even when they are configured to see
+    /// the message as it was received.
+    /// </summary>
+    public FieldLines Identity { get; } = new(environment);
+
+    /// <summary>The variables set by rules. They last from the request to its response.</summary>
+    public FieldLines Variables { get; } = new(environment);
+
+    /// <summary>
+    /// The variables of <c>Variables</c>, but computed from the normalized path and host. Conditions and maps of request rules read them.
+    /// </summary>
+    public FieldLines NormalizedVariables { get; } = new(environment);
+
+    /// <summary>The normalized form of a path that a rule has replaced. It is computed when a rule first reads it.</summary>
+    public NormalizedTarget Normalized { get; } = new();
+
+    /// <summary>True if a rule has replaced the path. The new target includes the query.</summary>
+    public bool HasTarget => _targetLength > 0;
+
+    public ReadOnlySpan<byte> Path => Target[.._pathLength];
+
+    /// <summary>The query, including its question mark; empty if there is none.</summary>
+    public ReadOnlySpan<byte> Query => Target[_pathLength..];
+
+    /// <summary>Path and query.</summary>
+    public ReadOnlySpan<byte> Target => _target.Span[.._targetLength];
+
+    /// <summary>True if the added headers include Host.</summary>
+    public bool SetsHost { get; private set; }
+
+    /// <summary>True if the added headers include X-Forwarded-Proto.</summary>
+    public bool SetsProtocol { get; private set; }
+
+    /// <summary>True if the added headers include Date.</summary>
+    public bool SetsDate { get; private set; }
+
+    /// <summary>True if a rule's output was too long or was not a valid path.</summary>
+    public bool Failed { get; private set; }
+
+    /// <summary>Discards the changes and returns their buffers.</summary>
+    public void Clear()
+    {
+        _pathLength = _targetLength = 0;
+        SetsHost = SetsProtocol = SetsDate = Failed = false;
+        _target.Return();
+        Identity.Clear();
+        Headers.Clear();
+        Variables.Clear();
+        NormalizedVariables.Clear();
+    }
+
+    /// <summary>Appends a header.</summary>
+    /// <param name="matched">The text that the rule's pattern has just matched, if it has a pattern.</param>
+    public void Add(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched = default)
+    {
+        // The value comes first: it may read the host of an absolute target, which SetsHost hides.
+        Failed |= !Headers.TryAdd(rule, message, matched);
+        SetHeaderPresence(rule.Field, isPresent: true);
+        // Later rules must not see a Host header that the target had overridden.
+        if (rule.Field == FieldName.Host && message.Request is { IsAbsolute: true })
+            Remove(rule.LowerName, message, before: 0);
+    }
+
+    /// <summary>Replaces all headers with the rule's name. The new value may refer to the old ones.</summary>
+    public void Set(CompiledRule rule, scoped in MessageView message)
+    {
+        var before = Headers.Length;
+        Add(rule, message);
+        Remove(rule.LowerName, message, before);
+    }
+
+    /// <summary>Replaces each header value that the rule's pattern matches.</summary>
+    public void Replace(CompiledRule rule, scoped in MessageView message)
+    {
+        var before = Headers.Length;
+        var isHost = rule.Field == FieldName.Host;
+        // An absolute target overrides the Host header.
+        if (isHost && !SetsHost && message.Request is { IsAbsolute: true } request)
+        {
+            var host = request.Authority(message.Bytes);
+            if (rule.Pattern!.Match(host))
+                Add(rule, message, host);
+            return;
+        }
+
+        foreach (ref var field in message.Head.Fields)
+        {
+            if (field.Removed
+                || !MessageHead.IsNamed(message.Bytes, field, rule.LowerName)
+                || !rule.Pattern!.Match(message.Head.GetValue(message.Bytes, field)))
+            {
+                continue;
+            }
+
+            Failed |= !Headers.TryAdd(rule, message, message.Head.GetValue(message.Bytes, field));
+            field.Dropped = field.Removed = true;
+            SetHeaderPresence(rule.Field, isPresent: true);
+        }
+
+        Failed |= !Headers.TryReplace(rule, message, before);
+    }
+
+    /// <summary>Removes all headers with the rule's name.</summary>
+    public void Delete(CompiledRule rule, scoped in MessageView message)
+    {
+        Remove(rule.LowerName, message, Headers.Length);
+        SetHeaderPresence(rule.Field, isPresent: false);
+    }
+
+    /// <summary>Removes all headers with a name that is not a <see cref="FieldName"/>.</summary>
+    public void Delete(ReadOnlySpan<byte> name, scoped in MessageView message) => Remove(name, message, Headers.Length);
+
+    /// <summary>Adds the header lines of a forward-auth service, in place of any headers with the same names.</summary>
+    public void SetAuthHeaders(ReadOnlySpan<byte> lines, scoped in MessageView message)
+    {
+        for (var rest = lines; !rest.IsEmpty; rest = rest[(rest.IndexOf((byte)'\n') + 1)..])
+            Remove(rest[..rest.IndexOf((byte)':')], message, Headers.Length);
+        Failed |= !Headers.TryAppend(lines) || !Identity.TryAppend(lines);
+    }
+
+    public void SetVariable(CompiledRule rule, scoped in MessageView message)
+    {
+        if (message.Request is { NormalizesPath: true } or { NormalizesHost: true })
+            SetVariable(NormalizedVariables, rule, message, UriForm.Normalized);
+        SetVariable(Variables, rule, message, UriForm.Forwarded);
+    }
+
+    /// <summary>Replaces the path; the query stays.</summary>
+    /// <param name="matched">The text that the rule's pattern has just matched.</param>
+    public void SetPath(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
+    {
+        var writer = new HeadWriter(environment.ActionBuffer);
+        rule.Text.Write(ref writer, message, rule.Pattern, matched);
+        var path = writer.Length;
+        // The path may contain header values, which must not be able to split the request line.
+        var written = writer.Written;
+        Failed |= written.IsEmpty || written[0] != '/' || written.ContainsAnyExcept(HeadSyntax.Target) || written.Contains((byte)'?');
+        writer.Add(HasTarget ? Query : message.Request!.Query(message.Bytes));
+        Failed |= writer.Overflowed;
+        environment.Memory.EnsureSize(ref _target, writer.Length);
+        writer.Written.CopyTo(_target.Span);
+        (_pathLength, _targetLength) = (path, writer.Length);
+        Normalized.Reset();
+    }
+
+    private void SetVariable(FieldLines variables, CompiledRule rule, scoped in MessageView message, UriForm form)
+    {
+        var before = variables.Length;
+        Failed |= !variables.TryAdd(rule, message, form: form);
+        // As in HAProxy, an empty result, such as a missing header, leaves the previous value in place.
+        if (variables.Length == before + rule.Name.Length + ": \r\n".Length)
+            variables.Truncate(before);
+        else
+            variables.Remove(rule.LowerName, before);
+    }
+
+    private void Remove(ReadOnlySpan<byte> name, scoped in MessageView message, int before)
+    {
+        foreach (ref var field in message.Head.Fields)
+        {
+            if (MessageHead.IsNamed(message.Bytes, field, name))
+                field.Dropped = field.Removed = true;
+        }
+
+        Headers.Remove(name, before);
+    }
+
+    private void SetHeaderPresence(FieldName written, bool isPresent)
+    {
+        if (written == FieldName.Host)
+            SetsHost = isPresent;
+        else if (written == FieldName.XForwardedProto)
+            SetsProtocol = isPresent;
+        else if (written == FieldName.Date)
+            SetsDate = isPresent;
+    }
+}

@@ -1,0 +1,25 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>Records the decisions about a hypothetical request, and what it would have added to the shared counters.</summary>
+internal sealed class RouteTrace
+{
+    private readonly Dictionary<object, int> _counts = [];
+
+    public List<(string Step, string Text)> Steps { get; } = [];
+
+    public void Add(string step, string text) => Steps.Add((step, text));
+
+    public void AddRule(HttpRule rule, bool hasBackend) => Add("rule", rule.Description + rule.Action switch
+    {
+        HttpAction.BasicAuth or HttpAction.ForwardAuth => " (assuming a valid login)",
+        HttpAction.UseBackend when hasBackend => " (no effect: an earlier rule selected the backend)",
+        _ => "",
+    });
+
+    /// <summary>Counts the request in place of a table.</summary>
+    public void Count(object table) => _counts[table] = CountIn(table) + 1;
+
+    public int CountIn(object table) => _counts.GetValueOrDefault(table);
+}

@@ -1,0 +1,43 @@
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Limits;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>Everything that the rules of one loop can reach besides the message and its client.</summary>
+internal sealed class RuleEnvironment(LoopMemory memory)
+{
+    public LoopMemory Memory => memory;
+
+    /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
+    public required RateTableRegistry Rates { get; init; }
+
+    /// <summary>Returns the backend with a name. May be called from any thread.</summary>
+    public required Func<string, IRuleBackend> GetBackend { get; init; }
+
+    public required Func<bool> IsNodeStopping { get; init; }
+
+    /// <summary>Scratch buffer for the output of converters while a condition is evaluated.</summary>
+    public byte[] ConditionBuffer { get; } = new byte[memory.BufferSize];
+
+    /// <summary>Scratch buffer for the text that an action is producing.</summary>
+    public byte[] ActionBuffer { get; } = new byte[memory.BufferSize];
+
+    /// <summary>The parser for the request that a connection rule inspects.</summary>
+    public RequestHead InspectedRequest { get; } = new(new byte[memory.BufferSize]);
+}
+
+/// <summary>A backend that a rule selects or tests.</summary>
+internal interface IRuleBackend
+{
+    /// <summary>The number of servers that accept new sessions.</summary>
+    int ServerCount { get; }
+}
+
+internal static class RuleLoopExtensions
+{
+    extension(EventLoop loop)
+    {
+        public RuleEnvironment Rules => loop.Layers.Get<RuleEnvironment>();
+    }
+}

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>
+/// The request or response rules of a frontend or backend, compiled for each loop when the settings change. Evaluation allocates nothing.
+/// </summary>
+internal sealed class RuleSet
+{
+    private readonly CompiledRule[] _rules;
+    private readonly HostIndex _index;
+    private readonly bool _seesChanges;
+
+    /// <param name="seesChanges">
+    /// True if conditions and templates see the changes of earlier rules, including those of earlier sets. False if they see the message as
+    /// received.
+    /// </param>
+    public RuleSet(ImmutableArray<HttpRule> rules, RuleEnvironment environment, bool seesChanges)
+    {
+        _rules = [.. rules.Select(rule => new CompiledRule(rule, environment))];
+        _index = new HostIndex(_rules.Select(rule => rule.When));
+        _seesChanges = seesChanges;
+    }
+
+    public bool IsEmpty => _rules.Length == 0;
+
+    /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
+    public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
+
+    /// <summary>
+    /// Applies the rules to a message. Removed fields are marked as dropped; all other edits are collected in the changes.
+    /// </summary>
+    /// <param name="cursor">Where to begin. Advanced past the returned rule, so that another call continues after it.</param>
+    /// <returns>The first rule that the caller must perform, because it responds or authenticates; null after the last rule.</returns>
+    public CompiledRule? Apply(MessageChanges changes, scoped in MessageView message, ref RuleCursor cursor)
+    {
+        for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
+        {
+            var rule = _rules[i];
+            if ((cursor.IsAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
+                continue;
+            message.Client.Trace?.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
+            switch (rule.Action)
+            {
+                case HttpAction.UseBackend:
+                    cursor.Backend ??= rule.Backend;
+                    break;
+                case HttpAction.Allow:
+                    cursor.IsAllowed = true;
+                    break;
+                case HttpAction.Track track:
+                    rule.CountRate(message);
+                    if (track.CountsAsConnection)
+                        message.Client.TrackRequest(rule.ConnectionCounts!);
+                    break;
+                case HttpAction.SetVariable:
+                    changes.SetVariable(rule, message);
+                    break;
+                case HttpAction.SetHeader:
+                    changes.Set(rule, message);
+                    break;
+                case HttpAction.AddHeader:
+                    changes.Add(rule, message);
+                    break;
+                case HttpAction.ReplaceHeader:
+                    changes.Replace(rule, message);
+                    break;
+                case HttpAction.DeleteHeader:
+                    changes.Delete(rule, message);
+                    break;
+                case HttpAction.SetPath:
+                case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
+                    changes.SetPath(rule, message, message.Path);
+                    break;
+                // Try the normalized path only after the original one, so that capture groups keep escapes such as %2F if the original path
+                // matches.
+                case HttpAction.ReplacePath when message.Normalized.Differs && rule.Pattern!.Match(message.NormalizedPath):
+                    changes.SetPath(rule, message, message.NormalizedPath);
+                    break;
+                case HttpAction.ReplacePath:
+                    break;
+                default:
+                    cursor.Next = i + 1;
+                    return rule;
+            }
+        }
+
+        return null;
+    }
+}
+
+/// <summary>A message's progress through a <see cref="RuleSet"/>. The default value is the start.</summary>
+internal struct RuleCursor
+{
+    public int Next;
+
+    /// <summary>True after an <c>allow</c> rule. Only rules that select a backend still apply.</summary>
+    public bool IsAllowed;
+
+    /// <summary>The backend that a rule has selected, or null.</summary>
+    public IRuleBackend? Backend;
+}

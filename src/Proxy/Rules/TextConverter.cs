@@ -1,0 +1,117 @@
+using System.Buffers;
+using System.Text;
+using HaActors.Net.Syntax;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>Transforms a value like the HAProxy converter of the same name. See <see cref="TemplateSyntax.Converters"/>.</summary>
+internal sealed class TextConverter
+{
+    private readonly string _name;
+    private readonly int _index;
+    private readonly byte[] _first;
+    private readonly byte[] _second;
+    private readonly TextSubstitution? _substitution;
+    private readonly TextMap? _map;
+
+    private TextConverter(
+        string name, int index, string first, string second, TextSubstitution? substitution = null, TextMap? map = null) =>
+        (_name, _index, _first, _second, _substitution, _map) =
+            (name, index, Encoding.Latin1.GetBytes(first), Encoding.Latin1.GetBytes(second), substitution, map);
+
+    /// <param name="call">For example <c>field(1,:)</c>.</param>
+    /// <exception cref="KeywordException">The converter is unknown, or its arguments are invalid.</exception>
+    /// <exception cref="ArgumentException">A pattern is invalid, or a file cannot be read.</exception>
+    /// <exception cref="NotSupportedException">A pattern uses syntax that <see cref="CapturePattern"/> does not support.</exception>
+    public static TextConverter Parse(string call)
+    {
+        var open = call.IndexOf('(');
+        var (name, arguments) = open > 0 && call.EndsWith(')')
+            ? (call[..open], TextFormat.SplitAtCommas(call[(open + 1)..^1]).ToArray())
+            : (call, []);
+        name = name.Replace('-', '_');
+        return (name, arguments) switch
+        {
+            ("lower" or "upper", []) => new TextConverter(name, 0, "", ""),
+            ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
+            ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
+            ("map" or "map_str" or "map_beg", [var file, .. var fallback]) when fallback.Length < 2 =>
+                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: new TextMap(file, name == "map_beg")),
+            ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["g"] =>
+                new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, flags.Length > 0)),
+            ("field" or "word", [var number, "", ""]) when int.TryParse(number, out var index) && index != 0 =>
+                new TextConverter(name, index, ",", ""),
+            ("field" or "word", [var number, { Length: > 0 } delimiters]) when int.TryParse(number, out var index) && index != 0 =>
+                new TextConverter(name, index, delimiters, ""),
+            _ => throw new KeywordException(name, "converter", TemplateSyntax.Converters),
+        };
+    }
+
+    public bool IsMap => _map is not null;
+
+    /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
+    /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
+    /// <returns>False if this is a map without an entry for the text.</returns>
+    public bool Apply(scoped ref HeadWriter writer, int start, bool isOnlyCompared = false)
+    {
+        var text = writer.WrittenFrom(start);
+        switch (_name)
+        {
+            case "lower":
+                // The conversion stops at each byte outside ASCII.
+                while (Ascii.ToLowerInPlace(text, out var done) == OperationStatus.InvalidData)
+                    text = text[(done + 1)..];
+                break;
+            case "upper":
+                while (Ascii.ToUpperInPlace(text, out var done) == OperationStatus.InvalidData)
+                    text = text[(done + 1)..];
+                break;
+            case "url_dec":
+                writer.KeepRange(start, 0, QueryString.Decode(text, isForm: _index == 1, decodesControls: isOnlyCompared));
+                break;
+            case "regsub":
+                _substitution!.Apply(ref writer, start);
+                break;
+            case "map":
+                var found = _map!.Find(text);
+                writer.KeepRange(start, 0, 0);
+                writer.Add(found ?? _second);
+                return found is not null;
+            case "iif":
+                var holds = !text.IsEmpty && !text.SequenceEqual("0"u8);
+                writer.KeepRange(start, 0, 0);
+                writer.Add(holds ? _first : _second);
+                break;
+            default:
+                var (at, length) = FindField(text);
+                writer.KeepRange(start, at, length);
+                break;
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Finds the field with the configured index between delimiters. A negative index counts from the end. <c>word</c> skips empty fields.
+    /// </summary>
+    private (int At, int Length) FindField(ReadOnlySpan<byte> text)
+    {
+        var skipsEmpty = _name == "word";
+        var left = Math.Abs(_index);
+        for (var (from, to) = (0, text.Length); from <= to;)
+        {
+            var rest = text[from..to];
+            var cut = _index > 0 ? rest.IndexOfAny(_first) : rest.LastIndexOfAny(_first);
+            var (at, length) = cut < 0 ? (from, rest.Length) : _index > 0 ? (from, cut) : (from + cut + 1, rest.Length - cut - 1);
+            if ((length > 0 || !skipsEmpty) && --left == 0)
+                return (at, length);
+            if (cut < 0)
+                break;
+            (from, to) = _index > 0 ? (from + cut + 1, to) : (from, from + cut);
+        }
+
+        return (0, 0);
+    }
+}

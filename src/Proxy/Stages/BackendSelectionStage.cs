@@ -1,0 +1,22 @@
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Pipeline;
+
+namespace HaActors.Proxy.Stages;
+
+/// <summary>Assigns the backend that a rule has selected, or else the frontend's default.</summary>
+internal sealed class BackendSelectionStage() : RequestStage("backend-selection")
+{
+    public const string NoBackend = "no rule selects a backend, and the frontend has no default backend";
+
+    public override StageResult OnRequest(RequestContext request)
+    {
+        var backend = (LoopBackend?)request.Rules.Backend ?? request.Frontend.Backend;
+        if (backend.Name.Length == 0)
+            return request.Fail(503, NoBackend, SessionOutcome.NoServer);
+        request.SelectBackend(backend);
+        request.BackendRules?.Reserved?.RemoveFrom(request.Head, request.Bytes);
+        request.Client.Trace?.Add("backend", backend.Name);
+        return StageResult.Continue;
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Stages;
+
+/// <summary>
+/// The exchange with the service of a forward-auth rule. The service receives the client's headers without a body, and X-Forwarded headers
+/// that describe the request, as Authelia, Authentik and oauth2-proxy expect.
+/// </summary>
+internal static class ForwardAuth
+{
+    // Client headers that are not sent to the service: those that announce a body, and those from which it would learn the URL or the
+    // client's address.
+    private static readonly ReservedHeaders Withheld = new(
+    [
+        "Content-Length", "Transfer-Encoding", "Trailer", "Expect", "Upgrade", "Host", "Forwarded", "X-Real-IP", "X-Forwarded-For",
+        "X-Forwarded-Host", "X-Forwarded-Method", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Forwarded-Proto", "X-Forwarded-Uri",
+        "X-Original-Method", "X-Original-Uri", "X-Original-Url",
+    ]);
+
+    /// <summary>Suspends the request and queries the service.</summary>
+    public static StageResult Send(RequestContext request, CompiledRule rule)
+    {
+        var writer = new HeadWriter(request.Memory.HeadBuffer);
+        // Use HEAD if the client did. A rejection by the service is forwarded to the client, and a response to HEAD must have no body.
+        writer.Add(request.Head.Method == RequestMethod.Head ? "HEAD "u8 : "GET "u8);
+        writer.AddLatin1(((HttpAction.ForwardAuth)rule.Action).Target);
+        writer.Add(" HTTP/1.1\r\n"u8);
+        Describe(ref writer, request.View(), request.Changes.Headers);
+        foreach (ref readonly var field in request.Head.Fields)
+        {
+            var line = request.Bytes[field.Start..field.End];
+            if (!field.Dropped && !Withheld.Contains(line[..field.NameLength]))
+                writer.Add(line);
+        }
+
+        writer.Add(request.Changes.Headers.All);
+        writer.Add("\r\n"u8);
+        return writer.Overflowed
+            ? request.Fail(431, "the head for the login service is too large")
+            : request.SendSubrequest((LoopBackend)rule.LoginBackend!, writer.Written);
+    }
+
+    /// <summary>Copies the user's identity from the service's 2xx response to the request, and its cookies to the final response.</summary>
+    /// <returns>False if they do not fit.</returns>
+    public static bool TryCopyHeaders(RequestContext request, HttpAction.ForwardAuth settings, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        var writer = new HeadWriter(request.Memory.HeadBuffer);
+        foreach (var name in settings.Headers)
+            CopyFields(ref writer, head, bytes, name);
+        var identityLength = writer.Length;
+        CopyFields(ref writer, head, bytes, "Set-Cookie");
+        if (writer.Overflowed)
+            return false;
+        request.Changes.SetAuthHeaders(writer.Written[..identityLength], request.View());
+        return !request.Changes.Failed && request.ResponseHeaders.TryAppend(writer.Written[identityLength..]);
+    }
+
+    /// <param name="added">The headers that earlier rules have set. They replace generated headers of the same name.</param>
+    private static void Describe(scoped ref HeadWriter writer, scoped in MessageView request, FieldLines added)
+    {
+        var head = request.Request!;
+        head.TryGetValue(request.Bytes, "host"u8, out var host);
+        var source = request.Source;
+        Span<byte> address = stackalloc byte[AddressText.MaxLength];
+        address = address[..AddressText.Write(source.AddressBytes, address)];
+        AddIfMissing(ref writer, added, "Host"u8, host);
+        AddIfMissing(ref writer, added, "X-Forwarded-Host"u8, host);
+        AddIfMissing(ref writer, added, "X-Forwarded-Method"u8, head.MethodText(request.Bytes));
+        AddIfMissing(ref writer, added, "X-Forwarded-Proto"u8, request.IsTls ? "https"u8 : "http"u8);
+        AddIfMissing(ref writer, added, "X-Forwarded-For"u8, address);
+        AddIfMissing(ref writer, added, "X-Real-IP"u8, address);
+        if (added.Contains("X-Forwarded-Uri"u8))
+            return;
+        // The client returns to this URL after its login, so escapes stay as they are. Only a path with dot segments is normalized, as it
+        // is for the server, so that /public/../admin does not match the service's own rule for /public.
+        writer.Add("X-Forwarded-Uri: "u8);
+        writer.Add(request.Path);
+        writer.Add(request.Query);
+        writer.Add("\r\n"u8);
+    }
+
+    private static void AddIfMissing(
+        scoped ref HeadWriter writer, FieldLines added, ReadOnlySpan<byte> name, scoped ReadOnlySpan<byte> value)
+    {
+        if (!added.Contains(name))
+            writer.AddField(name, value);
+    }
+
+    private static void CopyFields(scoped ref HeadWriter writer, ResponseHead head, ReadOnlySpan<byte> bytes, string name)
+    {
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (!Ascii.EqualsIgnoreCase(bytes.Slice(field.Start, field.NameLength), name))
+                continue;
+            writer.AddLatin1(name);
+            writer.Add(": "u8);
+            writer.Add(head.GetValue(bytes, field));
+            writer.Add("\r\n"u8);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+using HaActors.Net.Model;
+using HaActors.Proxy.Pipeline;
+
+namespace HaActors.Proxy.Stages;
+
+/// <summary>Counts the request against the frontend's limits, and rejects a client that exceeds one.</summary>
+internal sealed class LimitStage() : RequestStage("limits")
+{
+    // HAProxy uses 500, which monitors would count as a service failure.
+    private const int TarpitStatus = 429;
+
+    public override StageResult OnRequest(RequestContext request)
+    {
+        var frontend = request.Frontend;
+        var decision = request.Client.LimitDecision;
+        if (!decision.Blocks && !frontend.Limits.IsEmpty)
+            decision = frontend.Limits.OnRequest(request.View());
+        if (!decision.Blocks)
+            return StageResult.Continue;
+        if (decision.Then is LimitAction.Tarpit tarpit)
+            request.SetDeadline(tarpit.Time);
+        LocalResponse response = decision.Then switch
+        {
+            LimitAction.Tarpit => new(frontend.IsHalfFull ? LocalResponseKind.ErrorPage : LocalResponseKind.Tarpit, TarpitStatus),
+            LimitAction.Deny deny => new(LocalResponseKind.ErrorPage, deny.Status),
+            _ => new(LocalResponseKind.Reset, 0),
+        };
+        return request.Respond(response with { Limit = decision, Reason = "the client exceeds a limit" });
+    }
+}

@@ -1,0 +1,34 @@
+using HaActors.Net.Certificates;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Cache;
+using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Pipeline;
+
+namespace HaActors.Proxy.Stages;
+
+/// <summary>The order of the stages. A request passes them from the top, and a server's response from the bottom.</summary>
+internal static class StageList
+{
+    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, BrokerClient? broker)
+    {
+        var passwords = new PasswordChecks(loop);
+        return
+        [
+            // First, so that it sees a response after all rules and other filters.
+            new CompressionStage(loop, loop.Layers.Get<SharedCompressors>()),
+            // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
+            new AcmeChallengeStage(certificates),
+            new MonitorStage(),
+            new LimitStage(),
+            new ClientCertificateStage(),
+            new RuleStage(RuleOwner.Frontend, passwords),
+            new BackendSelectionStage(),
+            new BodySizeStage(),
+            new RuleStage(RuleOwner.Backend, passwords),
+            new StaticFolderStage(loop, broker),
+            // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.
+            new CacheStage(loop, loop.Layers.Get<CacheRegistry>()),
+        ];
+    }
+}

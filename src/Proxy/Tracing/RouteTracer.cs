@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using System.Text;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Preface;
+using HaActors.Proxy.Rules;
+using HaActors.Proxy.Stages;
+
+namespace HaActors.Proxy.Tracing;
+
+/// <summary>
+/// Passes a hypothetical request through a frontend's bans, limits, connection rules and <see cref="RequestPipeline"/>, and describes the
+/// result. Nothing is sent or counted, and authentication is assumed to succeed. Used only on the loop's thread.
+/// </summary>
+internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQuery query)
+{
+    private readonly TraceClient _client = new(loop, frontend, query);
+    private readonly byte[] _bytes = Encoding.UTF8.GetBytes(query.Head);
+
+    private bool FitsInBuffer => _bytes.Length <= loop.Memory.BufferSize;
+
+    public ImmutableArray<RouteStep> Trace()
+    {
+        _client.Trace.Add("frontend", frontend.Name);
+        _client.Trace.Add("result", Connect());
+        return [.. _client.Trace.Steps.Select(each => new RouteStep(each.Step, each.Text))];
+    }
+
+    private string Connect()
+    {
+        if (frontend.IsClosed)
+            return "The connection is refused, because the frontend is closed.";
+        var decision = _client.LimitDecision = frontend.Limits.OnConnection(_client, out _);
+        if (decision == LimitDecision.Banned)
+            return "The connection is rejected, because the client is banned.";
+        if (frontend.RejectsConnection(decision))
+            return "The connection is rejected, because the client exceeds a limit.";
+        IRuleBackend? selected = null;
+        if (frontend.Rules is { } rules && !IsAdmitted(rules, ref selected))
+            return "The connection is rejected.";
+        if (frontend.Http is { } http)
+            return SendRequest(http);
+        var backend = (LoopBackend?)selected ?? frontend.ServerNames?.Find(_client.TlsServerName) ?? frontend.Backend;
+        if (backend.Name.Length == 0)
+            return $"The request fails: {BackendSelectionStage.NoBackend}.";
+        _client.Trace.Add("backend", backend.Name);
+        return Describe(backend);
+    }
+
+    private bool IsAdmitted(ConnectionRules rules, ref IRuleBackend? backend)
+    {
+        // Rules cannot read a request inside TLS that is passed through.
+        var isReadable = (!_client.IsTls || rules.HasDeferredRules) && FitsInBuffer;
+        var preface = new ClientPreface { ServerName = _client.TlsServerName, Content = isReadable ? _bytes : [] };
+        return rules.TryAdmit(_client, preface, ref backend) && rules.TryAdmitDecrypted(_client, preface, ref backend);
+    }
+
+    private string SendRequest(HttpFrontend http)
+    {
+        var request = loop.Pipeline.Contexts.Rent();
+        try
+        {
+            var error = FitsInBuffer ? request.Head.Parse(_bytes) : HeadError.TooLarge;
+            if (error != HeadError.None)
+                return $"The proxy responds with status {error.ToStatusCode()}, because the request is invalid.";
+            request.Begin(_client, frontend, http, _bytes);
+            return loop.Pipeline.Run(request) switch
+            {
+                StageResult.Continue => Describe(request.Backend!),
+                StageResult.Respond => Describe(request.Response),
+                _ => $"The request waits in stage {loop.Pipeline.StageOf(request).Name}.",
+            };
+        }
+        finally
+        {
+            request.Release();
+        }
+    }
+
+    private static string Describe(LoopBackend backend) => backend.ServerCount switch
+    {
+        0 => $"The request fails: backend {backend.Name} has no usable server.",
+        1 => $"The request goes to the only usable server of backend {backend.Name}.",
+        var count => $"The request goes to one of the {count} usable servers of backend {backend.Name}.",
+    };
+
+    private static string Describe(LocalResponse response)
+    {
+        if (response.Outcome == SessionOutcome.NoServer)
+            return $"The request fails: {response.Reason}.";
+        var action = response switch
+        {
+            { Kind: LocalResponseKind.Reset } => "resets the connection",
+            { Kind: LocalResponseKind.Tarpit } => $"delays the request and then denies it with status {response.Status}",
+            { Outcome: SessionOutcome.BadRequest } => $"denies the request with status {response.Status}",
+            { Status: 301 or 302 or 303 or 307 or 308 } => $"redirects the client with status {response.Status}",
+            _ => $"responds itself with status {response.Status}",
+        };
+        return response.Reason is null ? $"The proxy {action}." : $"The proxy {action}, because {response.Reason}.";
+    }
+}

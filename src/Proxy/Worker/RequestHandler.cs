@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using HaActors.Net.Certificates;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Net.Traffic;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Log;
+using HaActors.Proxy.Protocol;
+using HaActors.Proxy.Supervision;
+using Microsoft.Win32.SafeHandles;
+using static HaActors.Proxy.Protocol.WorkerRequest;
+
+namespace HaActors.Proxy.Worker;
+
+/// <summary>Owns the worker's proxy and access log, and applies the node's requests to them. Used by one thread.</summary>
+internal sealed class RequestHandler : IDisposable
+{
+    private static readonly TimeSpan SocketBufferInterval = TimeSpan.FromMilliseconds(100);
+
+    // By then the JIT has compiled the hot paths and freed memory that malloc would otherwise keep forever.
+    private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
+
+    private readonly MemoryLimit _memory = MemoryLimit.Read();
+    private readonly SessionLog _log = new(sink: null);
+    private readonly Dictionary<string, HttpPoolSettings> _http = [];
+    private readonly CountCursors _cursors = new();
+    private readonly BrokerClient _broker;
+    private readonly DataPlane _plane;
+    private readonly string _sandbox;
+    private readonly Timer? _socketBuffers;
+    private readonly Timer _trim = new(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
+    private CounterChanges _counters = new();
+
+    public RequestHandler(Start start, int broker, string sandbox, IWatchdogListener watchdog)
+    {
+        var limits = start.Limits;
+        var memory = limits.MemoryBudgetMegabytes > 0 ? (long)limits.MemoryBudgetMegabytes << 20 : _memory.Budget;
+        int? descriptors = limits.MaxDescriptors > 0 ? limits.MaxDescriptors : null;
+        _sandbox = sandbox;
+        _broker = new BrokerClient(broker);
+        _plane = new DataPlane(start.Loops, _log, limits.BufferSize, descriptors, limits.Http2MemoryMegabytes, memory, _broker);
+        _plane.StartWatchdog(watchdog);
+        if (_memory.SocketStatistics is not null)
+            _socketBuffers = new Timer(_ => MeasureSocketBuffers(), null, TimeSpan.Zero, SocketBufferInterval);
+    }
+
+    /// <param name="descriptors">Those of the request. The ones that are kept are removed from the list.</param>
+    /// <returns>The reply, which has the type that the request declares.</returns>
+    public object Handle(WorkerRequest request, List<int> descriptors)
+    {
+        if (request is not Command command)
+            return Query(request);
+        Execute(command, descriptors);
+        return true;
+    }
+
+    public void Dispose()
+    {
+        _trim.Dispose();
+        _socketBuffers?.Dispose();
+        _plane.Dispose();
+        _log.Dispose();
+    }
+
+    private object Query(WorkerRequest request) => request switch
+    {
+        Start => new WorkerStarted(
+            _sandbox, new(_memory.Source, _memory.Bytes, _memory.Budget), _plane.ReadResources(), _plane.ReadCounters().Descriptors),
+        KillSessions kill => _plane.KillSessions(kill.Filter, kill.Outcome),
+        ListSessions list => _plane.ListSessions(list.Filter, list.Max),
+        TakeStickChanges take => _plane.TakeStickChanges(take.Max).ToImmutableArray(),
+        ReadStickEntries read => _plane.ReadStickEntries(read.Backend, read.From, read.Max),
+        MergeStickEntries merge => _plane.MergeStickEntries(merge.Entries).ToImmutableArray(),
+        ListStickTables => _plane.ListStickTables().ToImmutableArray(),
+        TakeLimitHits take => _plane.Limits.TakeHits(take.Max)
+            .Select(hit => new NamedLimitHit(new(hit.Frontend, hit.Limit.Name), hit.Network, hit.Source)).ToImmutableArray(),
+        TakeChangedCounts => _plane.Limits.TakeChangedCounts().ToImmutableArray(),
+        ReadCounts read => _cursors.ReadPage(read.Cursor, _plane.Limits),
+        MergeCounts merge => _plane.Limits.TryMergeCounts(merge.Batch),
+        SweepCounts => _plane.Limits.SweepCounts().Select(full => new LimitName(full.Frontend, full.Limit.Name)).ToImmutableArray(),
+        ReadRefusals => _plane.Limits.ReadLimits()
+            .Select(limit => new LimitRefusals(new(limit.Frontend, limit.Limit.Name), limit.Refused)).ToImmutableArray(),
+        PurgeCache purge => _plane.PurgeCache(purge.Purge),
+        TakeFailures => _plane.TakeFailures(),
+        TakeTopSample => _plane.TakeTopSample(),
+        TraceRoute trace => _plane.TraceRoute(trace.Query),
+        ReadCounters read => (read.IsFirst ? _counters = new() : _counters).Omit(_plane.ReadCounters()),
+        ReadHealth => new ProxyHealth(_plane.ReadResources(), [.. _plane.Faults.Take().Select(ProxyFault.From)]),
+        _ => throw new NotSupportedException(request.GetType().Name),
+    };
+
+    private void Execute(Command command, List<int> descriptors)
+    {
+        switch (command)
+        {
+            case OpenFrontend open:
+                Open(open, descriptors);
+                break;
+            case CloseFrontend close:
+                _plane.CloseFrontend(close.Frontend);
+                break;
+            case SetHolding { IsHolding: true }:
+                _plane.HoldBinds();
+                break;
+            case SetHolding:
+                _plane.ReleaseBinds();
+                break;
+            case ReplacePool replace:
+                var pool = replace.KeepsHttp ? replace.Pool with { Http = _http[replace.Pool.Name] } : replace.Pool;
+                replace.Files.Replay(() => _plane.ReplacePool(pool));
+                _http[pool.Name] = pool.Http;
+                break;
+            case SetStopping stopping:
+                _plane.SetStopping(stopping.IsStopping);
+                break;
+            case SetClientLists clients:
+                _plane.Guard.ApplyLists(clients.Lists);
+                break;
+            case SetBans bans:
+                foreach (var ban in bans.Bans)
+                    _plane.Guard.Bans.Set(ban.Network, ban.EndUnixMs);
+                break;
+            case SetTicketKeys tickets:
+                var keys = tickets.Keys.Select(TicketKey.Import).OfType<TicketKey>().ToList();
+                _plane.TicketKeys.Replace(keys[0], keys);
+                break;
+            case SetCertificates certificates:
+                certificates.Files.Replay(() => _plane.Certificates.Import(certificates.Certificates));
+                break;
+            case SetChallenges { Challenges: var challenges }:
+                _plane.Certificates.Challenges = challenges.IsEmpty ? null : new ChallengeResponses(challenges);
+                break;
+            case ConfigureLog log:
+                _log.Configure(CreateSink(log, descriptors), log.Sample);
+                break;
+            case RetainLimits retain:
+                _plane.Limits.RetainFrontends(retain.Frontends);
+                break;
+            case ResetPeaks:
+                _plane.ResetPeaks();
+                break;
+            case Retire:
+                _plane.CloseFrontends();
+                break;
+            case Stop:
+                Dispose();
+                break;
+            default:
+                throw new NotSupportedException(command.GetType().Name);
+        }
+    }
+
+    private void Open(OpenFrontend open, List<int> descriptors)
+    {
+        if (descriptors.Contains(-1))
+            throw new ListenException($"ha.frontends.{open.Frontend.Name}.bind: the worker is out of descriptors", Errno.TooManyFiles);
+        var sockets = open.Opened.Zip(descriptors.Chunk(_plane.Loops.Length)).ToDictionary();
+        open.Files.Replay(() => _plane.OpenFrontend(open.Frontend, (_, endpoint, _) =>
+        {
+            descriptors.RemoveAll(sockets[endpoint].Contains);
+            return [.. sockets[endpoint]];
+        }));
+    }
+
+    private ILogSink? CreateSink(ConfigureLog log, List<int> descriptors)
+    {
+        if (log.Syslog is { } syslog)
+            return new SyslogSink(ConnectSyslog, syslog.Facility, syslog.Tag);
+        if (descriptors is not [var file])
+            return null;
+        descriptors.Clear();
+        return file >= 0
+            ? new FileSink(new SafeFileHandle(file, ownsHandle: true))
+            : throw new ListenException("the worker is out of descriptors", Errno.TooManyFiles);
+    }
+
+    private SafeHandle? ConnectSyslog()
+    {
+        _ = _broker.Call(BrokerRequest.Syslog, [], out var socket);
+        return socket < 0 ? null : new SafeFileHandle(socket, ownsHandle: true);
+    }
+
+    private void MeasureSocketBuffers() => _plane.SetSocketBuffers(_plane.ReadResources().Sockets > 0 ? _memory.ReadSocketBuffers() : 0);
+}

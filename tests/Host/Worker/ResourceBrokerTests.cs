@@ -1,0 +1,113 @@
+using System.Net.Sockets;
+using System.Text;
+using HaActors.Host.Worker;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Proxy.Broker;
+using HaActors.Proxy.Folders;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Worker;
+
+public sealed class ResourceBrokerTests : IDisposable
+{
+    private readonly TempFiles _files = new();
+    private readonly SteppedClock _clock = new();
+    private readonly ResourceBroker _broker;
+    private readonly BrokerClient _client;
+    private readonly StaticFolder _site;
+
+    public ResourceBrokerTests()
+    {
+        _files.Write("cluster.key", "secret");
+        _files.Write("site/.env", "secret");
+        _site = new StaticFolder(Path.GetDirectoryName(_files.Write("site/index.html", "page"))!, "index.html", "");
+        File.CreateSymbolicLink(Path.Combine(_site.Root, "link"), "../cluster.key");
+        _broker = new ResourceBroker(queue: null, _clock);
+        _broker.Grants.Set("app", new BrokerGrants([], [_site]));
+        _broker.Start();
+        _client = new BrokerClient(_broker.Queue[1]);
+    }
+
+    public void Dispose()
+    {
+        _broker.Dispose();
+        _files.Dispose();
+    }
+
+    [Theory]
+    [InlineData("", "page")]
+    [InlineData("index.html", "page")]
+    [InlineData("../cluster.key", null)]
+    [InlineData(".env", null)]
+    [InlineData("link", null)]
+    public void Only_public_files_inside_the_folder_are_opened(string path, string? content) => Assert.Equal(content, Read(_site, path));
+
+    [Fact]
+    public void Folder_must_be_exactly_a_configured_one()
+    {
+        Assert.Null(Read(_site with { Root = _files.Folder }, "cluster.key"));
+        Assert.Null(Read(_site with { Fallback = "index.html" }, "missing"));
+    }
+
+    [Fact]
+    public void Folder_that_a_reload_has_removed_is_served_only_during_the_grace_time()
+    {
+        _broker.Grants.Set("app", BrokerGrants.None);
+        Assert.Equal("page", Read(_site, ""));
+
+        _clock.Seconds += (long)GrantTable.Grace.TotalSeconds + 1;
+
+        Assert.Null(Read(_site, ""));
+    }
+
+    [Fact]
+    public void Only_configured_sockets_are_connected()
+    {
+        var path = Path.Combine(_files.Folder, "pbm.sock");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(new UnixDomainSocketEndPoint(path));
+        listener.Listen();
+        Assert.False(CanConnect(path));
+
+        _broker.Grants.Set("db", new BrokerGrants([path], []));
+
+        Assert.True(CanConnect(path));
+    }
+
+    [Fact]
+    public void Malformed_requests_get_no_reply_and_do_not_stop_the_broker()
+    {
+        Assert.Null(_client.Call((BrokerRequest)99, [], out _));
+        Assert.Null(_client.Call(BrokerRequest.StaticFile, [0xff, 0, 0], out _));
+        UnixSockets.Send(_broker.Queue[1], [(byte)BrokerRequest.Syslog]);
+
+        Assert.Equal("page", Read(_site, ""));
+    }
+
+    [Fact]
+    public async Task Request_waits_in_the_queue_while_the_broker_is_paused()
+    {
+        _broker.Pause();
+        var reply = _client.Begin(BrokerRequest.Syslog, []);
+        Assert.Equal(-1, UnixSockets.Receive(reply, new byte[1], out _, waits: false));
+
+        _broker.Start();
+
+        Assert.Equal(1, await Task.Run(() => UnixSockets.Receive(reply, new byte[1], out _)));
+        _ = FileDescriptor.Close(reply);
+    }
+
+    private bool CanConnect(string path)
+    {
+        _client.Call(BrokerRequest.UnixServer, Encoding.UTF8.GetBytes(path), out var socket);
+        return FileDescriptor.Close(socket) == 0;
+    }
+
+    private string? Read(StaticFolder folder, string path)
+    {
+        new FileLookup(folder, path, IsFolder: false).OpenThrough(_client, out var file);
+        using (file)
+            return file is null ? null : new StreamReader(file).ReadToEnd();
+    }
+}

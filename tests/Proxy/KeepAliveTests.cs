@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+using static HaActors.Proxy.Tests.ProxyFixture;
+
+namespace HaActors.Proxy.Tests;
+
+/// <summary>Tests TCP keepalive on idle connections, using the timers shown in /proc/net/tcp.</summary>
+public sealed class KeepAliveTests
+{
+    // proc_net_tcp.rst: type 2 is "another timer". On an idle established connection that is the SO_KEEPALIVE timer.
+    private const string KeepAliveTimer = "02";
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Keepalive_setting_applies_to_both_sides_of_a_session(bool isEnabled)
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        plane.Plane.CloseFrontend("www");
+        plane.Plane.OpenFrontend(plane.Frontend with { TcpKeepAlive = isEnabled });
+        using var listener = plane.Listen();
+        plane.Plane.ReplacePool(Pool(0, listener) with { Balancing = new BalanceSettings { TcpKeepAlive = isEnabled } });
+        using var client = plane.Connect();
+        client.SendText("now");
+        using var server = Accept(listener);
+        server.Expect("now");
+        server.SendText("then");
+        client.Expect("then");
+
+        Assert.True(
+            SpinWait.SpinUntil(() => HasKeepAliveTimer(client) == isEnabled && HasKeepAliveTimer(server) == isEnabled, TestTimeout));
+    }
+
+    /// <summary>Whether the proxy's end of a connection has the timer.</summary>
+    private static bool HasKeepAliveTimer(Socket other)
+    {
+        var (own, peer) = (Shown(other.RemoteEndPoint!), Shown(other.LocalEndPoint!));
+        var line = File.ReadLines("/proc/net/tcp")
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .FirstOrDefault(words => words[1] == own && words[2] == peer);
+        return line?[5].Split(':')[0] == KeepAliveTimer;
+
+        static string Shown(EndPoint end) => $"0100007F:{((IPEndPoint)end).Port.ToString("X4", CultureInfo.InvariantCulture)}";
+    }
+}

@@ -1,0 +1,212 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Limits;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Proxy.Tests.Limits;
+
+public sealed class LimitCountersTests
+{
+    private const long Period = 10_000;
+    private const long Start = 100 * Period;
+    private const uint Client = 7;
+
+    private static readonly LimitSettings Rate = new(
+        "r", new LimitKey(StickKey.Source), LimitCount.Requests, 3, TimeSpan.FromMilliseconds(Period), new LimitAction.Reject());
+
+    private static readonly LimitSettings Open = Rate with { Count = LimitCount.OpenConnections, Period = TimeSpan.Zero };
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Period - 1)]
+    public void Burst_is_counted_for_exactly_one_period_regardless_of_its_start_time(long offset)
+    {
+        var counters = New(Rate);
+        counters.Add(Client, Start + offset, 3);
+
+        Assert.Equal(3, counters.GetClusterTotal(Client, Start + offset + Period - 1));
+        Assert.Equal(0, counters.GetClusterTotal(Client, Start + offset + Period));
+    }
+
+    [Fact]
+    public void Client_sending_steadily_at_the_rate_limit_is_never_counted_as_exceeding_it()
+    {
+        var counters = New(Rate);
+        for (var i = 0; i < 50; i++)
+        {
+            var now = Start + 300 + (i * Period / 4);
+            counters.Add(Client, now, 1);
+            Assert.Equal(Math.Min(i + 1, 4), counters.GetClusterTotal(Client, now));
+        }
+    }
+
+    [Fact]
+    public void Counts_of_fifty_thousand_clients_are_all_replicated_to_a_peer_in_one_sync()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        var clients = Enumerable.Range(0, 50_000).Select(i => (UInt128)i).ToList();
+        clients.ForEach(client => here.Add(client, Start, 3));
+
+        Merge(there, here.TakeChanges(() => Start), Start);
+
+        Assert.DoesNotContain(clients, client => there.GetClusterTotal(client, Start) != 3);
+        Assert.Equal(0, here.TakeOverflowCount() + there.TakeOverflowCount());
+        Assert.Empty(here.TakeChanges(() => Start));
+    }
+
+    [Fact]
+    public void Replicated_count_expires_on_time_on_a_peer_with_a_different_clock()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start + 9000, 3);
+
+        Merge(there, here.TakeChanges(() => Start + 11_000), now: 5_555_000);
+
+        Assert.Equal((3, 0), (there.GetClusterTotal(Client, 5_555_000 + 7999), there.GetClusterTotal(Client, 5_555_000 + 8000)));
+    }
+
+    [Fact]
+    public void Replication_batches_that_are_duplicated_reordered_or_echoed_do_not_distort_the_counts()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start, 1);
+        var early = here.TakeChanges(() => Start).ToList();
+        here.Add(Client, Start, 1);
+        var late = here.TakeChanges(() => Start).ToList();
+        there.Add(Client, Start, 5);
+
+        Merge(there, [.. late, .. early, .. late, .. early], Start);
+        Merge(here, there.ReadAll(() => Start), Start);
+
+        Assert.Equal((7, 7), (here.GetClusterTotal(Client, Start), there.GetClusterTotal(Client, Start)));
+    }
+
+    [Fact]
+    public void Restarted_node_recovers_its_counts_from_a_peer_and_adds_new_counts_to_them()
+    {
+        var (dead, peer, restarted) = (New(Rate), New(Rate), New(Rate));
+        dead.Add(Client, Start, 3);
+        Merge(peer, dead.TakeChanges(() => Start), Start);
+
+        restarted.Add(Client, Start, 1);
+        Merge(restarted, peer.ReadAll(() => Start), Start);
+        Merge(peer, restarted.TakeChanges(() => Start), Start);
+
+        Assert.Equal((4, 4), (restarted.GetClusterTotal(Client, Start), peer.GetClusterTotal(Client, Start)));
+    }
+
+    [Fact]
+    public void Full_table_keeps_the_highest_counts_and_reports_how_many_were_dropped()
+    {
+        var (small, large, smallPeer) = (New(Rate with { Size = 64 }), New(Rate), New(Rate with { Size = 64 }));
+        foreach (var counters in new[] { small, large })
+        {
+            counters.Add(Client, Start, 9);
+            Merge(smallPeer, large.TakeChanges(() => Start), Start);
+            for (var other = 100u; other < 1000; other++)
+                counters.Add(other, Start, 1);
+        }
+
+        Merge(smallPeer, large.TakeChanges(() => Start), Start);
+
+        Assert.All([small, smallPeer], counters =>
+            Assert.Equal((9, true), (counters.GetClusterTotal(Client, Start), counters.TakeOverflowCount() > 800)));
+    }
+
+    [Fact]
+    public void Expired_counts_are_replaced_without_being_reported_as_dropped()
+    {
+        var (here, there) = (New(Rate with { Size = 64 }), New(Rate with { Size = 64 }));
+        for (var client = 0u; client < 1000; client++)
+        {
+            var now = Start + (client * Period / 4);
+            here.Add(client, now, 1);
+            Merge(there, here.TakeChanges(() => now), now);
+        }
+
+        Assert.Equal(0, here.TakeOverflowCount() + there.TakeOverflowCount());
+    }
+
+    [Fact]
+    public void Open_connections_are_included_in_the_count_of_a_peer_node_until_they_close()
+    {
+        var (here, there) = (New(Open), New(Open));
+        Assert.True(here.TryAddConnection(Client));
+        var first = here.TakeChanges(() => Start).ToList();
+        Merge(there, first, Start);
+        var now = Start;
+        for (; now < Start + (5 * LimitCounters.Lease); now += 250)
+        {
+            Assert.Equal(1, there.GetClusterTotal(Client, now));
+            Merge(there, here.TakeChanges(() => now), now);
+        }
+
+        here.RemoveConnection(Client);
+        Merge(there, [.. here.TakeChanges(() => now), .. first], now);
+
+        Assert.Equal(0, there.GetClusterTotal(Client, now));
+        Assert.Empty(here.TakeChanges(() => now + Period));
+    }
+
+    [Fact]
+    public void Connection_counts_of_a_dead_node_expire_and_are_not_replicated_further()
+    {
+        var (dead, peer) = (New(Open), New(Open));
+        Assert.True(dead.TryAddConnection(Client));
+        Merge(peer, dead.TakeChanges(() => Start), Start);
+
+        Assert.Empty(peer.ReadAll(() => Start));
+        Assert.Equal((1, 0), (peer.GetClusterTotal(Client, Start), peer.GetClusterTotal(Client, Start + LimitCounters.Lease)));
+    }
+
+    [Fact]
+    public void Counts_of_a_limit_with_another_period_are_not_merged()
+    {
+        var (here, same, other) = (new LimitRegistry(), new LimitRegistry(), new LimitRegistry());
+        here.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30) }]).Single()
+            .Count(new LimitSource(Client, 0), Environment.TickCount64, 1);
+        same.UpdateLimits("www", [Rate with { Period = TimeSpan.FromMinutes(30), Max = 100 }]);
+        other.UpdateLimits("www", [Rate with { Period = TimeSpan.FromHours(1) }]);
+
+        var batch = Assert.Single(here.TakeChangedCounts());
+
+        Assert.Equal((true, false), (same.TryMergeCounts(batch), other.TryMergeCounts(batch)));
+    }
+
+    [Fact]
+    public void Request_counts_survive_a_reload_that_changes_the_table_size()
+    {
+        var (limits, limit, source) = (new LimitRegistry(), Rate with { Period = TimeSpan.FromHours(1) }, new LimitSource(Client, 0));
+        limits.UpdateLimits("www", [limit]).Single().Count(source, Environment.TickCount64, 4);
+
+        var resized = limits.UpdateLimits("www", [limit with { Size = 100_000 }]).Single();
+
+        Assert.True(resized.IsExceeded(source, Environment.TickCount64));
+    }
+
+    [Fact]
+    public void Counting_and_reading_do_not_allocate()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        there.Add(Client, Start, 1);
+        Merge(here, there.TakeChanges(() => Start), Start);
+        var next = 0u;
+
+        Allocations.AssertNone(() =>
+        {
+            for (var end = next + 1000; next < end; next++)
+            {
+                here.Add(next, Start, 1);
+                _ = here.GetClusterTotal(next, Start) + here.GetClusterTotal(Client, Start);
+            }
+        });
+    }
+
+    private static LimitCounters New(LimitSettings limit) => new("www", limit);
+
+    private static void Merge(LimitCounters into, IEnumerable<LimitCountBatch> batches, long now)
+    {
+        foreach (var batch in batches)
+            into.Merge(batch, now);
+    }
+}
