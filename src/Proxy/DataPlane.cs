@@ -12,6 +12,7 @@ using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http;
 using HaActors.Proxy.Http2;
@@ -42,6 +43,7 @@ public sealed class DataPlane : IDataPlane
     private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
     private readonly StickTableRegistry _stick = new();
     private readonly CacheRegistry _caches;
+    private readonly FileCache _files;
     private readonly ViolationLog _violations = new();
     private readonly Timer _rateTimer;
     private readonly Timer _kernelPollTimer;
@@ -83,6 +85,7 @@ public sealed class DataPlane : IDataPlane
             Broker = broker,
         };
         _caches = factory.Caches;
+        _files = factory.Files;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
         _frontends = new FrontendRegistry(_loops, _budget, Certificates);
         Certificates.Changed += RefreshCertificates;
@@ -350,6 +353,7 @@ public sealed class DataPlane : IDataPlane
     {
         SampleRates();
         _caches.Shrink();
+        _files.Sweep(Environment.TickCount64);
     }
 
     private void SampleRates()

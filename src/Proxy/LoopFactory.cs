@@ -4,6 +4,7 @@ using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http;
 using HaActors.Proxy.Http2;
@@ -37,6 +38,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public CacheRegistry Caches { get; } = new(budget);
 
+    public FileCache Files => field ??= new FileCache(Caches);
+
     public EventLoop Create(int index)
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
@@ -51,7 +54,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });
         loop.Layers.Add(Caches);
-        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, Broker)));
+        loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, new FileLoader(Files, Broker))));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });
         loop.Layers.Add(new BackgroundRequests(loop));
@@ -63,7 +66,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         });
         loop.OnMemoryShort = () =>
         {
-            if (!Caches.TryShrink())
+            if (!Caches.TryShrink() && !Files.TryShrink())
                 loop.Frontends.Shedder.OnMemoryShort();
         };
         return loop;

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using HaActors.Config.Values;
+using HaActors.Net.Folders;
 using HaActors.Net.Model;
 
 namespace HaActors.Config.Traffic;
@@ -12,6 +14,8 @@ internal static partial class StaticFolderReader
         const string fileRule = "must be a file in the root folder, such as index.html, or empty";
         var index = section.GetMatchingText("index", FileOrEmptyPattern(), fileRule);
         var fallback = section.GetMatchingText("fallback", FileOrEmptyPattern(), fileRule);
+        var user = ScriptUserReader.ReadAccount(section, "file-user") ?? "";
+        var precompressed = section.GetBool("precompressed");
         if (section.GetScalar("root") is not { Text.Length: > 0 } root)
         {
             if (section.Path != "ha.backend-defaults" && (section.FindOwn("index") ?? section.FindOwn("fallback")) is { } unused)
@@ -19,13 +23,14 @@ internal static partial class StaticFolderReader
             return null;
         }
 
+        var folder = new StaticFolder(root.Text, index, fallback, user, precompressed);
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");
         else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null)
             section.Reading.Fail(root, "cannot be combined with servers or discovery; use a second backend");
-        else if (!section.Reading.IsOffline && !Directory.Exists(root.Text))
-            section.Reading.Warnings.Add($"{root.Path}: there is no folder {root.Text} on this machine, so requests get 503");
-        return new StaticFolder(root.Text, index, fallback);
+        else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder) is { } fault)
+            section.Reading.Warnings.Add($"{root.Path}: {fault}");
+        return folder;
     }
 
     [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*)?\z")]

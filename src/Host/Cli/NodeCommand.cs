@@ -15,6 +15,7 @@ using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
 using HaActors.Net.Connections;
+using HaActors.Net.Folders;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Programs;
@@ -183,6 +184,8 @@ internal static partial class NodeCommand
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             var folders = DiskMonitor.FoldersOfThisProcess(() => reloader.Current.SessionLog?.File);
             _ = new DiskMonitor(problems, folders, () => proxy.ReadCounters().LostLogLines, DiskMonitor.GetFreeBytes)
+                .RunAsync(signals.StopRequested);
+            _ = new FolderMonitor(problems, () => reloader.Current.Services.Backends, logs.CreateLogger("folders"))
                 .RunAsync(signals.StopRequested);
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));

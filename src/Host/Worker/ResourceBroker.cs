@@ -1,16 +1,16 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text;
+using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Broker;
-using HaActors.Proxy.Folders;
 using HaActors.Proxy.Log;
 
 namespace HaActors.Host.Worker;
 
 /// <summary>
-/// Opens Unix sockets and static files for the workers, with the node's permissions, and only those that the configuration names. The
+/// Opens Unix sockets and static files for the workers, and only those that the configuration names. The
 /// requests are untrusted; see <see cref="BrokerClient"/>. Has its own thread, which never waits for a worker or a disk.
 /// </summary>
 internal sealed class ResourceBroker : IDisposable
@@ -18,9 +18,13 @@ internal sealed class ResourceBroker : IDisposable
     // About 10,000 requests, which may wait during an upgrade.
     private const int QueueBytes = 4 << 20;
 
+    // Each waiting lookup holds a descriptor. A worker sends only a few at a time.
+    private const int MaxFolderBacklog = 64;
+
     private static readonly TimeSpan PauseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly EventFd _wake = new();
+    private readonly Dictionary<string, DiskQueue> _folders = [];
     private Thread? _thread;
     private int _openFiles;
 
@@ -99,10 +103,8 @@ internal sealed class ResourceBroker : IDisposable
             case BrokerRequest.UnixServer:
                 ConnectServer(argument, reply);
                 break;
-            case BrokerRequest.StaticFile when !DiskThreads.IsOverloaded && FileLookup.Parse(argument) is { } lookup
-                && Grants.Allows(lookup.Folder):
-                Interlocked.Increment(ref _openFiles);
-                DiskThreads.Run(() => OpenFile(lookup, reply));
+            case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } lookup && Grants.Allows(lookup.Folder):
+                QueueLookup(lookup, knowsCodings, reply);
                 break;
             case BrokerRequest.Syslog:
                 using (var socket = Syslog?.Connect())
@@ -123,11 +125,27 @@ internal sealed class ResourceBroker : IDisposable
         _ = FileDescriptor.Close(socket);
     }
 
-    private void OpenFile(FileLookup lookup, int reply)
+    private void QueueLookup(FileLookup lookup, bool knowsCodings, int reply)
     {
-        var match = lookup.Open(out var file);
+        if (!_folders.TryGetValue(lookup.Folder.Root, out var queue))
+        {
+            foreach (var (root, _) in _folders.Where(folder => folder.Value.IsIdle))
+                _folders.Remove(root);
+            _folders[lookup.Folder.Root] = queue = new DiskQueue(MaxFolderBacklog);
+        }
+
+        Interlocked.Increment(ref _openFiles);
+        if (queue.TryRun(() => OpenFile(lookup, knowsCodings, reply)))
+            return;
+        Interlocked.Decrement(ref _openFiles);
+        Reply(reply, (byte)FileMatch.Unreadable, -1);
+    }
+
+    private void OpenFile(FileLookup lookup, bool knowsCodings, int reply)
+    {
+        var (match, file, siblings) = lookup.Open();
         using (file)
-            Reply(reply, (byte)match, file?.SafeFileHandle);
+            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file);
         Interlocked.Decrement(ref _openFiles);
     }
 }

@@ -136,7 +136,9 @@ public enum HttpReuse
 }
 
 /// <summary>A folder of static files.</summary>
-/// <param name="Root">An absolute path. It may be a symbolic link, which each request resolves again.</param>
+/// <param name="Root">An absolute path. It may be a symbolic link, which each lookup resolves again.</param>
 /// <param name="Index">The file that stands for its folder; empty for none.</param>
 /// <param name="Fallback">The file, relative to the root, that is served in place of a missing one; empty for none.</param>
-public sealed record StaticFolder(string Root, string Index, string Fallback);
+/// <param name="User">ACCOUNT or ACCOUNT:GROUP, with whose rights the files are read; empty for the default.</param>
+/// <param name="Precompressed">Whether NAME.br and NAME.gz are sent to clients that accept them.</param>
+public sealed record StaticFolder(string Root, string Index, string Fallback, string User = "", bool Precompressed = true);

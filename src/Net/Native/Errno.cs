@@ -13,9 +13,12 @@ internal static class Errno
     public const int AccessDenied = 13;             // EACCES
     public const int Exists = 17;                   // EEXIST
     public const int NoDevice = 19;                 // ENODEV
+    public const int NotAFolder = 20;               // ENOTDIR
     public const int Invalid = 22;                  // EINVAL
     public const int TooManyFilesInSystem = 23;     // ENFILE
     public const int TooManyFiles = 24;             // EMFILE
+    public const int NameTooLong = 36;              // ENAMETOOLONG
+    public const int TooManyLinks = 40;             // ELOOP
     public const int FamilyNotSupported = 97;       // EAFNOSUPPORT
     public const int AddressInUse = 98;             // EADDRINUSE
     public const int AddressNotAvailable = 99;      // EADDRNOTAVAIL

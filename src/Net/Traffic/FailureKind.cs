@@ -26,6 +26,8 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         SessionOutcome.QueueTimeout => ("queue-timeout", "All servers stayed at their maxconn until timeout-queue expired."),
         SessionOutcome.ServerTimeout => ("server-timeout", "The server sent nothing for timeout-server."),
         SessionOutcome.ServerReset => ("server-reset", "The server closed or reset the connection prematurely."),
+        SessionOutcome.ServerDown when Server.Length == 0 =>
+            ("folder", "The backend's folder is missing, cannot be read or does not respond. The status has the cause."),
         SessionOutcome.ServerDown => ("server-down", "The session was closed because its server was marked down."),
         SessionOutcome.ServerHandshakeFailed => ("server-tls", "The TLS handshake with the server failed. Check its certificate."),
         SessionOutcome.BadResponse => ("bad-response", "The server's response was not valid HTTP."),

@@ -1,6 +1,7 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 
 namespace HaActors.Proxy.Cache;
@@ -9,7 +10,7 @@ namespace HaActors.Proxy.Cache;
 /// The caches of a node, by backend. They use only the memory that traffic leaves below <see cref="MemoryPressure.Saving"/>, so a full
 /// cache never slows down or displaces a client. Any thread may call it.
 /// </summary>
-internal sealed class CacheRegistry(ResourceBudget budget)
+internal sealed class CacheRegistry(ResourceBudget budget) : IMemoryRoom
 {
     // Keeps the time that a loop spends on one call at about a millisecond.
     private const int MaxEvictionsPerCall = 1024;
@@ -46,7 +47,6 @@ internal sealed class CacheRegistry(ResourceBudget budget)
         MaxBytes = cache.Settings.MaxSize,
     };
 
-    /// <summary>Evicts responses until the budget has room for more bytes. Returns false if it still has none.</summary>
     public bool TryMakeRoom(int bytes)
     {
         Evict(Ceiling - bytes);

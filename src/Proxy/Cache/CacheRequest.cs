@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Content;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Cache;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Content;
 
 namespace HaActors.Proxy.Cache;
 

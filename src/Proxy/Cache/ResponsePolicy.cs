@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Content;
 
 namespace HaActors.Proxy.Cache;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Content;
 
 namespace HaActors.Proxy.Cache;
 

@@ -1,4 +1,5 @@
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Content;
 
 namespace HaActors.Proxy.Cache;
 

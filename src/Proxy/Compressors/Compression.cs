@@ -135,7 +135,7 @@ internal sealed class Compression
     }
 
     /// <summary>Returns the quality value in thousandths, or -1 if the list does not mention the coding.</summary>
-    private static int QualityOf(ReadOnlySpan<byte> coding, ReadOnlySpan<byte> list)
+    public static int QualityOf(ReadOnlySpan<byte> coding, ReadOnlySpan<byte> list)
     {
         var any = -1;
         while (HeadSyntax.TryReadElement(ref list, out var element))

@@ -1,101 +1,106 @@
 using System.Buffers;
+using HaActors.Net.Folders;
+using HaActors.Net.Native;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
+using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
 
 /// <summary>
-/// Passes a file from the disk threads to a loop, one buffer at a time. The response and the buffer belong to a disk thread while a read
-/// runs. The buffer is not from the loop's pool, because a read may outlast the request and the loop.
+/// Reads a part of a file, one buffer at a time: on the loop if the page cache has it, and otherwise on a disk thread. The buffer is not
+/// from the loop's pool, because a read may outlast the request and the loop.
 /// </summary>
-internal sealed class FileTransfer(EventLoop loop, RequestContext request, FileResponse response) : IContentSource, IAwaitedWork
+internal sealed class FileTransfer : IContentSource
 {
     private const int BufferSize = 64 * 1024;
 
-    private byte[]? _buffer;
+    private readonly EventLoop _loop;
+    private readonly RequestContext _request;
+    private readonly DiskQueue _queue;
+    private readonly SafeFileHandle _file;
+    private readonly long _end;
+    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
+    private long _position;
     private int _available;
     private bool _isReading;
     private bool _isReleased;
 
-    public FileResponse Response => response;
+    /// <param name="file">The transfer disposes of it.</param>
+    public FileTransfer(EventLoop loop, RequestContext request, DiskQueue queue, SafeFileHandle file, (long Start, long End) part)
+    {
+        _loop = loop;
+        _request = request;
+        _queue = queue;
+        _file = file;
+        _position = part.Start;
+        _end = part.End;
+        loop.Memory.Charge(BufferSize);
+    }
 
-    public bool IsComplete => !_isReading && _available == 0 && response.Remaining == 0;
+    public bool IsComplete => _position == _end;
 
     public bool HasFailed { get; private set; }
 
-    public void Start()
-    {
-        loop.Memory.Charge(BufferSize);
-        BeginRead();
-    }
+    private Span<byte> NextPart => _buffer.AsSpan(0, (int)Math.Min(BufferSize, _end - _position));
 
     public ReadOnlyMemory<byte> TakeNext()
     {
         if (_isReading || HasFailed)
             return default;
-        var part = _buffer.AsMemory(0, _available);
+        var count = _available > 0 ? _available : PathCalls.ReadCached(_file, NextPart, _position);
         _available = 0;
-        if (part.IsEmpty)
-            BeginRead();
-        return part;
+        if (count <= 0)
+        {
+            _isReading = true;
+            _queue.Run(Read);
+            return default;
+        }
+
+        _position += count;
+        return _buffer.AsMemory(0, count);
     }
 
     public void Release()
     {
-        if (_isReleased)
-            return;
         _isReleased = true;
-        loop.Memory.Release(BufferSize);
+        _loop.Memory.Release(BufferSize);
         if (!_isReading)
             Close();
     }
 
-    void IAwaitedWork.Cancel(RequestContext waiting) => Release();
-
-    private void BeginRead()
-    {
-        _isReading = true;
-        DiskThreads.Run(Read);
-    }
-
     private void Read()
     {
-        int? count;
+        int count;
         try
         {
-            if (response.Head is null)
-                response.Open();
-            count = response.Remaining > 0 ? response.Read(_buffer ??= ArrayPool<byte>.Shared.Rent(BufferSize)) : 0;
-            if (response.Remaining == 0)
-                response.Dispose();
+            count = RandomAccess.Read(_file, NextPart, _position);
         }
         catch (Exception)
         {
             // Fails the request. An exception that left this thread would end the process.
-            count = null;
+            count = 0;
         }
 
-        loop.PostUnlessStopped(_ => OnRead(count));
+        _loop.PostUnlessStopped(_ => OnRead(count));
     }
 
-    private void OnRead(int? count)
+    /// <param name="count">0 if the disk has failed, or the file has become shorter.</param>
+    private void OnRead(int count)
     {
         _isReading = false;
-        _available = count ?? 0;
-        HasFailed = count is null;
+        _available = count;
+        HasFailed = count == 0;
         if (_isReleased)
             Close();
         else
-            request.Resume();
+            _request.Resume();
     }
 
     private void Close()
     {
-        if (_buffer is not null)
-            ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = null;
-        if (response.IsOpen)
-            DiskThreads.Run(response.Dispose);
+        ArrayPool<byte>.Shared.Return(_buffer);
+        _queue.Run(_file.Dispose);
     }
 }

@@ -1,8 +1,8 @@
 using HaActors.Net.Certificates;
-using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
@@ -10,7 +10,7 @@ namespace HaActors.Proxy.Stages;
 /// <summary>The order of the stages. A request passes them from the top, and a server's response from the bottom.</summary>
 internal static class StageList
 {
-    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, BrokerClient? broker)
+    public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, FileLoader files)
     {
         var passwords = new PasswordChecks(loop);
         return
@@ -26,7 +26,7 @@ internal static class StageList
             new BackendSelectionStage(),
             new BodySizeStage(),
             new RuleStage(RuleOwner.Backend, passwords),
-            new StaticFolderStage(loop, broker),
+            new StaticFolderStage(loop, files),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.
             new CacheStage(loop, loop.Layers.Get<CacheRegistry>()),
         ];

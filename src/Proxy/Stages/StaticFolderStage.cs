@@ -1,46 +1,102 @@
 using System.Text;
-using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Folders;
+using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
-using HaActors.Proxy.Broker;
+using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
 
-/// <summary>Serves the folder of a backend with <c>root</c>. Only requests for such a backend allocate.</summary>
-internal sealed class StaticFolderStage(EventLoop loop, BrokerClient? broker) : RequestStage("static-folder")
+/// <summary>Serves the folder of a backend with <c>root</c>. A file that is in memory is served without allocating or locking.</summary>
+internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : RequestStage("static-folder")
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    // The fetch's own timer resumes the request first.
+    private static readonly TimeSpan Timeout = 2 * DiskQueue.Deadline;
+
+    private readonly FileResponder _responder = new(loop);
 
     public override StageResult OnRequest(RequestContext request)
     {
         if (request.BackendRules?.Folder is not { } folder)
             return StageResult.Continue;
-        if (request.ContentSource is FileTransfer opened)
-            return Respond(request, opened);
+        if (request.ContentSource is FileFetch fetch)
+            return Complete(request, fetch);
         if (request.Head.Method is not (RequestMethod.Get or RequestMethod.Head))
         {
             return request.Respond(
                 "HTTP/1.1 405 Method Not Allowed\r\nAllow: GET, HEAD\r\nContent-Length: 0\r\n\r\n"u8, reason: "a folder is read-only");
         }
 
-        if (request.Client.Trace is not null)
-            return request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
-        if (DiskThreads.IsOverloaded)
-            return request.Fail(503, "too many requests wait for the disk", SessionOutcome.NoResources);
-        var transfer = new FileTransfer(loop, request, new FileResponse(folder, new FileRequest(request), broker));
-        request.ContentSource = transfer;
-        transfer.Start();
-        return request.Suspend(transfer, Timeout);
+        return request.Client.Trace is null
+            ? Serve(request, folder)
+            : request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
     }
 
-    private static StageResult Respond(RequestContext request, FileTransfer transfer)
+    /// <summary>A client that asks for a range, such as a media player, gets the file itself.</summary>
+    private static FileCodings ReadAcceptedCodings(RequestContext request)
     {
-        if (transfer.HasFailed || transfer.Response.ErrorStatus == 503)
-            return request.Fail(503, "the folder cannot be read", SessionOutcome.NoResources);
-        return transfer.Response.Head is { } head
-            ? request.Respond(Encoding.UTF8.GetBytes(head), kind: LocalResponseKind.AsServer)
-            : request.Fail(transfer.Response.ErrorStatus, "the file is not available");
+        var accepted = FileCodings.None;
+        var view = request.View(request.ChangesIfAny);
+        for (var at = 0; view.TryGetNextHeader("accept-encoding"u8, ref at, out var list);)
+        {
+            if (Compression.QualityOf("br"u8, list) > 0)
+                accepted |= FileCodings.Brotli;
+            if (Compression.QualityOf("gzip"u8, list) > 0)
+                accepted |= FileCodings.Gzip;
+        }
+
+        return FileResponder.ReadConditions(request).HasRange ? FileCodings.None : accepted;
+    }
+
+    private StageResult Serve(RequestContext request, StaticFolder settings)
+    {
+        var folder = loader.Cache.GetFolder(settings);
+        var path = request.View(request.ChangesIfAny).RawPath;
+        var key = folder.WriteKey(loop.Memory.HeadBuffer, path);
+        if (key.IsEmpty)
+            return _responder.SendErrorPage(request, 404);
+        var file = loader.Cache.Find(key);
+        var isUsable = file is not null && TryUse(folder, key, file);
+        var coding = file is { Siblings: not FileCodings.None } ? file.SelectCoding(ReadAcceptedCodings(request)) : FileCodings.None;
+        if (coding != FileCodings.None)
+        {
+            ServedFolder.SetCoding(key, coding);
+            var sibling = loader.Cache.Find(key);
+            isUsable &= sibling is not null && TryUse(folder, key, sibling);
+            file = sibling ?? file;
+            ServedFolder.SetCoding(key, FileCodings.None);
+        }
+
+        if (isUsable)
+            return _responder.Respond(request, file);
+        var fetch = new FileFetch(loop, request, loader, folder);
+        if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
+            return _responder.Respond(request, file);
+        request.ContentSource = fetch;
+        return request.Suspend(fetch, Timeout);
+    }
+
+    /// <summary>Returns false if the request must wait for a lookup. Refreshes a file that will soon expire.</summary>
+    private bool TryUse(ServedFolder folder, ReadOnlySpan<byte> key, StaticFile file)
+    {
+        var age = loop.Now - file.CheckedAt;
+        if (age >= FileLoader.MaxAge)
+            return file.RefreshSince != 0 && loop.Now - file.RefreshSince >= FileFetch.StaleAfter;
+        if (age >= FileLoader.RefreshAge && file.TryBeginRefresh(loop.Now))
+            Refresh(folder, key.ToArray(), file.Lookup);
+        return true;
+    }
+
+    private void Refresh(ServedFolder folder, byte[] key, FileLookup lookup) =>
+        folder.Queue.Run(() => loader.Load(key, lookup).Handle?.Dispose());
+
+    private StageResult Complete(RequestContext request, FileFetch fetch)
+    {
+        request.ContentSource = null;
+        var result = _responder.Respond(request, fetch.File, fetch);
+        fetch.Release();
+        return result;
     }
 }

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Host.Worker;
+using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Broker;
@@ -44,10 +45,22 @@ public sealed class ResourceBrokerTests : IDisposable
     public void Only_public_files_inside_the_folder_are_opened(string path, string? content) => Assert.Equal(content, Read(_site, path));
 
     [Fact]
+    public void Worker_of_release_0_3_gets_its_file_without_a_list_of_siblings()
+    {
+        _files.Write("site/index.html.gz", "compressed");
+
+        var reply = _client.Call(BrokerRequest.StaticFile, Encoding.UTF8.GetBytes($"{_site.Root}\0index.html\0\0\0/"), out var file);
+
+        Assert.Equal((byte)FileMatch.Index, reply);
+        Assert.Equal(0, FileDescriptor.Close(file));
+    }
+
+    [Fact]
     public void Folder_must_be_exactly_a_configured_one()
     {
         Assert.Null(Read(_site with { Root = _files.Folder }, "cluster.key"));
         Assert.Null(Read(_site with { Fallback = "index.html" }, "missing"));
+        Assert.Null(Read(_site with { User = "root" }, ""));
     }
 
     [Fact]
@@ -106,8 +119,7 @@ public sealed class ResourceBrokerTests : IDisposable
 
     private string? Read(StaticFolder folder, string path)
     {
-        new FileLookup(folder, path, IsFolder: false).OpenThrough(_client, out var file);
-        using (file)
-            return file is null ? null : new StreamReader(file).ReadToEnd();
+        using var file = FileLoader.OpenThrough(_client, new FileLookup(folder, path, IsFolder: false)).File;
+        return file is null ? null : new StreamReader(new FileStream(file, FileAccess.Read)).ReadToEnd();
     }
 }

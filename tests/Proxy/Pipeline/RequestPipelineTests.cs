@@ -123,7 +123,7 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture();
         proxy.Plane.RunOnEveryLoop((loop, _) =>
-            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null), new FooterStage(), new FooterStage()])));
+            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null!), new FooterStage(), new FooterStage()])));
         var client = proxy.Connect();
         client.SendText($"GET /p HTTP/{version}\r\nHost: a\r\nConnection: close\r\n\r\n");
         var server = proxy.Accept();
@@ -139,7 +139,7 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture(new() { ResponseRules = [new(null, new HttpAction.SetHeader("X", "1"))] });
         proxy.Plane.RunOnEveryLoop((loop, _) =>
-            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null), new FooterStage(), new ContentStage()])));
+            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null!), new FooterStage(), new ContentStage()])));
         var client = new Http2TestPeer(proxy.Connect());
 
         client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/p");

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 
@@ -9,6 +10,8 @@ namespace HaActors.Proxy.Tests.Pipeline;
 
 public sealed class StaticFolderTests : IDisposable
 {
+    private static readonly TimeSpan OneSecond = TimeSpan.FromSeconds(1);
+
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
     private readonly HttpProxyFixture _proxy;
 
@@ -71,15 +74,109 @@ public sealed class StaticFolderTests : IDisposable
         var field = condition + Regex.Match(Send("GET /").ReceiveToEnd(), $"{validator}(.*\n)").Groups[1].Value;
         Assert.StartsWith("HTTP/1.1 304 ", Send("GET /", field).ReceiveToEnd());
         File.SetLastWriteTimeUtc($"{Root}/index.html", DateTime.UnixEpoch);
+        Thread.Sleep(OneSecond);
         Assert.StartsWith("HTTP/1.1 200 ", Send("GET /", field).ReceiveToEnd());
     }
 
     [Fact]
-    public void Fallback_replaces_a_missing_file()
+    public void File_in_memory_is_replaced_within_a_second_of_a_deployment()
+    {
+        File.WriteAllText($"{_folder}/www2/index.html", "second");
+        File.WriteAllText($"{_folder}/www2/new", "new");
+        var text = string.Join(' ', Enumerable.Range(0, 30_000));
+        File.WriteAllText($"{Root}/medium", text);
+        Thread.Sleep(OneSecond * 1.1);
+        var before = _proxy.Plane.ReadResources().MemoryUsed;
+        Assert.EndsWith($"\n{text}", Send("GET /medium").ReceiveToEnd(), StringComparison.Ordinal);
+        Assert.EndsWith($"\n{text[100_000..]}", Send("GET /medium", "Range: bytes=100000-\r\n").ReceiveToEnd(), StringComparison.Ordinal);
+        Assert.InRange(_proxy.Plane.ReadResources().MemoryUsed - before, text.Length, long.MaxValue);
+        Assert.EndsWith("\nwww/index.html", Send("GET /").ReceiveToEnd());
+        Assert.StartsWith("HTTP/1.1 404 ", Send("GET /new").ReceiveToEnd());
+
+        File.Delete(Root);
+        File.CreateSymbolicLink(Root, "www2");
+        Thread.Sleep(OneSecond);
+
+        Assert.EndsWith("\nsecond", Send("GET /").ReceiveToEnd());
+        Assert.EndsWith("\nnew", Send("GET /new").ReceiveToEnd());
+        Assert.StartsWith("HTTP/1.1 404 ", Send("GET /medium").ReceiveToEnd());
+    }
+
+    [Fact]
+    public void Missing_file_keeps_the_connection_and_is_not_a_failure()
+    {
+        var client = _proxy.Connect();
+
+        client.SendText("GET /missing HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+
+        Assert.Matches("(?s)^HTTP/1.1 404 .*Not Found</h1>\nHTTP/1.1 200 ", client.ReceiveToEnd());
+        Assert.Empty(_proxy.Plane.TakeFailures());
+    }
+
+    [Fact]
+    public void Missing_folder_gives_503_with_its_own_reason()
+    {
+        File.Delete(Root);
+
+        Assert.StartsWith("HTTP/1.1 503 ", Send("GET /").ReceiveToEnd());
+
+        Assert.Equal("folder", Assert.Single(_proxy.Plane.TakeFailures()).Kind.Explain().Cause);
+    }
+
+    [Theory]
+    [InlineData("", "(?!.*Content-Encoding).*Vary: Accept-Encoding.*\nwww/a b.css$")]
+    [InlineData("Accept-Encoding: gzip, br\r\n", "text/css.*Content-Encoding: br\r\nVary: Accept-Encoding.*\nbrotli$")]
+    [InlineData("Accept-Encoding: gzip, br;q=0\r\n", "-gzip\".*Content-Encoding: gzip.*\ngzip$")]
+    [InlineData("Accept-Encoding: br\r\nRange: bytes=0-2\r\n", "\nwww$")]
+    public void Precompressed_sibling_is_sent_to_a_client_that_accepts_it(string fields, string pattern)
+    {
+        File.WriteAllText($"{Root}/a b.css.br", "brotli");
+        File.WriteAllText($"{Root}/a b.css.gz", "gzip");
+
+        Assert.Matches($"(?s)^HTTP/1.1 20.*?{pattern}", Send("GET /a%20b.css", fields).ReceiveToEnd());
+    }
+
+    [Fact]
+    public void Sibling_that_is_outdated_or_outside_the_folder_is_ignored()
+    {
+        File.WriteAllText($"{Root}/index.html.gz", "old");
+        File.SetLastWriteTimeUtc($"{Root}/index.html.gz", DateTime.UtcNow.AddMinutes(-1));
+        File.CreateSymbolicLink($"{Root}/index.html.br", "../www2/a");
+
+        Assert.EndsWith("\nwww/index.html", Send("GET /", "Accept-Encoding: gzip, br\r\n").ReceiveToEnd());
+    }
+
+    [Theory]
+    [InlineData("a.m3u8", "application/vnd.apple.mpegurl")]
+    [InlineData("a.MOV", "video/quicktime")]
+    [InlineData("a.wasm", "application/wasm")]
+    [InlineData("a.webmanifest", "application/manifest+json")]
+    [InlineData("a.js", "text/javascript; charset=utf-8")]
+    [InlineData("a.css/b", "application/octet-stream")]
+    public void File_has_the_media_type_of_its_extension(string name, string type) => Assert.Equal(type, MediaTypes.Of(name));
+
+    [Fact]
+    public void Link_may_lead_through_a_hidden_folder()
+    {
+        Directory.CreateDirectory($"{Root}/..2026");
+        File.WriteAllText($"{Root}/..2026/page", "mapped");
+        File.CreateSymbolicLink($"{Root}/..data", "..2026");
+        File.CreateSymbolicLink($"{Root}/page", "..data/page");
+
+        Assert.EndsWith("\nmapped", Send("GET /page").ReceiveToEnd());
+        Assert.StartsWith("HTTP/1.1 404 ", Send("GET /..data/page").ReceiveToEnd());
+    }
+
+    [Theory]
+    [InlineData("/users/7")]
+    [InlineData("/search/.net")]
+    [InlineData("/package/%40scope%2Fname")]
+    [InlineData("/.env")]
+    public void Fallback_replaces_a_missing_or_hidden_file(string path)
     {
         using var proxy = new HttpProxyFixture(pool: new() { Folder = new StaticFolder(Root, "", "index.html") });
         var client = proxy.Connect();
-        client.SendText("GET /users/7 HTTP/1.0\r\n\r\n");
+        client.SendText($"GET {path} HTTP/1.0\r\n\r\n");
         Assert.EndsWith("\nwww/index.html", client.ReceiveToEnd());
     }
 

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 
-namespace HaActors.Proxy.Cache;
+namespace HaActors.Proxy.Content;
 
 /// <summary>Parses the three date formats of RFC 9110 section 5.6.7, ignoring case (RFC 9111 section 4.2).</summary>
 internal static class HttpDate

@@ -1,4 +1,4 @@
-namespace HaActors.Proxy.Cache;
+namespace HaActors.Proxy.Content;
 
 /// <summary>Compares keys by their bytes. The hash has a random seed, so clients cannot choose URLs that collide.</summary>
 internal sealed class ByteKeys : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>

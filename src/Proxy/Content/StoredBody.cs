@@ -1,14 +1,14 @@
 using HaActors.Proxy.Core;
 
-namespace HaActors.Proxy.Cache;
+namespace HaActors.Proxy.Content;
 
 /// <summary>
-/// The content of a stored response. One loop writes it; afterwards it is immutable and all loops read it. It is charged to the budget
+/// The content of a stored response or file. One thread writes it; afterwards it is immutable and all loops read it. It is charged to the budget
 /// while it has a holder, because a slow client keeps it in memory after its eviction. The garbage collector frees it, so a reader that
 /// races with the eviction is safe.
 /// </summary>
 /// <param name="expectedLength">0 if the length is unknown.</param>
-internal sealed class StoredBody(CacheRegistry registry, int expectedLength)
+internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
 {
     // Large enough for the large object heap, where the garbage collector does not copy it while the threads are suspended.
     private const int SegmentSize = 128 * 1024;
@@ -20,7 +20,7 @@ internal sealed class StoredBody(CacheRegistry registry, int expectedLength)
 
     public int Length { get; private set; }
 
-    private ResourceBudget Budget => registry.Budget;
+    private ResourceBudget Budget => room.Budget;
 
     /// <summary>Returns false if there is no room in the budget.</summary>
     public bool TryAppend(ReadOnlySpan<byte> data)
@@ -71,7 +71,7 @@ internal sealed class StoredBody(CacheRegistry registry, int expectedLength)
         var used = Length % SegmentSize;
         var growth = expectedLength > Length ? expectedLength - Length : Math.Max(Math.Max(needed, Length), MinGrowth);
         var size = Math.Min(used + growth, SegmentSize);
-        if (!registry.TryMakeRoom(size - used))
+        if (!room.TryMakeRoom(size - used))
             return false;
         if (used == 0)
             _segments.Add([]);

@@ -1,7 +1,7 @@
 using System.Text;
 using HaActors.Net.Wire.Http1;
 
-namespace HaActors.Proxy.Cache;
+namespace HaActors.Proxy.Content;
 
 /// <summary>Enumerates valid <c>NAME: VALUE</c> lines that end with CRLF.</summary>
 internal ref struct HeaderLines(ReadOnlySpan<byte> lines)

@@ -1,0 +1,79 @@
+using HaActors.Net.Native.Processes;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>
+/// Runs file operations, so that a slow disk blocks neither the event loops nor the thread pool. An operation gets a new thread if none is
+/// idle, so the callers limit their operations; see <see cref="DiskQueue"/>.
+/// </summary>
+internal static class DiskThreads
+{
+    private const int MaxThreads = 512;
+    private const int StackSize = 1024 * 1024;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
+    private static readonly Queue<Action> Waiting = [];
+    private static int _threads;
+    private static int _idle;
+
+    /// <summary>The number of operations that run now, approximately.</summary>
+    public static int Busy => _threads - _idle;
+
+    /// <param name="operation">Must not throw.</param>
+    public static void Run(Action operation)
+    {
+        lock (Waiting)
+        {
+            Waiting.Enqueue(operation);
+            Monitor.Pulse(Waiting);
+            if (Waiting.Count <= _idle || _threads == MaxThreads)
+                return;
+            _threads++;
+            _idle++;
+        }
+
+        try
+        {
+            NamedThread.Create("disk", Work, StackSize).UnsafeStart();
+        }
+        catch (Exception error) when (error is OutOfMemoryException or ThreadStartException)
+        {
+            // The process may have no more threads. The operation waits for the next one that becomes idle.
+            lock (Waiting)
+                Retire();
+        }
+    }
+
+    private static void Work()
+    {
+        while (Take() is { } operation)
+        {
+            operation();
+            lock (Waiting)
+                _idle++;
+        }
+    }
+
+    private static Action? Take()
+    {
+        lock (Waiting)
+        {
+            while (Waiting.Count == 0)
+            {
+                if (Monitor.Wait(Waiting, IdleTimeout) || Waiting.Count > 0)
+                    continue;
+                Retire();
+                return null;
+            }
+
+            _idle--;
+            return Waiting.Dequeue();
+        }
+    }
+
+    private static void Retire()
+    {
+        _threads--;
+        _idle--;
+    }
+}

@@ -1,0 +1,141 @@
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using Microsoft.Win32.SafeHandles;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>The result of a <see cref="FileLookup"/>. The broker sends these numbers.</summary>
+internal enum FileMatch : byte
+{
+    None = 0,
+    File = 1,
+    Index = 2,
+    Fallback = 3,
+    Forbidden = 4,
+    Unreadable = 5,
+}
+
+/// <summary>The precompressed siblings of a file. The broker adds these numbers to a <see cref="FileMatch"/>.</summary>
+[Flags]
+internal enum FileCodings : byte
+{
+    None = 0,
+    Brotli = 0x10,
+    Gzip = 0x20,
+    All = Brotli | Gzip,
+}
+
+/// <param name="File">Null unless the match is a file. The receiver disposes of it.</param>
+/// <param name="Siblings">The codings in which the file also exists.</param>
+internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None);
+
+/// <summary>
+/// Opens the file that a path selects in a static folder. Whatever the path, the result is a public file inside the folder that
+/// <see cref="PathWalk"/> allows. May block.
+/// </summary>
+/// <param name="Relative">Decoded, and without a slash at either end. Null for a path that can only get the fallback.</param>
+/// <param name="IsFolder">True if the request's path ends with a slash, so that it cannot name a file.</param>
+/// <param name="Coding">The sibling to open in place of the file, if the result lists it.</param>
+internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool IsFolder, FileCodings Coding = FileCodings.None)
+{
+    private const string Hidden = ".";
+
+    /// <summary>See <see cref="ThreadRights"/>.</summary>
+    public bool MaySwitch { get; init; } = true;
+
+    /// <param name="path">The path of a request, not decoded.</param>
+    public static FileLookup ForPath(StaticFolder folder, string path)
+    {
+        var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString).ToArray();
+        return new FileLookup(folder, segments.All(IsPublic) ? string.Join('/', segments) : null, IsFolder: path.EndsWith('/'));
+    }
+
+    /// <summary>Reads a request to the broker; null if it is not valid.</summary>
+    /// <param name="knowsCodings">False for a worker of release 0.3, which sends only the first five fields.</param>
+    public static FileLookup? Parse(ReadOnlySpan<byte> request, out bool knowsCodings)
+    {
+        var fields = Encoding.UTF8.GetString(request).Split('\0');
+        knowsCodings = fields.Length > 5;
+        string[] all = knowsCodings ? fields : [.. fields, "", "on", "0"];
+        if (all is not [var root, var index, var fallback, var relative, var end, var user, var precompressed, var coding])
+            return null;
+        if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))
+            return null;
+        var folder = new StaticFolder(root, index, fallback, user, precompressed == "on");
+        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted);
+    }
+
+    public byte[] ToRequest() => Encoding.UTF8.GetBytes(string.Join(
+        '\0',
+        [
+            Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
+            Folder.Precompressed ? "on" : "", $"{(int)Coding}",
+        ]));
+
+    /// <summary>Returns the name of the file that a match stands for, relative to the root.</summary>
+    public string NameOf(FileMatch match) => match switch
+    {
+        FileMatch.Index => Path.Join(Relative, Folder.Index),
+        FileMatch.Fallback => Folder.Fallback.TrimStart('/'),
+        _ => Relative!,
+    };
+
+    public FoundFile Open()
+    {
+        if (FileAccount.Find(Folder.User) is not { } account)
+            return new FoundFile(FileMatch.Unreadable);
+        using var walk = new PathWalk(account, MaySwitch && ThreadRights.CanSwitch);
+        if (walk.FindRoot(Folder.Root) is not { } root)
+            return new FoundFile(walk.Error == Errno.AccessDenied ? FileMatch.Forbidden : FileMatch.Unreadable);
+        var found = Relative is null ? default : OpenPath(walk, root, walk.Find(root, Relative));
+        return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback, walk.Find(root, NameOf(FileMatch.Fallback))) : found;
+    }
+
+    // An encoded slash is refused, because rules may not have read it as a separator.
+    private static bool IsPublic(string segment) => segment is [not '.', ..] or ".well-known" && segment.AsSpan().IndexOfAny('/', '\0') < 0;
+
+    // A link may lead through a hidden folder, as in a Kubernetes volume, but not to a hidden file.
+    private static bool IsServable(PathEntry root, PathEntry file) => file.Status.IsRegular && file.IsWithin(root) && IsPublic(file.Name);
+
+    private static FileMatch Classify(int error) => error switch
+    {
+        Errno.NoEntry or Errno.NotAFolder or Errno.NameTooLong or Errno.TooManyLinks or Errno.Invalid => FileMatch.None,
+        Errno.AccessDenied => FileMatch.Forbidden,
+        _ => FileMatch.Unreadable,
+    };
+
+    private FoundFile OpenPath(PathWalk walk, PathEntry root, PathEntry? entry) => entry switch
+    {
+        { Status.IsFolder: true } => Open(walk, root, FileMatch.Index, walk.Find(entry, Folder.Index.TrimStart('/'))),
+        not null when IsFolder => new FoundFile(FileMatch.None),
+        _ => Open(walk, root, FileMatch.File, entry),
+    };
+
+    /// <param name="entry">Null if the walk has failed.</param>
+    private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match, PathEntry? entry)
+    {
+        if (entry is not null && !IsServable(root, entry))
+            return new FoundFile(FileMatch.None);
+        if (entry is null || walk.OpenRead(entry) is not { } file)
+            return new FoundFile(Classify(walk.Error));
+        var found = new FoundFile(match, file);
+        if (!Folder.Precompressed)
+            return found;
+        found = AddSibling(found, FileCodings.Brotli, ".br");
+        return AddSibling(found, FileCodings.Gzip, ".gz");
+
+        // An older sibling was probably made from an earlier version of the file.
+        FoundFile AddSibling(FoundFile known, FileCodings coding, string suffix)
+        {
+            if (walk.Find(root, NameOf(match) + suffix) is not { } sibling || !IsServable(root, sibling)
+                || sibling.Status.ModifiedSeconds < entry.Status.ModifiedSeconds || walk.OpenRead(sibling) is not { } opened)
+            {
+                return known;
+            }
+
+            (coding == Coding ? known.File! : opened).Dispose();
+            return known with { File = coding == Coding ? opened : known.File, Siblings = known.Siblings | coding };
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using System.Runtime.InteropServices;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>Finds out whether a static folder, its index and its fallback can be read as they would be for a request.</summary>
+public static class FolderProbe
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
+    private static Task _overdue = Task.CompletedTask;
+
+    /// <summary>Like <see cref="FindFault"/>, but waits only briefly. Probes nothing while an earlier probe still hangs.</summary>
+    public static string? FindFaultInTime(StaticFolder folder)
+    {
+        if (!Volatile.Read(ref _overdue).IsCompleted)
+            return null;
+        var probe = Begin(folder);
+        if (probe.Wait(Timeout))
+            return probe.Result;
+        Volatile.Write(ref _overdue, probe);
+        return DescribeHang(folder);
+    }
+
+    internal static string DescribeHang(StaticFolder folder) => $"the folder {folder.Root} does not respond. Check its disk or mount";
+
+    internal static Task<string?> Begin(StaticFolder folder)
+    {
+        var result = new TaskCompletionSource<string?>();
+        DiskThreads.Run(() => result.SetResult(FindFault(folder)));
+        return result.Task;
+    }
+
+    /// <summary>Returns a sentence without its full stop, or null if the folder can be served. May block.</summary>
+    private static string? FindFault(StaticFolder folder)
+    {
+        if (FileAccount.Find(folder.User) is not { } account)
+            return $"the file-user {folder.User} does not exist on this machine, so requests for {folder.Root} get 503";
+        using var walk = new PathWalk(account, ThreadRights.CanSwitch);
+        if (walk.FindRoot(folder.Root) is not { } root)
+            return Describe(folder, walk);
+        foreach (var name in new[] { folder.Index, folder.Fallback })
+        {
+            if (walk.Find(root, name.TrimStart('/')) is not { Status.IsRegular: true } entry)
+                continue;
+            using var file = walk.OpenRead(entry);
+            if (file is null && walk.Error != Errno.NoEntry)
+                return Describe(folder, walk);
+        }
+
+        return null;
+    }
+
+    // The names on the path come from the owner of the folder.
+    private static string Describe(StaticFolder folder, PathWalk walk) => walk.Error switch
+    {
+        Errno.NoEntry or Errno.NotAFolder => $"there is no folder {folder.Root} on this machine, so requests get 503",
+        Errno.AccessDenied => $"the folder {folder.Root} cannot be read, so requests get 403: {PrintableText.From(walk.Denial)}. "
+            + "Change the permissions or file-user",
+        _ => $"the folder {folder.Root} cannot be read, so requests get 503: {Marshal.GetPInvokeErrorMessage(walk.Error)}",
+    };
+}

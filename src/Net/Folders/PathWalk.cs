@@ -1,0 +1,168 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using HaActors.Net.Native;
+using HaActors.Net.Native.Sandbox;
+using Microsoft.Win32.SafeHandles;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>A file or folder that a <see cref="PathWalk"/> has reached.</summary>
+/// <param name="Parent">The folder that really contains it; null for the root of the file system.</param>
+/// <param name="Owners">The unprivileged owners of the folders and links that have led here.</param>
+internal sealed record PathEntry(
+    SafeFileHandle Handle, FileStatus Status, string Name, PathEntry? Parent, ImmutableArray<FileAccount> Owners)
+{
+    public string Path => Parent is null ? "/" : System.IO.Path.Join(Parent.Path, Name);
+
+    public bool IsWithin(PathEntry folder) => Status.IsSameFile(folder.Status) || Parent?.IsWithin(folder) == true;
+}
+
+/// <summary>
+/// Resolves paths like the kernel, but one name at a time, so that no link can change between its check and its use. Each step needs the
+/// rights of the account, and also those of everybody who owns an earlier folder or link, and so could have redirected the path. May
+/// block. Used by one thread; see <see cref="ThreadRights"/>.
+/// </summary>
+internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposable
+{
+    // Limits the descriptors of one lookup, and ends a loop of links.
+    private const int MaxSteps = 256;
+
+    private const int WritableByOthers = 0x12, Sticky = 0x200;      // S_IWGRP | S_IWOTH; S_ISVTX
+
+    private readonly ThreadRights _rights = new(maySwitch);
+    private readonly List<SafeFileHandle> _handles = [];
+
+    // The parents of the configured folder that only the node's account controls, such as /root. The operator has chosen that part of
+    // the path, so the account need not be able to enter them.
+    private readonly List<FileStatus> _trusted = [];
+    private bool _isTrusted;
+
+    /// <summary>The errno of the last call that returned null.</summary>
+    public int Error { get; private set; }
+
+    /// <summary>Names the account and the file if <see cref="Error"/> is EACCES.</summary>
+    public string Denial { get; private set; } = "";
+
+    /// <summary>Finds the configured folder, and checks that it may be entered.</summary>
+    public PathEntry? FindRoot(string path)
+    {
+        _isTrusted = true;
+        var root = Find(null, path);
+        _isTrusted = false;
+        if (root is null)
+            return null;
+        _trusted.RemoveAll(folder => folder.IsSameFile(root.Status));
+        return Step(root, ".");
+    }
+
+    /// <summary>Follows a path, with all its links.</summary>
+    /// <param name="start">Null only for an absolute path.</param>
+    public PathEntry? Find(PathEntry? start, string path)
+    {
+        var at = path.StartsWith('/') ? Enter(_rights.Locate(null, null, default, "/"), "", null, start?.Owners ?? []) : start;
+        foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (at is not null)
+                at = Step(at, name);
+            if (at is { Status.IsLink: true })
+                at = Follow(at);
+        }
+
+        return at;
+    }
+
+    /// <summary>Opens a regular file. The caller disposes of it.</summary>
+    public SafeFileHandle? OpenRead(PathEntry file)
+    {
+        foreach (var owner in file.Owners.Where(owner => owner.Identity.User != file.Status.User))
+        {
+            using var opened = _rights.OpenRead(owner, file.Handle, file.Status);
+            if (opened is null)
+                return Fail<SafeFileHandle>(owner, "read", file);
+        }
+
+        return _rights.OpenRead(account, file.Handle, file.Status) ?? Fail<SafeFileHandle>(account, "read", file);
+    }
+
+    public void Dispose()
+    {
+        _rights.Dispose();
+        _handles.ForEach(handle => handle.Dispose());
+    }
+
+    private PathEntry? Follow(PathEntry link) => PathCalls.ReadLink(link.Handle) is { } target
+        ? Find(link.Parent! with { Owners = link.Owners }, target)
+        : Fail(Marshal.GetLastPInvokeError());
+
+    private PathEntry? Step(PathEntry folder, string name)
+    {
+        if (!folder.Status.IsFolder)
+            return Fail(Errno.NotAFolder);
+        if (_handles.Count >= MaxSteps)
+            return Fail(Errno.TooManyLinks);
+        // An owner could give itself the right.
+        foreach (var owner in folder.Owners.Where(owner => owner.Identity.User != folder.Status.User))
+        {
+            using var entered = _rights.Locate(owner, folder.Handle, folder.Status, ".");
+            if (entered is null)
+                return Fail<PathEntry>(owner, "enter", folder);
+        }
+
+        if (_isTrusted)
+            _trusted.Add(folder.Status);
+        var own = name == ".." ? "." : name;
+        var found = _rights.Locate(account, folder.Handle, folder.Status, own);
+        if (found is null && _rights.Error == Errno.AccessDenied && _trusted.Exists(each => each.IsSameFile(folder.Status)))
+            found = _rights.Locate(null, folder.Handle, folder.Status, own);
+        if (found is null)
+            return Fail<PathEntry>(account, "enter", folder);
+        _isTrusted &= (folder.Status.Mode & WritableByOthers) == 0 || (folder.Status.Mode & Sticky) != 0;
+        if (own != ".")
+            return Enter(found, name, folder, folder.Owners);
+        _handles.Add(found);
+        return name == "." ? folder : (folder.Parent ?? folder) with { Owners = folder.Owners };
+    }
+
+    private PathEntry? Enter(SafeFileHandle? handle, string name, PathEntry? parent, ImmutableArray<FileAccount> owners)
+    {
+        if (handle is null)
+            return Fail(_rights.Error);
+        _handles.Add(handle);
+        if (PathCalls.ReadStatus(handle) is not { } status)
+            return Fail(Marshal.GetLastPInvokeError());
+        if (!status.IsRegular && status.User != 0 && status.User != FileIdentity.Own.User)
+        {
+            _isTrusted = false;
+            if (!owners.Any(owner => owner.Identity.User == status.User))
+                owners = owners.Add(FindOwner(status.User));
+        }
+
+        return new PathEntry(handle, status, name, parent, owners);
+    }
+
+    private FileAccount FindOwner(uint user)
+    {
+        // A directory service may start threads, or read files of root.
+        _rights.Dispose();
+        return FileAccount.OfOwner(user);
+    }
+
+    private PathEntry? Fail(int error)
+    {
+        Error = error;
+        return null;
+    }
+
+    private T? Fail<T>(FileAccount denied, string action, PathEntry entry)
+        where T : class
+    {
+        Error = _rights.Error == Errno.NotPermitted ? Errno.AccessDenied : _rights.Error;
+        if (Error == Errno.AccessDenied)
+        {
+            var role = ReferenceEquals(denied, account) ? "the file-user" : "which owns a folder or link on the path";
+            Denial = $"{denied.Name}, {role}, may not {action} {entry.Path}";
+        }
+
+        return null;
+    }
+}

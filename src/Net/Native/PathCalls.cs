@@ -1,0 +1,105 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace HaActors.Net.Native;
+
+/// <summary>The result of statx(2). Two equal values describe the same version of the same file.</summary>
+/// <param name="Modified">In nanoseconds since 1970, like <paramref name="Changed"/>.</param>
+internal readonly record struct FileStatus(
+    ulong Device, ulong Inode, int Mode, uint User, uint Group, long Length, Int128 Modified, Int128 Changed)
+{
+    private const int TypeMask = 0xF000;            // S_IFMT, linux/stat.h
+
+    public bool IsFolder => (Mode & TypeMask) == 0x4000;
+
+    public bool IsRegular => (Mode & TypeMask) == 0x8000;
+
+    public bool IsLink => (Mode & TypeMask) == 0xA000;
+
+    public long ModifiedSeconds => (long)(Modified / 1_000_000_000);
+
+    public bool IsSameFile(in FileStatus other) => Device == other.Device && Inode == other.Inode;
+}
+
+/// <summary>
+/// Resolves a path one name at a time, with descriptors that only locate a file (O_PATH). The calls may block on the disk. A failed call
+/// returns null and leaves errno in <see cref="Marshal.GetLastPInvokeError"/>.
+/// </summary>
+internal static unsafe partial class PathCalls
+{
+    private const int CurrentFolder = -100;                     // AT_FDCWD, linux/fcntl.h
+    private const int EmptyPath = 0x1000;                       // AT_EMPTY_PATH
+    private const int PathOnly = 0x20_0000 | 0x8_0000;          // O_PATH | O_CLOEXEC
+    private const int ReadOnly = 0x100 | 0x800 | 0x8_0000;      // O_RDONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC
+    private const int MaxPathLength = 4096;                     // PATH_MAX
+
+    // O_DIRECTORY and O_NOFOLLOW, asm/fcntl.h.
+    private static readonly int OnlyFolder = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x4000 : 0x1_0000;
+    private static readonly int NoFollow = OnlyFolder << 1;
+
+    /// <summary>Locates a name in a folder, without following a link.</summary>
+    /// <param name="folder">Null for an absolute name.</param>
+    public static SafeFileHandle? Locate(SafeFileHandle? folder, string name)
+    {
+        var at = folder is null ? CurrentFolder : NumberOf(folder);
+        // Only a lookup that asks for a folder triggers an automount.
+        var descriptor = openat(at, name, PathOnly | NoFollow | OnlyFolder);
+        if (descriptor < 0 && Marshal.GetLastPInvokeError() == Errno.NotAFolder)
+            descriptor = openat(at, name, PathOnly | NoFollow);
+        return Own(descriptor);
+    }
+
+    /// <summary>Opens a located file for reading, with the rights of the calling thread.</summary>
+    public static SafeFileHandle? OpenRead(SafeFileHandle located) =>
+        Own(openat(CurrentFolder, $"/proc/self/fd/{NumberOf(located)}", ReadOnly));
+
+    public static string? ReadLink(SafeFileHandle link)
+    {
+        var target = stackalloc byte[MaxPathLength];
+        var length = (int)readlinkat(NumberOf(link), "", target, MaxPathLength);
+        return length < 0 ? null : Marshal.PtrToStringUTF8((nint)target, length);
+    }
+
+    public static FileStatus? ReadStatus(SafeFileHandle file)
+    {
+        const uint basic = 0x7ff;       // STATX_BASIC_STATS
+        // struct statx has 256 bytes, and the same layout on every architecture.
+        var status = stackalloc ulong[32];
+        if (statx(NumberOf(file), "", EmptyPath, basic, status) != 0)
+            return null;
+        var words = (uint*)status;
+        return new FileStatus(
+            status[17], status[4], ((ushort*)status)[14], words[5], words[6], (long)status[5], TimeAt(status + 14), TimeAt(status + 12));
+    }
+
+    /// <summary>Reads what the page cache holds, without waiting for the disk (RWF_NOWAIT).</summary>
+    /// <returns>The number of bytes; 0 or less if an ordinary read is needed.</returns>
+    public static int ReadCached(SafeFileHandle file, Span<byte> buffer, long offset)
+    {
+        const int noWait = 0x8;
+        fixed (byte* start = buffer)
+        {
+            var vector = stackalloc nint[] { (nint)start, buffer.Length };
+            var number = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 286 : 327;      // preadv2
+            return (int)syscall(number, NumberOf(file), vector, 1, (nint)offset, 0, noWait);
+        }
+    }
+
+    private static Int128 TimeAt(ulong* timestamp) => ((Int128)(long)timestamp[0] * 1_000_000_000) + (uint)timestamp[1];
+
+    private static int NumberOf(SafeFileHandle file) => (int)file.DangerousGetHandle();
+
+    private static SafeFileHandle? Own(int descriptor) => descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
+
+    [LibraryImport(FileDescriptor.Libc, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int openat(int folder, string path, int flags);
+
+    [LibraryImport(FileDescriptor.Libc, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint readlinkat(int folder, string path, byte* buffer, nuint size);
+
+    [LibraryImport(FileDescriptor.Libc, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int statx(int folder, string path, int flags, uint mask, ulong* status);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial nint syscall(nint number, nint file, nint* vectors, nint count, nint offsetLow, nint offsetHigh, nint flags);
+}

@@ -1,0 +1,77 @@
+using System.Text;
+using HaActors.Net.Folders;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Content;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Rules;
+
+namespace HaActors.Proxy.Folders;
+
+/// <summary>Turns the result of a lookup into the response that a web server would send. Used only on the loop's thread.</summary>
+internal sealed class FileResponder(EventLoop loop)
+{
+    private readonly ContentResponder _content = new(loop);
+
+    /// <summary>The folder counts as a server that is down.</summary>
+    public static StageResult Fail(RequestContext request) => request.Fail(503, "the folder cannot be read", SessionOutcome.ServerDown);
+
+    public static RequestConditions ReadConditions(RequestContext request)
+    {
+        var conditions = new RequestConditions(request.Head.Method == RequestMethod.Head);
+        var bytes = request.Bytes;
+        foreach (ref readonly var field in request.Head.Fields)
+        {
+            if (!field.Dropped)
+                conditions.Add(bytes.Slice(field.Start, field.NameLength), bytes.Slice(field.ValueStart, field.ValueLength));
+        }
+
+        if (request.ChangesIfAny is { } changes)
+            conditions.AddLines(changes.Headers.All);
+        return conditions;
+    }
+
+    /// <param name="fetch">Has the open file, if the content is not in memory.</param>
+    public StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null) => file?.Match switch
+    {
+        null or FileMatch.Unreadable => Fail(request),
+        FileMatch.None => SendErrorPage(request, 404),
+        FileMatch.Forbidden => SendErrorPage(request, 403),
+        FileMatch.Index when request.Head.Path(request.Bytes) is not [.., (byte)'/'] => RedirectToFolder(request),
+        _ => SendFile(request, file!, fetch),
+    };
+
+    private static StageResult RedirectToFolder(RequestContext request)
+    {
+        var path = request.Head.Path(request.Bytes);
+        var name = Encoding.Latin1.GetString(path[(path.LastIndexOf((byte)'/') + 1)..]);
+        var query = Encoding.Latin1.GetString(request.Head.Query(request.Bytes));
+        var head = $"HTTP/1.1 301 Moved Permanently\r\nLocation: ./{name}/{query}\r\nContent-Length: 0\r\n\r\n";
+        return request.Respond(Encoding.Latin1.GetBytes(head), kind: LocalResponseKind.AsServer);
+    }
+
+    /// <summary>Sends the page as a server would: response rules apply, the connection stays open, and no failure is counted.</summary>
+    public StageResult SendErrorPage(RequestContext request, int status)
+    {
+        var page = request.Http.GetErrorPage(status, request.Backend);
+        if (page.IsEmpty)
+            return request.Fail(status, "the file is not available");
+        if (request.Http.RequestIdHeader.Length > 0)
+            page = ErrorResponses.WithRequestId(page, status, request.Http.RequestIdHeader, ref request.Id, loop.Memory.HeadBuffer);
+        var headLength = page.IndexOf("\r\n\r\n"u8) + 4;
+        return request.Respond(page[..headLength], page[headLength..].ToArray(), kind: LocalResponseKind.AsServer);
+    }
+
+    private StageResult SendFile(RequestContext request, StaticFile file, FileFetch? fetch)
+    {
+        var writer = new HeadWriter(loop.Memory.HeadBuffer);
+        var part = ContentResponder.WriteHead(ref writer, ReadConditions(request), file.Head, file.Status.Length, needsExactDate: true);
+        writer.Add("\r\n"u8);
+        if (file.Body is { } body)
+            return _content.Respond(request, writer.Written, body, part);
+        if (part.Start < part.End)
+            request.ContentSource = new FileTransfer(loop, request, fetch!.Folder.Queue, fetch.TakeHandle(), part);
+        return request.Respond(writer.Written, kind: LocalResponseKind.AsServer);
+    }
+}

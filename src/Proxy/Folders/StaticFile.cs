@@ -1,0 +1,63 @@
+using System.Text;
+using HaActors.Net.Folders;
+using HaActors.Net.Native;
+using HaActors.Proxy.Content;
+
+namespace HaActors.Proxy.Folders;
+
+/// <summary>The result of one lookup, prepared for responses. Shared by all loops; the next lookup replaces it.</summary>
+/// <param name="checkedAt">The loop time at which the lookup began.</param>
+internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checkedAt)
+{
+    // The objects, the strings and the table entry around the bytes.
+    private const int Bookkeeping = 640;
+
+    // The years 1970 to 9999, in nanoseconds. A file system can store other times.
+    private static readonly Int128 MaxModified = (Int128)DateTimeOffset.MaxValue.ToUnixTimeSeconds() * 1_000_000_000;
+
+    private long _refreshSince;
+
+    public FileLookup Lookup => lookup;
+
+    public FileMatch Match => match;
+
+    public long CheckedAt => checkedAt;
+
+    public FileCodings Siblings { get; init; }
+
+    public FileStatus Status { get; init; }
+
+    /// <summary>See <see cref="ContentResponder.WriteHead"/>. Empty if there is no file.</summary>
+    public byte[] Head { get; init; } = [];
+
+    /// <summary>Null if the content is not in memory.</summary>
+    public StoredBody? Body { get; init; }
+
+    /// <summary>The loop time at which the next lookup began; 0 if none has.</summary>
+    public long RefreshSince => Volatile.Read(ref _refreshSince);
+
+    public int SizeWithoutBody => Bookkeeping + Head.Length + (2 * (lookup.Relative?.Length ?? 0));
+
+    public static byte[] CreateHead(FileLookup lookup, in FoundFile found, in FileStatus status)
+    {
+        var modified = DateTimeOffset.UnixEpoch.AddTicks((long)(Int128.Clamp(status.Modified, 0, MaxModified) / 100));
+        var coding = (found.Siblings & lookup.Coding) switch
+        {
+            FileCodings.Brotli => "br",
+            FileCodings.Gzip => "gzip",
+            _ => null,
+        };
+        return Encoding.ASCII.GetBytes(
+            $"HTTP/1.1 200 OK\r\nETag: \"{modified.Ticks:x}-{status.Length:x}{(coding is null ? "" : $"-{coding}")}\"\r\n"
+            + $"Last-Modified: {modified:r}\r\nContent-Type: {MediaTypes.Of(lookup.NameOf(found.Match))}\r\nAccept-Ranges: bytes\r\n"
+            + (coding is null ? "" : $"Content-Encoding: {coding}\r\n")
+            + (found.Siblings == FileCodings.None ? "" : "Vary: Accept-Encoding\r\n"));
+    }
+
+    /// <summary>Returns the sibling to send to a client, or None.</summary>
+    public FileCodings SelectCoding(FileCodings accepted) =>
+        (Siblings & accepted) == FileCodings.All ? FileCodings.Brotli : Siblings & accepted;
+
+    /// <summary>Returns true to the first caller only.</summary>
+    public bool TryBeginRefresh(long now) => RefreshSince == 0 && Interlocked.CompareExchange(ref _refreshSince, now, 0) == 0;
+}
