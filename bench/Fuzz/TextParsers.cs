@@ -75,7 +75,7 @@ internal static class TextParsers
         var errors = new List<ConfigError>();
         var config = new ConfigText(text, [.. lines], []);
         return ConfigTree.Parse(config, errors) is { } root
-            ? 1000 + ScoreStructure(root) + RepeatedKeys.Find(config).Count()
+            ? 1000 + ScoreStructure(root) + RepeatedKeys.FindErrors(config).Count()
             : HashErrorMessage(errors[0].Rule);
     }
 

@@ -9,21 +9,15 @@ namespace HaActors.Config;
 /// </param>
 internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 {
-    // The paths that cannot change while the node runs: its identity, its cluster settings and its actor system settings.
-    private static readonly string[] FixedAtStart =
-    [
-        "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster",
-        "ha.node.memory-budget-mb", "ha.node.max-descriptors",
-        "ha.admin.petabridge",
-        "ha.replication.max-events", "ha.replication.max-backlog-mb", "akka",
-    ];
-
     private const string Backends = "ha.backends.";
 
     public bool IsEmpty => Paths.IsEmpty;
 
     /// <summary>The changed paths that require a restart.</summary>
-    public IEnumerable<string> NeedRestart => Paths.Where(path => FixedAtStart.Any(start => IsAtOrBelow(path, start)));
+    public IEnumerable<string> NeedRestart => Paths.Where(path => ConfigSchema.NeedsRestart(path.Split('.')));
+
+    /// <summary>True if a rule, login, limit or list of clients has changed.</summary>
+    public bool ChangesAccess => Paths.Any(path => ConfigSchema.ControlsAccess(path.Split('.')));
 
     /// <summary>The changed backends, or null if anything outside the backends changed.</summary>
     public ImmutableHashSet<string>? BackendsOnly =>
@@ -67,7 +61,4 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
 
     private static Dictionary<string, string> IndexByPath(IEnumerable<WrittenValue> values) =>
         values.ToDictionary(value => value.Path, value => value.Value);
-
-    private static bool IsAtOrBelow(string path, string start) =>
-        path == start || path.StartsWith(start + ".", StringComparison.Ordinal);
 }

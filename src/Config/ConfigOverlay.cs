@@ -4,7 +4,11 @@ namespace HaActors.Config;
 
 /// <summary>A parsed configuration file.</summary>
 /// <param name="Folder">The folder of the file. Empty if the text is not from a file.</param>
-internal sealed record ConfigDocument(ConfigObject Root, string Folder);
+internal sealed record ConfigDocument(ConfigObject Root, string Folder)
+{
+    /// <summary>The full paths of the file and its includes.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+}
 
 /// <summary>Returns the overlay that a node of the cluster has to run, or null if there is none or it cannot be loaded.</summary>
 internal delegate ConfigOverlay? FindOverlay(string cluster, out string? error);
@@ -18,37 +22,36 @@ internal delegate ConfigOverlay? FindOverlay(string cluster, out string? error);
 /// <param name="Effective">The same values, with the names of files replaced by those of this node's copies.</param>
 internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObject Effective)
 {
-    /// <summary>The number of segments in the path of a VIP, frontend, backend or track, such as <c>ha.vips.web</c>.</summary>
-    private const int EntryDepth = 3;
-
     public IReadOnlyList<CopiedFile> Files { get; init; } = [];
 
     /// <summary>Takes the local keys from <paramref name="own"/> and all others from <paramref name="shared"/>.</summary>
     public static ConfigObject Merge(ConfigObject shared, ConfigObject own) =>
-        (ConfigObject)Merge(shared, own, SharedConfig.LocalKeysOf(own), depth: 0)!;
+        (ConfigObject)Merge(shared, own, LocalKeys.Of(own), path: [])!;
 
-    private static ConfigValue? Merge(ConfigValue? shared, ConfigValue? own, Func<string, bool> isLocal, int depth)
+    private static ConfigValue? Merge(ConfigValue? shared, ConfigValue? own, LocalKeys local, string[] path)
     {
-        var either = (shared ?? own)!;
-        if (isLocal(either.Path))
+        if (local.Contains(path))
             return own;
-
-        // If a VIP, frontend, backend or track exists in only one of the two configurations, the shared configuration decides. An entry
-        // that is missing from the shared configuration is removed, even if the node's file has local keys for it. An entry that exists
-        // only in the shared configuration is copied completely.
-        var isOneSidedEntry = depth == EntryDepth && (shared is null || own is null)
-            && either.Path.Split('.')[1] is "vips" or "frontends" or "backends" or "track";
-        if (either is not ConfigObject block || isOneSidedEntry)
+        if ((shared ?? own) is not ConfigObject block)
             return shared;
+
+        // The shared configuration decides which entries exist. One that it lacks is removed with its local keys.
+        if (ConfigSchema.KindOf(path) is { } kind)
+        {
+            if (own is null && kind.IsCopiedWhole)
+                return shared;
+            if (shared is null && !kind.DefiningKeys.Any(key => block.Find(key) is not null && local.Contains([.. path, key])))
+                return null;
+        }
 
         var (sharedFields, ownFields) = (FieldsOf(shared), FieldsOf(own));
         var fields = from key in sharedFields.Keys.Union(ownFields.Keys)
-                     let value = Merge(sharedFields.GetValueOrDefault(key), ownFields.GetValueOrDefault(key), isLocal, depth + 1)
+                     let value = Merge(sharedFields.GetValueOrDefault(key), ownFields.GetValueOrDefault(key), local, [.. path, key])
                      where value is not null
                      select KeyValuePair.Create(key, value);
         var merged = block with { Fields = [.. fields] };
         // Drop a block that the merge has left empty. Keep it if the operator wrote it empty, because that can turn a feature on.
-        return merged.Fields.IsEmpty && depth > 0 && shared is not ConfigObject { Fields.IsEmpty: true } ? null : merged;
+        return merged.Fields.IsEmpty && path.Length > 0 && shared is not ConfigObject { Fields.IsEmpty: true } ? null : merged;
     }
 
     private static OrderedDictionary<string, ConfigValue> FieldsOf(ConfigValue? value) => new((value as ConfigObject)?.Fields ?? []);

@@ -78,7 +78,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Fields =
             [
                 .. from field in block.Fields
-                   where field.Value.Path == "ha" || SharedConfig.MachineBlocks.Contains(field.Value.Path)
+                   where field.Value.Path == "ha" || ConfigSchema.MachineBlocks.Contains(field.Value.Path)
                    select field.Value is ConfigObject { Path: "ha" } ha ? new(field.Key, Filter(ha)) : field,
             ],
         };
@@ -90,19 +90,23 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         if (errors.Count > 0 || ConfigTree.Parse(text, errors) is not { } root)
             return new ConfigResult(null, [.. errors], [], []);
 
-        var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!);
+        var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!)
+        {
+            Files = [.. text.Files.Select(each => each.FullPath).Where(path => path.Length > 0)],
+        };
         string? failure = null;
         var overlay = ApplyReader.FindCluster(root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;
         if (failure is not null)
             return ConfigResult.WithoutRevision(own, failure);
 
-        var result = Read(own, overlay, RepeatedKeys.Find(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
+        var result = Read(own, overlay, RepeatedKeys.FindErrors(text).Concat(ReplacedRules.FindErrors(text, root)), revision);
         // If a configuration from "config apply" is overlaid, the rules in this file are not in use, so no warnings are reported for them.
         if (result.Overlay is not null)
             return result;
         var emptyIncludes = text.Files.Skip(1).Where(each => each.Text.Length == 0)
             .Select(each => ConfigReadContext.DescribeEmpty(each.FullPath));
-        return result with { Warnings = [.. result.Warnings, .. emptyIncludes, .. ReplacedRules.FindWarnings(text, root)] };
+        var overrides = RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root));
+        return result with { Warnings = [.. result.Warnings, .. emptyIncludes, .. overrides] };
     }
 
     private ConfigResult Read(ConfigDocument own, ConfigOverlay? overlay, IEnumerable<ConfigError> repeated, int revision)
@@ -128,7 +132,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var nodeSection = ha.GetSection("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
         reading.UserLists = UserListReader.Read(ha);
-        var localKeys = SharedConfig.ReadLocalKeys(nodeSection);
+        var localKeys = LocalKeys.Read(nodeSection);
         var vips = VipReader.Read(
             ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
         var (node, shutdownTimeout) = NodeReader.Read(
@@ -168,6 +172,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.Find("site-defaults");
         ha.RejectUnknownKeys();
 
+        reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
         ImmutableArray<WrittenValue> written =
@@ -176,7 +181,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Services = services with
             {
-                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys),
+                Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys.ForPathsIn(asWritten)),
                 Vips = SyncGroups.MergeSettings(services.Vips),
                 Frontends = [.. services.Frontends.Where(frontend => !frontend.Disabled)],
                 Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],

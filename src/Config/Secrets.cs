@@ -12,14 +12,6 @@ internal static partial class Secrets
 {
     public const string Hidden = "(hidden)";
 
-    /// <summary>
-    /// All values below this path count as secrets, because an operator may write NAME = SECRET instead of a block with a secret key.
-    /// </summary>
-    private const string ApiTokens = "ha.admin.http.tokens.";
-
-    /// <summary>Keys that hold a secret although their name does not indicate it.</summary>
-    private static readonly string[] SecretKeys = ["auth", "viewers", "body", "agent-send"];
-
     /// <summary>Returns the value with secrets hidden.</summary>
     /// <param name="path">The path of its key. A list item's path ends with its index.</param>
     /// <param name="onlyKnownSecrets">Leaves values visible that are hidden only as a precaution.</param>
@@ -28,12 +20,13 @@ internal static partial class Secrets
         var key = path.Split('.')[^1].Split('[')[0];
         if (value.Length == 0)
             return value;
-        var isUserList = path.StartsWith("ha.userlists", StringComparison.Ordinal) && key != "file" && !path.Contains(".file[");
-        var isToken = path.StartsWith(ApiTokens, StringComparison.Ordinal) && key != "level";
+        var names = path.Split('[')[0].Split('.');
         // The operator chooses the name of an ACL, so a name such as reset-password counts only if the ACL can hold a credential.
         var ignoresName = onlyKnownSecrets && path.Contains(".acls.", StringComparison.Ordinal)
             && RuleSecrets.Hide(path, value, onlyKnownSecrets: false) == value;
-        if (isUserList || isToken || (!ignoresName && (SecretKeys.Contains(key) || IsSecretName(key))))
+        if (!ignoresName && (ConfigSchema.IsSecret(names) || IsSecretName(key)))
+            return Hidden;
+        if (ConfigSchema.IsResponseHeader(names) && RuleSecrets.IsSecret(key, onlyKnownSecrets: true))
             return Hidden;
         return key switch
         {
@@ -45,7 +38,8 @@ internal static partial class Secrets
             // htpasswd file for the name of a secret and hide the rest of the rule.
             "rules" when AuthRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential. So may the value of the option -p, which is the password for programs such as mysql.
-            _ when !onlyKnownSecrets && (key == "uri" || IsUrl(value)) => HideInText(QueryValuePattern().Replace(value, Hidden)),
+            _ when !onlyKnownSecrets && (ConfigSchema.IsUri(names) || IsUrl(value)) =>
+                HideInText(QueryValuePattern().Replace(value, Hidden)),
             _ when !onlyKnownSecrets && path.EndsWith(']') && value is ['-', 'p', _, ..] => $"-p{Hidden}",
             _ => HideInText(RuleSecrets.Hide(path, value, onlyKnownSecrets)),
         };

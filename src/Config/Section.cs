@@ -57,10 +57,13 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     /// <summary>Returns this section with another one as an additional fallback.</summary>
     public Section WithFallback(Section other) => other.AsFallbackFor(block, fallbacks);
 
+    /// <summary>The block that supplies the missing keys of a kind of entry.</summary>
+    public Section GetDefaults(EntryKind kind) => GetSection(kind.DefaultsKey!);
+
     /// <summary>The entries of a block whose keys are names that the operator chose.</summary>
-    public IEnumerable<KeyValuePair<string, ConfigObject>> GetEntries(string key)
+    public IEnumerable<KeyValuePair<string, ConfigObject>> GetEntries(EntryKind kind)
     {
-        foreach (var (name, value) in GetBlock(key)?.Fields ?? [])
+        foreach (var (name, value) in GetBlock(kind.Key)?.Fields ?? [])
         {
             if (!Names.IsEntryName(name))
                 reading.Fail(value.Path, name, Names.EntryRule, value.Source);

@@ -60,7 +60,8 @@ public static class PbmClient
 
         if (StatusCheck.IsRequested(words))
             return await StatusCheck.RunAsync(node, words, output, StatusCheck.Timeout).ConfigureAwait(false);
-        var session = new Session(node, output, error, screen);
+        var isInteractive = screen is not null && (input != Console.In || !Console.IsInputRedirected);
+        var session = new Session(node, output, error, screen) { Keyboard = isInteractive ? input : null };
         if (words.Count > 0 && words is not ["top"])
             return await session.RunAsync(words).ConfigureAwait(false);
         if (words.Count > 0 && screen is null)

@@ -17,6 +17,9 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
     /// <summary>The timeout for the first message of a reply. After that message, a streaming command may pause indefinitely.</summary>
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>The operator's terminal, from which the replies to questions are read. Null in a script.</summary>
+    public TextReader? Keyboard { get; init; }
+
     /// <returns>A value of ExitStatus.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> words)
     {
@@ -75,15 +78,33 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
                 arguments = CommandLine.ToNameValuePairs(command, arguments);
         }
 
-        using var stream = await ConnectAsync().ConfigureAwait(false);
         // The working directory may have been deleted.
         var folder = Directory.Exists(".") ? Environment.CurrentDirectory : "";
-        await SendAsync(stream, new RunCommand(words[0], words[1], arguments) { WorkingDirectory = folder }).ConfigureAwait(false);
-        return await PrintAsync(stream).ConfigureAwait(false);
+        return await ExecuteAsync(new RunCommand(words[0], words[1], arguments)
+        {
+            WorkingDirectory = folder,
+            IsInteractive = Keyboard is not null,
+        }).ConfigureAwait(false);
     }
 
-    private async Task<int> PrintAsync(FrameStream stream)
+    /// <summary>Runs a command, and repeats it if the operator overrules its refusal.</summary>
+    private async Task<int> ExecuteAsync(RunCommand request)
     {
+        var (status, confirmation) = await PrintAsync(request).ConfigureAwait(false);
+        if (confirmation is null || Keyboard is null)
+            return status;
+        await error.WriteAsync($"{confirmation.Question} [y/N] ").ConfigureAwait(false);
+        if ((await Keyboard.ReadLineAsync().ConfigureAwait(false))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+            return status;
+
+        var kept = request.Arguments.Chunk(2).Where(pair => !confirmation.Arguments.Contains(pair[0])).SelectMany(pair => pair);
+        return await ExecuteAsync(request with { Arguments = [.. kept, .. confirmation.Arguments] }).ConfigureAwait(false);
+    }
+
+    private async Task<(int Status, Confirmation? Confirmation)> PrintAsync(RunCommand request)
+    {
+        using var stream = await ConnectAsync().ConfigureAwait(false);
+        await SendAsync(stream, request).ConfigureAwait(false);
         var status = ExitStatus.Success;
         var timeout = ReplyTimeout;
         while (true)
@@ -104,7 +125,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
             if (reply.Kind != AnswerKind.Output)
                 status = reply.Kind == AnswerKind.Usage ? ExitStatus.Usage : ExitStatus.Failed;
             if (reply.Final)
-                return status;
+                return (status, reply.Confirmation);
         }
     }
 

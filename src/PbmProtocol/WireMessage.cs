@@ -27,6 +27,9 @@ public sealed record RunCommand(string Palette, string Command, IReadOnlyList<st
 {
     /// <summary>The client's working directory, against which the node resolves relative file names in arguments.</summary>
     public string WorkingDirectory { get; init; } = "";
+
+    /// <summary>True if the client runs on a terminal, where it asks the question of a <see cref="Confirmation"/>.</summary>
+    public bool IsInteractive { get; init; }
 }
 
 /// <summary>
@@ -42,7 +45,15 @@ public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMess
     /// <summary>Text that the client prints on standard error without changing the exit status. Older clients ignore it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Warning { get; init; }
+
+    /// <summary>Set in the last part of a refusal that the operator can overrule. Older clients ignore it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Confirmation? Confirmation { get; init; }
 }
+
+/// <summary>A question for the operator. If the reply is yes, the client repeats the command with further arguments.</summary>
+/// <param name="Arguments">Alternating switches and values, which replace the same switches of the command.</param>
+public sealed record Confirmation(string Question, IReadOnlyList<string> Arguments);
 
 /// <summary>Determines the client's output stream and exit status.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<AnswerKind>))]

@@ -25,7 +25,7 @@ internal static partial class ApiTokenReader
     public static ImmutableArray<ApiToken> Read(Section http, bool isListening)
     {
         List<ApiToken> tokens = [];
-        foreach (var (name, block) in http.GetEntries("tokens"))
+        foreach (var (name, block) in http.GetEntries(ConfigSchema.ApiTokens))
         {
             var entry = new Section(http.Reading, block);
             var token = new ApiToken(name, entry.GetMatchingText("secret", SecretPattern(), SecretRule), entry.GetChoice("level", Levels));

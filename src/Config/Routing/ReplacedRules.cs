@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Config.Syntax;
 
@@ -22,10 +21,11 @@ internal static partial class ReplacedRules
             if (same.Skip(1).LastOrDefault(each => !each.Extends) is not { } last || last.ValueText.EndsWith('{'))
                 continue;
             var final = root.Find(last.Path);
-            var isRules = last.Path[^1] is "rules" or "connection-rules" or "response-rules";
+            string[] path = [.. last.Path];
+            var isRules = ConfigSchema.IsRuleList(path[^1]);
             // A single value counts as a list of one.
-            var isList = final is ConfigList || last.Path is [.., "bind" or "addresses"] and not [_, "admin", ..] or [.., "acls", _]
-                || InheritedLists.FindDefault(root, [.. last.Path]) is ConfigList || same.Any(each => each.ValueText.StartsWith('['));
+            var isList = final is ConfigList || ConfigSchema.IsListWithoutDefault(path)
+                || ConfigDefaults.Find(root, path)?.Value is ConfigList || same.Any(each => each.ValueText.StartsWith('['));
             var kept = TextsOf(final).ToHashSet();
             foreach (var earlier in same.TakeWhile(each => each != last).Where(each => isRules || (isList && each.File != last.File)))
             {
@@ -48,37 +48,39 @@ internal static partial class ReplacedRules
         var variables = ParseVariables(text);
         foreach (var key in text.Assignments.Where(each => each.Path is ["ha", .., "rules"]))
         {
-            var written = ParseItems(key, variables)
-                .Where(rule => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 })
-                .ToArray();
-            foreach (var block in written.Length == 0 ? [] : AffectedBlocks(root, key.Path))
-            {
-                var rules = block.Find("rules");
-                if (written.All(TextsOf(rules).Contains))
-                    continue;
-                yield return new ConfigError(
-                    $"{block.Path}.rules",
-                    null,
-                    $"replaces the rules at {key.Source} and would drop their authentication rule; "
-                    + "append with +=, repeat that rule here, or remove it there",
-                    (rules ?? block).Source);
-            }
+            if (root.Find(key.Path[..^1]) is ConfigObject block && Lacks(block, ParseItems(key, variables).Where(IsAuthRule)))
+                yield return CreateError(block, key.Source);
+        }
+
+        foreach (var (path, block) in FindBlocksWithRules(root, []))
+        {
+            var inherited = ConfigDefaults.Find(root, [.. path, "rules"])?.Value;
+            if (Lacks(block, TextsOf(inherited).Where(IsAuthRule)) && !IsOptOut(path, block))
+                yield return CreateError(block, inherited!.Source);
         }
     }
 
-    /// <summary>
-    /// Returns the block that contains the key. If that is a block of defaults, also returns the frontends or backends that override the
-    /// default rules.
-    /// </summary>
-    private static IEnumerable<ConfigObject> AffectedBlocks(ConfigObject root, ImmutableArray<string> path)
+    private static bool IsAuthRule(string rule) => AuthKeywordPattern().Match(rule.TrimStart()) is { Success: true, Index: 0 };
+
+    private static bool Lacks(ConfigObject block, IEnumerable<string> rules) => rules.Except(TextsOf(block.Find("rules"))).Any();
+
+    /// <summary>Like <c>password-file</c>, the <c>backend.rules</c> of a site may turn the login off or name another one.</summary>
+    private static bool IsOptOut(string[] path, ConfigObject block) =>
+        ConfigSchema.Sites.DepthIn(path) > 0 && TextsOf(block.Find("rules")).ToList() is var rules
+            && (rules.Count == 0 || rules.Exists(IsAuthRule));
+
+    private static ConfigError CreateError(ConfigObject block, string replacedAt) => new(
+        $"{block.Path}.rules",
+        null,
+        $"replaces the rules at {replacedAt} and would drop their authentication rule; "
+        + "append with +=, repeat that rule here, or remove it there",
+        (block.Find("rules") ?? block).Source);
+
+    private static IEnumerable<(string[] Path, ConfigObject Block)> FindBlocksWithRules(ConfigObject block, string[] path)
     {
-        var entries = path[1] is "frontend-defaults" or "backend-defaults"
-            ? root.Find(["ha", path[1].Replace("-defaults", "s")])
-            : null;
-        return ((entries as ConfigObject)?.Fields ?? []).Select(entry => entry.Value)
-            .Where(entry => (entry as ConfigObject)?.Find("rules") is not null)
-            .Append(root.Find(path[..^1]))
-            .OfType<ConfigObject>();
+        var inner = block.Fields
+            .SelectMany(field => field.Value is ConfigObject child ? FindBlocksWithRules(child, [.. path, field.Key]) : []);
+        return block.Find("rules") is null ? inner : inner.Prepend((path, block));
     }
 
     // Only names and addresses are shown. Other lists, such as the arguments of a program, may contain secrets.

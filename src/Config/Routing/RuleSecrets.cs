@@ -95,7 +95,8 @@ internal static partial class RuleSecrets
         return isLiteral && IsSecret(name.Value, onlyKnownSecrets || isResponse) ? [first.Index..EndIndexOf(action[^1])] : [];
     }
 
-    private static bool IsSecret(string name, bool onlyKnownSecrets) =>
+    /// <summary>True if a header, cookie or parameter of this name may carry a credential.</summary>
+    public static bool IsSecret(string name, bool onlyKnownSecrets) =>
         !PublicNamePattern().IsMatch(name.Trim('"', '\'')) && (!onlyKnownSecrets || SecretNamePattern().IsMatch(name));
 
     private static int EndIndexOf(Match word) => word.Index + word.Length;

@@ -8,7 +8,7 @@ namespace HaActors.Config.Routing;
 internal static class UserListReader
 {
     public static Dictionary<string, UserList> Read(Section ha) =>
-        ha.GetEntries("userlists").ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
+        ha.GetEntries(ConfigSchema.UserLists).ToDictionary(entry => entry.Key, entry => ReadList(new Section(ha.Reading, entry.Value)));
 
     /// <summary>
     /// Adds the users of an htpasswd file to the given dictionary and returns that dictionary. An empty file admits no user.

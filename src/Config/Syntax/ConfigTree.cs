@@ -75,7 +75,7 @@ internal static class ConfigTree
             var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", KeyOrigin.From(text));
             if (errors.Count > 0)
                 return null;
-            return input.HasPlaceholders ? (ConfigObject)InheritedLists.Expand(tree, tree) : tree;
+            return input.HasPlaceholders ? InheritedLists.Expand(tree) : tree;
         }
         catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
         {

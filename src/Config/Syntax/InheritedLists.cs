@@ -39,37 +39,31 @@ internal static class InheritedLists
         return placeholders.ToLookup(each => each.Before, each => each.Text);
     }
 
-    /// <summary>Replaces the placeholders in a value of the tree <paramref name="root"/>.</summary>
-    public static ConfigValue Expand(ConfigValue value, ConfigObject root)
+    /// <summary>Replaces the placeholders in a parsed configuration.</summary>
+    public static ConfigObject Expand(ConfigObject root) => (ConfigObject)Expand(root, [], root);
+
+    private static ConfigValue Expand(ConfigValue value, string[] path, ConfigObject root)
     {
         if (value is ConfigObject block)
-            return block with { Fields = [.. block.Fields.Select(field => KeyValuePair.Create(field.Key, Expand(field.Value, root)))] };
+        {
+            var fields = block.Fields.Select(field => KeyValuePair.Create(field.Key, Expand(field.Value, [.. path, field.Key], root)));
+            return block with { Fields = [.. fields] };
+        }
+
         if (value is not ConfigList list || !list.Items.Any(IsPlaceholder))
             return value;
 
-        var path = list.Path.Split('.');
         var own = list.Items.FirstOrDefault(item => item is ConfigScalar scalar && scalar.Text == Placeholder + path[^1]);
-        var inherited = FindDefault(root, path) is { } found ? ItemsOf(Expand(found, root)) : [];
+        var inherited = ConfigDefaults.Find(root, path) is { } found ? ItemsOf(Expand(found.Value, found.Path, root)) : [];
+        if (ConfigSchema.IsSet(path[^1]))
+        {
+            var written = list.Items.OfType<ConfigScalar>().Select(item => item.Text).ToHashSet();
+            inherited = inherited.RemoveAll(item => item is ConfigScalar scalar && written.Contains(scalar.Text));
+        }
+
         var items = list.Items.SelectMany(item => item == own ? inherited : [item]).Where(item => !IsPlaceholder(item));
         return list with { Items = [.. items.Select((item, i) => item with { Path = $"{list.Path}[{i}]" })] };
     }
-
-    /// <summary>Returns the value that a key would have if it were not set.</summary>
-    public static ConfigValue? FindDefault(ConfigObject root, string[] path) => ReferenceConf.Tree.Find(path)
-        ?? (PathOfDefault(root, path) is { } next ? root.Find(next) ?? FindDefault(root, next) : null);
-
-    // Mirrors the calls of Section.DefaultsFor.
-    private static string[]? PathOfDefault(ConfigObject root, string[] path) => path switch
-    {
-        ["ha", "backends", var name, "servers", _, "check", .. var key] => ["ha", "backends", name, "check", .. key],
-        ["ha", "backends", var name, "servers", _, .. var key] => ["ha", "backends", name, "server-defaults", .. key],
-        ["ha", "backends", _, "server-defaults", .. var key] => ["ha", "server-defaults", .. key],
-        ["ha", "backends", _, "check", .. var key] => ["ha", "check-defaults", .. key],
-        ["ha", "frontends" or "backends" or "vips" or "track", _, .. var key] => ["ha", $"{path[1].TrimEnd('s')}-defaults", .. key],
-        ["ha", "providers", var name, .. var key] when root.Find(["ha", "providers", name, "type"]) is ConfigScalar type =>
-            ["ha", "provider-defaults", type.Text, .. key],
-        _ => null,
-    };
 
     private static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
         && (each.Statement.Appends || Substitutions.Replace(each.ValueText, _ => "").TrimStart().StartsWith('['));

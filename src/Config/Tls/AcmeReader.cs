@@ -20,7 +20,7 @@ internal static partial class AcmeReader
     {
         var shared = tls.GetSection("acme");
         List<AcmeSettings> all = Read(shared) is { } first ? [first] : [];
-        foreach (var (name, block) in tls.GetEntries("acme-certificates"))
+        foreach (var (name, block) in tls.GetEntries(ConfigSchema.AcmeCertificates))
         {
             var entry = shared.DefaultsFor(block);
             if (entry.FindOwn("names") is null || entry.GetList("names").IsEmpty)

@@ -44,7 +44,7 @@ internal static class ClientAuthReader
     {
         var entries = ImmutableArray.CreateBuilder<NamedClientAuth>();
         var seen = new HashSet<string>();
-        foreach (var (_, block) in tls.GetEntries("client-auth"))
+        foreach (var (_, block) in tls.GetEntries(ConfigSchema.ClientAuth))
         {
             var entry = tls.DefaultsFor(block);
             // An entry does not inherit client-verify from the tls block. Its purpose is to protect its host names, so it defaults to

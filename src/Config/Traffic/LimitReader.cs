@@ -29,7 +29,7 @@ internal static class LimitReader
     public static ImmutableArray<LimitSettings> Read(Section frontend, AclReader acls, bool isHttp)
     {
         var limits = ImmutableArray.CreateBuilder<LimitSettings>();
-        foreach (var (name, block) in frontend.GetEntries("limits"))
+        foreach (var (name, block) in frontend.GetEntries(ConfigSchema.Limits))
         {
             var section = new Section(frontend.Reading, block);
             if (Read(name, section, acls, isHttp || frontend.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)) is { } limit)

@@ -9,7 +9,7 @@ internal static class ServerList
     public static IEnumerable<KeyValuePair<string, ConfigObject>> Read(Section backend)
     {
         if (backend.Find("servers") is null or ConfigObject)
-            return backend.GetEntries("servers");
+            return backend.GetEntries(ConfigSchema.Servers);
 
         // Names come from addresses, not positions, so that a drained server keeps its state when the list changes.
         var servers = new OrderedDictionary<string, ConfigObject>();

@@ -56,17 +56,18 @@ internal static class TrafficReader
 
     public static ImmutableArray<FrontendSettings> ReadFrontends(Section ha)
     {
-        var defaults = ha.GetSection("frontend-defaults");
+        var defaults = ha.GetDefaults(ConfigSchema.Frontends);
         var blank = new FrontendSettings("", [], "", 1, new TrafficTimeouts(default, default, default));
         ReadCommon(defaults, blank);
         defaults.RejectUnknownKeys();
-        return [.. ha.GetEntries("frontends").Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
+        var frontends = ha.GetEntries(ConfigSchema.Frontends);
+        return [.. frontends.Select(entry => ReadFrontend(entry.Key, defaults.DefaultsFor(entry.Value), blank))];
     }
 
     public static ImmutableArray<BackendSettings> ReadBackends(Section ha)
     {
-        var defaults = ha.GetSection("backend-defaults");
-        var serverDefaults = ha.GetSection("server-defaults");
+        var defaults = ha.GetDefaults(ConfigSchema.Backends);
+        var serverDefaults = ha.GetDefaults(ConfigSchema.Servers);
         var checkDefaults = ha.GetSection("check-defaults");
         ReadCommon(defaults, "", null, []);
         defaults.GetBool("disabled");
@@ -78,7 +79,7 @@ internal static class TrafficReader
             section.RejectUnknownKeys();
         return
         [
-            .. ha.GetEntries("backends").Select(entry =>
+            .. ha.GetEntries(ConfigSchema.Backends).Select(entry =>
                 ReadBackend(entry.Key, defaults.DefaultsFor(entry.Value), serverDefaults, checkDefaults)),
         ];
     }

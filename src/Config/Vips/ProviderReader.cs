@@ -18,7 +18,7 @@ internal static partial class ProviderReader
 
     public static Dictionary<string, ProviderSettings> Read(Section ha, string node)
     {
-        var all = ha.GetSection("provider-defaults");
+        var all = ha.GetDefaults(ConfigSchema.Providers);
         var defaults = Types.ToDictionary(type => type.Value, type => all.GetSection(type.Key));
         all.RejectUnknownKeys();
         foreach (var (type, section) in defaults)
@@ -27,7 +27,7 @@ internal static partial class ProviderReader
             section.RejectUnknownKeys();
         }
 
-        return ha.GetEntries("providers").ToDictionary(entry => entry.Key, entry =>
+        return ha.GetEntries(ConfigSchema.Providers).ToDictionary(entry => entry.Key, entry =>
         {
             var type = Types.GetValueOrDefault((entry.Value.Find("type") as ConfigScalar)?.Text ?? "");
             return ReadProvider(defaults[type].DefaultsFor(entry.Value), entry.Key, node);

@@ -49,12 +49,12 @@ internal static class TrackReader
 
     public static ImmutableArray<TrackSettings> Read(Section ha)
     {
-        var defaults = ha.GetSection("track-defaults");
+        var defaults = ha.GetDefaults(ConfigSchema.Tracks);
         ReadCommon(defaults);
         defaults.RejectUnknownKeys();
         return
         [
-            .. ha.GetEntries("track")
+            .. ha.GetEntries(ConfigSchema.Tracks)
                 .Select(entry => ReadTrack(entry.Key, defaults.DefaultsFor(entry.Value)))
                 .OrderBy(track => track.Name, StringComparer.Ordinal),
         ];

@@ -34,7 +34,7 @@ internal static class VipReader
 
     public static ImmutableArray<VipSettings> Read(Section ha, string nodeInterface, string nodeName)
     {
-        var defaults = ha.GetSection("vip-defaults");
+        var defaults = ha.GetDefaults(ConfigSchema.Vips);
         ReadCommon(
             defaults,
             new VipSettings(
@@ -44,7 +44,7 @@ internal static class VipReader
         defaults.RejectUnknownKeys();
         return AdvertIntervals.ScaleForVipCount(
         [
-            .. ha.GetEntries("vips")
+            .. ha.GetEntries(ConfigSchema.Vips)
                 .Select(entry => ReadVip(entry.Key, defaults.DefaultsFor(entry.Value), nodeInterface, nodeName, providers))
                 .OrderBy(v => v.Name, StringComparer.Ordinal),
         ]);

@@ -11,9 +11,16 @@ internal sealed record KeyEntry(string Path, string Description, string? Default
     /// <summary>Describes the key's type, its default, and whether a change takes effect on a reload.</summary>
     public string Properties =>
         (Default is not null ? $"Type: {TypeOf(Default)}. Default: `{Default}`. " : IsRequired ? "Required. " : "")
-        + (new ConfigChanges([Path]).NeedRestart.Any() ? "A change needs a restart." : "A reload applies a change.");
+        + EffectOfChange(Path.Split('.'));
 
     public bool IsBlock { get; init; }
+
+    private static string EffectOfChange(string[] path)
+    {
+        if (ConfigSchema.WaitsForRestart(path))
+            return "A reload accepts a change, which takes effect at the next start.";
+        return ConfigSchema.NeedsRestart(path) ? "A change needs a restart." : "A reload applies a change.";
+    }
 
     private static string TypeOf(string value) => value switch
     {

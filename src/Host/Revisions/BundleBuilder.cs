@@ -22,10 +22,10 @@ internal static class BundleBuilder
 
         var read = reader.ReadDocument(own, new ConfigOverlay("", root!, root!), revision: 1);
         var written = WrittenValue.FromTree(root!);
-        var isLocal = SharedConfig.LocalKeysOf(own.Root);
+        var isLocal = LocalKeys.Of(own.Root).ForPathsIn(root!);
         RevisionException.ThrowIfAny(
         [
-            .. RepeatedKeys.Find(text), .. ReplacedRules.FindErrors(text, root!), .. read.Errors,
+            .. RepeatedKeys.FindErrors(text), .. ReplacedRules.FindErrors(text, root!), .. read.Errors,
             .. FindOverriddenLocalKeys(written.Where(value => isLocal(value.Path)), read),
         ]);
 
@@ -79,7 +79,7 @@ internal static class BundleBuilder
     private static JsonNode ToJson(ConfigValue value) => value switch
     {
         ConfigObject block => new JsonObject(block.Fields
-            .Where(field => !SharedConfig.MachineBlocks.Contains(field.Value.Path))
+            .Where(field => !ConfigSchema.MachineBlocks.Contains(field.Value.Path))
             .Select(field => KeyValuePair.Create(field.Key, (JsonNode?)ToJson(field.Value)))),
         ConfigList list => new JsonArray([.. list.Items.Select(ToJson)]),
         _ => JsonValue.Create(((ConfigScalar)value).Text),

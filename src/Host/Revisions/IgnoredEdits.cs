@@ -29,13 +29,13 @@ internal sealed record IgnoredEdits(ImmutableArray<string> Keys, ImmutableArray<
     /// <param name="baseline">Null if the node's file has been in effect until now.</param>
     public static IgnoredEdits Find(ConfigResult read, Dictionary<string, string>? baseline)
     {
-        var isLocal = SharedConfig.LocalKeysOf(read.Own!.Root);
-        var own = DigestsOf(read.Own.Root, isLocal);
+        var local = LocalKeys.Of(read.Own!.Root);
+        var own = DigestsOf(read.Own.Root, local);
         // Removing all shared keys from the file is a cleanup, not an attempt to change the site.
         if (baseline is null || own.Count == 0)
             return new IgnoredEdits([], FindEditedFiles(read), own);
 
-        var applied = DigestsOf(read.Overlay!.Written, isLocal);
+        var applied = DigestsOf(read.Overlay!.Written, local);
         var edited = own.Keys.Union(baseline.Keys).Where(key => Differs(key, baseline) && Differs(key, applied)).ToHashSet();
         var next = own.Where(key => !edited.Contains(key.Key)).Concat(baseline.Where(key => edited.Contains(key.Key)));
         return new IgnoredEdits([.. edited.Order(StringComparer.Ordinal)], FindEditedFiles(read), next.ToDictionary());
@@ -58,8 +58,12 @@ internal sealed record IgnoredEdits(ImmutableArray<string> Keys, ImmutableArray<
         return [.. edited.Order(StringComparer.Ordinal)];
     }
 
-    private static Dictionary<string, string> DigestsOf(ConfigObject root, Func<string, bool> isLocal) =>
-        WrittenValue.FromTree(root).Where(value => !isLocal(value.Path))
+    /// <summary>A digest of the value of each shared key.</summary>
+    public static Dictionary<string, string> DigestsOf(ConfigObject root, LocalKeys local)
+    {
+        var isLocal = local.ForPathsIn(root);
+        return WrittenValue.FromTree(root).Where(value => !isLocal(value.Path))
             .GroupBy(value => value.Path.Split('[')[0], value => value.Value)
             .ToDictionary(key => key.Key, key => ConfigBundle.IdOf(Encoding.UTF8.GetBytes(string.Join('\0', key)))[..DigestLength]);
+    }
 }

@@ -6,7 +6,7 @@ namespace HaActors.Config.Tests.Sites;
 
 public sealed class SiteTests
 {
-    private const string Shop = "ha.sites.\"shop.test\" { to = \"10.0.0.21:8080\" }\n";
+    private const string Shop = "ha.sites.\"shop.test\".to = \"10.0.0.21:8080\"\n";
 
     [Fact]
     public void Sites_alone_are_a_complete_file_and_each_has_its_own_certificate()

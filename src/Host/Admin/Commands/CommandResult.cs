@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -19,6 +20,9 @@ public sealed record CommandResult(bool Ok, string Text)
     /// A warning about a successful result, or null. It is not appended to the result text, because that text may be JSON.
     /// </summary>
     public string? Warning { get; init; }
+
+    /// <summary>For a refusal that an operator at a terminal can overrule; otherwise null.</summary>
+    public Confirmation? Confirmation { get; init; }
 
     /// <summary>The nodes that may be serving clients and have not confirmed the change. The text names them too.</summary>
     public ImmutableArray<string> Unreached { get; init; } = [];

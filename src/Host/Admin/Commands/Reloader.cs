@@ -162,11 +162,23 @@ internal sealed partial class Reloader
     /// <summary>Reads a configuration and finds the reasons why a reload would reject it. Changes nothing.</summary>
     public (ConfigResult Read, IReadOnlyList<string> Errors) Validate(ConfigSource source)
     {
-        var read = source.Read(CreateReader(), _current.Services.Revision + 1);
+        var read = WithRunningSeeds(source.Read(CreateReader(), _current.Services.Revision + 1));
         var errors = read.Settings is { } next
             ? ReloadCheck.FindErrors(_current, next, ChangesTo(read), _interfaces(), Privileges.OfThisProcess())
             : read.Errors.Select(error => error.ToString());
         return (read, [.. errors]);
+    }
+
+    /// <summary>The number of seeds defines the majority, so seeds that do not exist yet must not count while the node runs.</summary>
+    private ConfigResult WithRunningSeeds(ConfigResult read)
+    {
+        if (read.Settings is not { } next || next.Cluster.Seeds.SequenceEqual(_current.Cluster.Seeds))
+            return read;
+        return read with
+        {
+            Settings = next with { Services = next.Services with { Seeds = _current.Services.Seeds } },
+            Warnings = [.. read.Warnings, "ha.cluster.seeds: the new list takes effect when this node starts again"],
+        };
     }
 
     // The reasons are left out because they quote the file, which not every reader of the status may see.

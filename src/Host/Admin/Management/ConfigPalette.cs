@@ -21,7 +21,7 @@ internal static class ConfigPalette
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
     private static readonly Argument IfRevision = Optional("if-revision", "Fail unless the cluster has this revision.");
     private static readonly Argument AllowRemoval =
-        Optional("allow-removal", "yes: the change may remove addresses, frontends and ports.", "no", "yes");
+        Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
 
@@ -94,6 +94,7 @@ internal static class ConfigPalette
     private static RolloutOptions ReadChangeOptions(Invocation run) => ReadOptions(run) with
     {
         IsDryRun = IsYes(run, DryRun.Name),
+        IsInteractive = run.Node.Origin.IsInteractive,
         AllowsMinority = IsYes(run, AllowMinority.Name),
         Watches = IsYes(run, Watch.Name),
         IfRevision = RevisionOf(run, IfRevision.Name),

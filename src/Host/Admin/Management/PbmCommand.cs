@@ -67,7 +67,11 @@ internal sealed record ManagedNode(NodeConsole Console, ActorSystem System)
 /// <param name="WorkingDirectory">
 /// The directory against which relative file names are resolved. Empty selects the node's working directory.
 /// </param>
-internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false, string WorkingDirectory = "");
+internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false, string WorkingDirectory = "")
+{
+    /// <inheritdoc cref="RunCommand.IsInteractive"/>
+    public bool IsInteractive { get; init; }
+}
 
 /// <summary>One run of a command.</summary>
 internal sealed record Invocation(

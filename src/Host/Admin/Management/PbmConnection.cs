@@ -132,10 +132,15 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     {
         // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
         var isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
-        var node = server.Node with { Origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory) };
+        var origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory) { IsInteractive = request.IsInteractive };
+        var node = server.Node with { Origin = origin };
         var result = await command.RunAsync(
             node, CommandSyntax.Switches(request), line => Queue(new Answer(line, Final: false, AnswerKind.Output)), disconnected);
-        Queue(new Answer(result.Text, Final: true, result.Ok ? AnswerKind.Output : AnswerKind.Failed) { Warning = result.Warning });
+        Queue(new Answer(result.Text, Final: true, result.Ok ? AnswerKind.Output : AnswerKind.Failed)
+        {
+            Warning = result.Warning,
+            Confirmation = result.Confirmation,
+        });
         responses.Complete();
 
         void Queue(Answer response)

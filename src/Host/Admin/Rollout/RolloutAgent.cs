@@ -125,7 +125,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         },
         Renew renew => new() { Text = RenewLease(renew.Rollout).Bundle },
         Activate activate => await RunExclusiveAsync(() => ActivateAsync(RenewLease(activate.Rollout))),
-        Observe observe => await ObserveAsync(RenewLease(observe.Rollout)),
+        Observe observe => await ObserveAsync(RenewLease(observe.Rollout), observe.IgnoresRejections),
         Commit commit => await RunExclusiveAsync(() => CommitAsync(commit)) with { IsUnsaved = !Store.IsDurable },
         End end => await RunExclusiveAsync(() => EndAsync(end)),
         StartFailed failed => ReportFailedStart(failed),
@@ -179,12 +179,16 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         EnsureSuccess(await reloader.ReloadAsync(Follower.SourceOf(trial.Bundle)));
     }
 
-    private async Task<RolloutResponse> ObserveAsync(PendingRollout trial)
+    private async Task<RolloutResponse> ObserveAsync(PendingRollout trial, bool ignoresRejections)
     {
         var lost = (await node.GetServiceStatesAsync(reloader.Current.Services))
-            .Where(service => service.Value != ServiceState.Served && trial.Served.Contains(service.Key)).ToList();
+            .Where(service => service.Value != ServiceState.Served && trial.Served.Contains(service.Key))
+            .Where(service => !ignoresRejections || !IsAboutRequests(service.Key)).ToList();
         var worst = lost.Select(service => service.Value).DefaultIfEmpty(ServiceState.Served).Max();
-        return new() { State = worst, Text = string.Join(", ", lost.Where(each => each.Value == worst).Select(each => each.Key)) };
+        var names = lost.Where(each => each.Value == worst).Select(each => each.Key).ToList();
+        return new() { State = worst, Text = string.Join(", ", names), IsRejection = names.Count > 0 && names.TrueForAll(IsAboutRequests) };
+
+        static bool IsAboutRequests(string name) => name.StartsWith(ServiceStates.RequestsPrefix, StringComparison.Ordinal);
     }
 
     private Task CommitAsync(Commit request)

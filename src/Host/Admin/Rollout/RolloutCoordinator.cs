@@ -1,3 +1,4 @@
+using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Config.Routing;
@@ -5,6 +6,7 @@ using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model.Checks;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Rollout;
 
@@ -21,6 +23,8 @@ internal sealed class RolloutCoordinator(
 
     private const string Unchanged = "Nothing was changed.";
 
+    private const int MaxListed = 10;
+
     private static readonly TimeSpan MaxCheckWait = TimeSpan.FromMinutes(1);
 
     private RevisionStore Store => agent.Follower.Store;
@@ -33,18 +37,21 @@ internal sealed class RolloutCoordinator(
         var history = await GetLatestHistoryAsync();
         var text = load();
         var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader());
-        foreach (var warning in ConfigTree.Parse(text, []) is { } root ? ReplacedRules.FindWarnings(text, root) : [])
+        var root = ConfigTree.Parse(text, [])!;
+        foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
             options.Progress($"note: {warning}");
         if (bundle.FileSets.Count > 0)
             options.Progress(FormatList("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
 
+        // With -if-revision, the operator has seen the latest revision.
+        var stale = options.IfRevision is null ? StaleFile.Describe(text.FullPath, root, reloader.Loaded, Store) : null;
         var encoded = RevisionJson.Encode(bundle);
         var id = ConfigBundle.IdOf(encoded);
         if (!agent.Offers.TryAdd(id, encoded))
             throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended");
         try
         {
-            return await RollOutAsync(new Change(history, id, options));
+            return await RollOutAsync(new Change(history, id, options) { StaleFile = stale });
         }
         finally
         {
@@ -155,6 +162,8 @@ internal sealed class RolloutCoordinator(
         {
             var outcome = run.HasActivated ? $"Rolled back to cluster revision {head.Number}." : Unchanged;
             result = new CommandResult(false, $"{e.Message}\n{outcome}");
+            if (run.Rejection is not null && options.IsInteractive)
+                result = WithQuestion(result, "Apply it although every request is rejected?", "-watch", "no", change);
             if (run.HasActivated)
                 node.RecordEvent($"a change by {options.Issuer} failed and was rolled back to cluster revision {head.Number}");
         }
@@ -183,21 +192,51 @@ internal sealed class RolloutCoordinator(
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
         if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)
             options.Progress(FormatList("These operator commands lose their effect", orphaned));
-        var removed = ServiceStates.FindRemoved(reloader.Current.Services, next).ToList();
-        if (removed.Count > 0)
-            options.Progress(FormatList("Removed", removed));
+        var removed = RemovedServices.Between(reloader.Current.Services, next);
+        if (removed.All.Count > 0)
+            options.Progress(FormatList("Removed", removed.All));
         if (options.IsDryRun)
-            return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false };
-        if (removed.Count > 0 && !options.AllowsRemoval)
-            throw new RevisionException("The change removes addresses, frontends or ports. If that is intended, add -allow-removal yes.");
+            return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false, Warning = change.StaleFile };
+        if (FindRefusal(removed, change) is { } refusal)
+            return WithQuestion(new CommandResult(false, $"{refusal}\n{Unchanged}"), "Apply it anyway?", "-allow-removal", "yes", change);
         if (!options.AllowsMinority && !quorum.IsReachedBy(run.Saved))
         {
             throw new RevisionException(
                 $"A revision must be stored by {quorum.Requirement}. Repair the state folders (see status), or add -allow-minority yes.");
         }
 
-        await run.ActivateAsync(options.Watches ? GetWatchDuration(settings, read) : null);
-        return await CommitAsync(run, self, quorum, change, settings.History);
+        var changes = ConfigChanges.Between(reloader.Loaded.Written, read.Written);
+        var watch = options.Watches ? GetWatchDuration(settings, read, changes) : (TimeSpan?)null;
+        await run.ActivateAsync(watch, toleratesRejection: changes.ChangesAccess && !options.IsInteractive);
+        var result = await CommitAsync(run, self, quorum, change, settings.History);
+        return result with { Warning = DescribeLosses(options.AllowsRemoval ? [] : removed.Noted, run.Rejection) };
+    }
+
+    /// <summary>Returns why the change needs <c>-allow-removal</c>, or null.</summary>
+    private static string? FindRefusal(RemovedServices removed, Change change)
+    {
+        const string Consent = "If that is intended, add -allow-removal yes.";
+        if (change.Options.AllowsRemoval)
+            return null;
+        if (change.StaleFile is { } stale)
+            return $"{stale}\nAdd that change to the file, or copy the file from that node. To undo the change, add -allow-removal yes.";
+        if (removed.Guarded.Count > 0)
+            return $"The change removes addresses or frontends. {Consent}";
+        return removed.Noted.Count > 0 && change.Options.IsInteractive ? $"The change removes ports or sites. {Consent}" : null;
+    }
+
+    /// <summary>Offers to repeat the command with a switch, unless another revision is applied while the operator decides.</summary>
+    private static CommandResult WithQuestion(CommandResult refusal, string question, string name, string value, Change change) =>
+        refusal with { Confirmation = new Confirmation(question, [name, value, "-if-revision", $"{change.Base.Head.Number}"]) };
+
+    private static string? DescribeLosses(IReadOnlyList<string> removed, string? rejection)
+    {
+        List<string> losses = [];
+        if (removed.Count > 0)
+            losses.Add($"The change removed {NameList.Format(removed, MaxListed)}.");
+        if (rejection is not null)
+            losses.Add($"All {rejection} are rejected now.");
+        return losses.Count == 0 ? null : $"Warning: {string.Join(' ', losses)} If that is not intended, run config rollback.";
     }
 
     private async Task<CommandResult> CommitAsync(RolloutRun run, SiteNode self, SiteQuorum quorum, Change change, int keep)
@@ -245,9 +284,9 @@ internal sealed class RolloutCoordinator(
     /// Returns how long to watch the services after a node has switched. A server keeps its health state across a reload, so a broken
     /// health check becomes visible only after the server's next probe.
     /// </summary>
-    private TimeSpan GetWatchDuration(RolloutSettings settings, ConfigResult next)
+    private static TimeSpan GetWatchDuration(RolloutSettings settings, ConfigResult next, ConfigChanges changes)
     {
-        var changed = ConfigChanges.Between(reloader.Loaded.Written, next.Written).BackendsOnly;
+        var changed = changes.BackendsOnly;
         return next.Settings!.Services.Backends.Where(backend => changed?.Contains(backend.Name) != false)
             .SelectMany(backend => backend.Servers.Select(backend.CheckOf)).OfType<CheckSettings>()
             .Select(check => check.Inter + check.EffectiveTimeout)
@@ -263,5 +302,8 @@ internal sealed class RolloutCoordinator(
     {
         /// <inheritdoc cref="RolloutRequest.Prepare.Resolves"/>
         public string[] Resolves { get; init; } = [];
+
+        /// <summary>Describes what the file would undo because it is out of date, or null.</summary>
+        public string? StaleFile { get; init; }
     }
 }

@@ -6,7 +6,10 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
 {
     public bool IsDryRun { get; init; }
 
-    /// <summary>True if the operator allows the change to remove VIP addresses or frontends.</summary>
+    /// <summary>True if the operator is at a terminal, and can confirm a change about which a script would only be warned.</summary>
+    public bool IsInteractive { get; init; }
+
+    /// <summary>True if the operator allows the change to remove services, and to undo what was applied on another node.</summary>
     public bool AllowsRemoval { get; init; }
 
     /// <summary>True if the operator accepts the risk of a fork from a change without a majority of the nodes.</summary>

@@ -54,7 +54,11 @@ internal abstract record RolloutRequest
     public sealed record Activate(Guid Rollout) : RolloutRequest;
 
     /// <summary>Requests the addresses, frontends and backends that worked on the node before the rollout and do not work now.</summary>
-    public sealed record Observe(Guid Rollout) : RolloutRequest;
+    public sealed record Observe(Guid Rollout) : RolloutRequest
+    {
+        /// <summary>True to leave out the services that work, but reject every request.</summary>
+        public bool IgnoresRejections { get; init; }
+    }
 
     /// <summary>Stores a revision history whose latest revision is the configuration that the rollout has activated.</summary>
     public sealed record Commit(Guid Rollout, RevisionHistory History) : RolloutRequest;
@@ -91,6 +95,9 @@ internal sealed record RolloutResponse
 
     /// <summary>The worst state among the services in <see cref="Text"/>.</summary>
     public ServiceState State { get; init; }
+
+    /// <summary>True if the services in <see cref="Text"/> work, but reject every request.</summary>
+    public bool IsRejection { get; init; }
 
     private static string Truncate(string text) => text.Length > MaxTextLength ? $"{text[..MaxTextLength]} ... (truncated)" : text;
 }

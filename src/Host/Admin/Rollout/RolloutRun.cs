@@ -25,6 +25,9 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     /// <summary>The names of the nodes that did not confirm the end.</summary>
     public IReadOnlyList<string> Unconfirmed { get; private set; } = [];
 
+    /// <summary>Names the services that rejected every request after the change. Null if there were none.</summary>
+    public string? Rejection { get; private set; }
+
     /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
     public ITimer StartLeaseRenewal() => time.CreateTimer(_ => _ = SendAsync(nodes, new Renew(Id)), null, RenewInterval, RenewInterval);
 
@@ -55,7 +58,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     /// Activates the new configuration on one node at a time. After each activation, watches all nodes for services that go down.
     /// </summary>
     /// <param name="watch">Null skips the watch.</param>
-    public async Task ActivateAsync(TimeSpan? watch)
+    /// <param name="toleratesRejection">True to continue if a service rejects every request, but has no other fault.</param>
+    public async Task ActivateAsync(TimeSpan? watch, bool toleratesRejection)
     {
         foreach (var (index, node) in nodes.Index())
         {
@@ -63,7 +67,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
             await RequireAsync([node], new Activate(Id));
             progress($"{node.Name}: activated ({index + 1} of {nodes.Count})");
             if (watch is { } duration)
-                await WatchServicesAsync(duration);
+                await WatchServicesAsync(duration, toleratesRejection);
         }
     }
 
@@ -97,17 +101,21 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
         return [.. ErrorsOf(results)];
     }
 
-    private async Task WatchServicesAsync(TimeSpan duration)
+    private async Task WatchServicesAsync(TimeSpan duration, bool toleratesRejection)
     {
         var start = time.GetTimestamp();
         while (true)
         {
             await Task.Delay(ObserveInterval, time);
             var elapsed = time.GetElapsedTime(start);
-            var (node, worst) = (await RequireAsync(nodes, new Observe(Id))).MaxBy(each => each.Response.State);
+            var request = new Observe(Id) { IgnoresRejections = Rejection is not null };
+            var (node, worst) = (await RequireAsync(nodes, request)).MaxBy(each => each.Response.State);
             if (worst.State == ServiceState.Served && elapsed >= duration)
                 return;
-            if (worst.State == ServiceState.Down || elapsed >= duration + DecisionTimeout)
+            if (worst.State != ServiceState.Down && elapsed < duration + DecisionTimeout)
+                continue;
+            Rejection = worst.IsRejection ? worst.Text : null;
+            if (!worst.IsRejection || !toleratesRejection)
                 throw new RevisionException($"{node}: no longer served: {worst.Text}");
         }
     }

@@ -8,17 +8,8 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>Names what a node serves, so that a rollout can compare the states before and after a change. Pure.</summary>
 internal static class ServiceStates
 {
-    /// <summary>Returns the addresses, frontends and ports at which clients would no longer be accepted.</summary>
-    public static IEnumerable<string> FindRemoved(ServiceSettings current, ServiceSettings next)
-    {
-        var remaining = next.Frontends.SelectMany(PortsOf).ToList();
-        var closed = current.Frontends.SelectMany(PortsOf).Where(port => !remaining.Exists(other => other.Covers(port)));
-        return NamesOf(current).Except(NamesOf(next)).Concat(closed.Select(port => port.ToString()));
-
-        static IEnumerable<string> NamesOf(ServiceSettings settings) =>
-            settings.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"address {prefix.Address}")
-                .Concat(settings.Frontends.Select(frontend => $"frontend {frontend.Name}"));
-    }
+    /// <summary>Begins the name of a state that is down if no request succeeds, even though rules may reject them on purpose.</summary>
+    public const string RequestsPrefix = "requests to ";
 
     /// <param name="servers">They show whether a health check is still undecided, which is not a fault yet.</param>
     public static Dictionary<string, ServiceState> Compute(
@@ -48,7 +39,7 @@ internal static class ServiceStates
             foreach (var port in PortsOf(frontend))
                 states[port.ToString()] = state;
             if (StateOf(service.Trends.GetValueOrDefault(frontend.Name)) is { } responses)
-                states[$"requests to frontend {frontend.Name}"] = responses;
+                states[$"{RequestsPrefix}frontend {frontend.Name}"] = responses;
         }
 
         return states;
@@ -75,9 +66,6 @@ internal static class ServiceStates
 
     private sealed record Port(string Protocol, IPEndPoint Bind)
     {
-        public bool Covers(Port other) =>
-            this == other || (Protocol == other.Protocol && Bind.IsOnAllAddresses() && Bind.Overlaps(other.Bind));
-
         public override string ToString() => $"{Protocol} port {Bind}";
     }
 }

@@ -40,6 +40,9 @@ internal sealed class RolloutCluster : IDisposable
     /// <summary>The state of the backend under a configuration.</summary>
     public Func<Node, ServiceState> StateOf { get; set; } = _ => ServiceState.Served;
 
+    /// <summary>The state of the frontend's requests under a configuration.</summary>
+    public Func<Node, ServiceState> RequestsOf { get; set; } = _ => ServiceState.Served;
+
     public IReadOnlyList<string> StoppedSeeds { get; set; } = [];
 
     public IEnumerable<int> Weights => Nodes.Select(node => node.Weight);
@@ -160,8 +163,11 @@ internal sealed class RolloutCluster : IDisposable
             Forgotten: []));
 
         public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
-            Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(
-                new Dictionary<string, ServiceState> { ["backend app"] = _cluster.StateOf(this) });
+            Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(new Dictionary<string, ServiceState>
+            {
+                ["backend app"] = _cluster.StateOf(this),
+                [$"{ServiceStates.RequestsPrefix}frontend www"] = _cluster.RequestsOf(this),
+            });
 
         public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
 

@@ -1,4 +1,3 @@
-using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Rollout;
@@ -46,17 +45,6 @@ public sealed class ServiceStatesTests
 
         Assert.Equal(ServiceState.Down, states["frontend www"]);
         Assert.Equal(ServiceState.Down, states[$"TCP port {Site.Frontends[0].Binds[0]}"]);
-    }
-
-    [Theory]
-    [InlineData("0.0.0.0:80", "0.0.0.0:88", true)]
-    [InlineData("0.0.0.0:80", "10.77.0.101:80", true)]
-    [InlineData("10.77.0.101:80", "0.0.0.0:80", false)]
-    public void Changed_bind_is_a_removal_unless_it_accepts_the_same_clients(string before, string after, bool isRemoval)
-    {
-        Assert.Equal(isRemoval ? [$"TCP port {before}"] : [], ServiceStates.FindRemoved(Bound(before), Bound(after)));
-
-        static ServiceSettings Bound(string at) => Site with { Frontends = [Site.Frontends[0] with { Binds = [IPEndPoint.Parse(at)] }] };
     }
 
     private static Dictionary<string, ServiceState> Compute(StatusMessages.ServiceReport service) =>

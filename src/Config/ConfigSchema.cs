@@ -1,0 +1,110 @@
+namespace HaActors.Config;
+
+/// <summary>
+/// Describes the blocks of the configuration for its readers and guards. reference.conf has the keys and their default values, and
+/// <see cref="ConfigDefaults"/> the order in which blocks inherit from each other.
+/// </summary>
+internal static class ConfigSchema
+{
+    private static readonly string[] FrontendBlocks = ["ha.frontends.*", "ha.frontend-defaults"];
+
+    private static readonly string[] TlsBlocks = [.. FrontendBlocks.Select(frontend => $"{frontend}.tls")];
+
+    private static readonly string[] BackendBlocks =
+        ["ha.backends.*", "ha.site-defaults.backend", "ha.sites.*.backend", "ha.sites.*.paths.*.backend"];
+
+    public static readonly EntryKind Vips = new("vips", "ha") { DefaultsKey = "vip-defaults", IsCopiedWhole = true };
+
+    public static readonly EntryKind Tracks = new("track", "ha") { DefaultsKey = "track-defaults", IsCopiedWhole = true };
+
+    public static readonly EntryKind Providers = new("providers", "ha") { DefaultsKey = "provider-defaults", AllowsDuplicates = true };
+
+    public static readonly EntryKind Sites = new("sites", "ha") { DefaultsKey = "site-defaults", IsCopiedWhole = true };
+
+    public static readonly EntryKind Paths = new("paths", "ha.sites.*") { IsCopiedWhole = true };
+
+    public static readonly EntryKind Frontends = new("frontends", "ha") { DefaultsKey = "frontend-defaults", IsCopiedWhole = true };
+
+    public static readonly EntryKind Limits = new("limits", FrontendBlocks) { DefiningKeys = ["over"] };
+
+    public static readonly EntryKind AcmeCertificates = new("acme-certificates", TlsBlocks) { DefiningKeys = ["names"] };
+
+    public static readonly EntryKind ClientAuth = new("client-auth", TlsBlocks) { DefiningKeys = ["names"] };
+
+    public static readonly EntryKind Backends = new("backends", "ha") { DefaultsKey = "backend-defaults", IsCopiedWhole = true };
+
+    public static readonly EntryKind Servers =
+        new("servers", BackendBlocks) { DefaultsKey = "server-defaults", DefiningKeys = ["address"] };
+
+    public static readonly EntryKind UserLists =
+        new("userlists", "ha") { DefiningKeys = ["users", "file"], OnlyPublicKey = "file", AllowsDuplicates = true };
+
+    public static readonly EntryKind ApiTokens = new("tokens", "ha.admin.http") { OnlyPublicKey = "level", AllowsDuplicates = true };
+
+    public static readonly EntryKind[] Entries =
+        [Vips, Tracks, Providers, Sites, Paths, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers, UserLists, ApiTokens];
+
+    /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>
+    public static readonly string[] MachineBlocks = ["akka", "ha.node", "ha.cluster", "ha.admin", "ha.log"];
+
+    /// <summary>The keys that may differ between nodes even if <c>ha.node.local-keys</c> does not list them.</summary>
+    public static readonly KeyPattern[] LocalKeys = Parse(
+    [
+        .. MachineBlocks, "ha.vip-defaults.interface", "ha.vips.*.interface", "ha.track.*.interface",
+        "ha.vip-defaults.unicast-peers", "ha.vips.*.unicast-peers", "ha.vip-defaults.handover-interface", "ha.vips.*.handover-interface",
+    ]);
+
+    // The node's identity, its budgets, and the settings of its cluster and actor system.
+    private static readonly KeyPattern[] RestartKeys = Parse(
+    [
+        "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster",
+        "ha.node.memory-budget-mb", "ha.node.max-descriptors",
+        "ha.admin.petabridge",
+        "ha.replication.max-events", "ha.replication.max-backlog-mb", "akka",
+    ]);
+
+    /// <summary>True if a reload rejects a change of the key.</summary>
+    public static bool NeedsRestart(string[] path) => !WaitsForRestart(path) && Array.Exists(RestartKeys, pattern => pattern.Covers(path));
+
+    /// <summary>True if a reload accepts a change of the key, but the node keeps the earlier value until it starts again.</summary>
+    public static bool WaitsForRestart(string[] path) => path is ["ha", "cluster", "seeds"];
+
+    /// <summary>True if the key decides which clients or requests are admitted.</summary>
+    public static bool ControlsAccess(string[] path) => path is ["ha", "clients" or "userlists", ..] or [.., "acls", _]
+        or [.., "limits", _, _] or [.., "rules" or "connection-rules" or "allow" or "password-file" or "rate-limit"];
+
+    /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
+    public static EntryKind? KindOf(string[] path) =>
+        path.Length < 2 ? null : Array.Find(Entries, kind => kind.Key == path[^2] && kind.DepthIn(path) == path.Length);
+
+    /// <summary>Returns the kind of the outermost entry that contains this path, or null.</summary>
+    public static EntryKind? KindAround(string[] path) => Array.Find(Entries, kind => kind.DepthIn(path) > 0);
+
+    public static bool IsRuleList(string key) => key is "rules" or "connection-rules" or "response-rules";
+
+    /// <summary>True for a list that has no default value which would show its type.</summary>
+    public static bool IsListWithoutDefault(string[] path) => path switch
+    {
+        [_, "admin", ..] => false,
+        [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
+        ["ha", "sites", _, .., "to" or "aliases"] => true,
+        _ => false,
+    };
+
+    /// <summary>True for a list in which an item means the same however often it occurs, unlike a rule or a program's argument.</summary>
+    public static bool IsSet(string key) => key is "bind" or "to" or "servers" or "allow" or "names" or "server-names" or "alpn"
+        or "certificate" or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
+        or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
+
+    /// <summary>True if the key holds a secret although its name does not indicate one.</summary>
+    public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"
+        || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
+
+    /// <summary>True if the key is the name of a response header.</summary>
+    public static bool IsResponseHeader(string[] path) => path is ["ha", "sites" or "site-defaults", .., "headers", _];
+
+    /// <summary>True if the key holds a request's path and query.</summary>
+    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health"];
+
+    private static KeyPattern[] Parse(string[] patterns) => [.. patterns.Select(pattern => new KeyPattern(pattern))];
+}
