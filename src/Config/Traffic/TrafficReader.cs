@@ -71,6 +71,7 @@ internal static class TrafficReader
         var checkDefaults = ha.GetSection("check-defaults");
         ReadCommon(defaults, "", null, []);
         defaults.GetBool("disabled");
+        defaults.GetBool("server-failover");
         HttpReader.ReadBackend(defaults);
         ServerTlsReader.Read(defaults.GetSection("tls"));
         ReadServerCommon(serverDefaults, new ServerSettings("", "", 0, 0, false));
@@ -80,7 +81,7 @@ internal static class TrafficReader
         return
         [
             .. ha.GetEntries(ConfigSchema.Backends).Select(entry =>
-                ReadBackend(entry.Key, defaults.DefaultsFor(entry.Value), serverDefaults, checkDefaults)),
+                ReadBackend(entry.Key, defaults.DefaultsFor(entry.Value), defaults, serverDefaults, checkDefaults)),
         ];
     }
 
@@ -190,7 +191,7 @@ internal static class TrafficReader
         return rules.ToImmutable();
     }
 
-    private static BackendSettings ReadBackend(string name, Section section, Section serverDefaults, Section checkDefaults)
+    private static BackendSettings ReadBackend(string name, Section section, Section defaults, Section serverDefaults, Section checkDefaults)
     {
         var discovery = DiscoveryReader.Read(section);
         if (section.GetBlock("server-defaults") is { } ownServerDefaults)
@@ -213,8 +214,10 @@ internal static class TrafficReader
 
         if (section.GetBool("disabled"))
             servers = [.. servers.Select(server => server with { Disabled = true })];
-        var backend = ReadCommon(section, name, check, servers) with
+        var backend = ReadCommon(section, name, check, servers);
+        backend = backend with
         {
+            Balancing = backend.Balancing with { Failover = FailoverReader.Read(section, defaults, backend.Balancing) },
             Discovery = discovery,
             ServerDefaults = section.GetBool("disabled") ? defaultServer with { Disabled = true } : defaultServer,
             Http = http,
@@ -261,6 +264,7 @@ internal static class TrafficReader
                 AbortOnClose = section.GetBool("abortonclose"),
                 Stick = BalanceReader.ReadStickSettings(section),
                 Redispatch = section.GetChoice("redispatch", Redispatches),
+                FailOpen = section.GetBool("fail-open"),
                 QueueTimeout = section.GetDuration("timeout-queue", MinTimeout, MaxTimeout),
             },
         };

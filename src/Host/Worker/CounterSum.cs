@@ -63,7 +63,7 @@ internal static class CounterSum
     private static bool IsUsed(ServerCounters server) => server.Total > 0 || server.ConnectErrors > 0 || server.NoPorts > 0;
 
     private static ServerCounters End(ServerCounters server) =>
-        server with { Sessions = 0, Waiting = 0, Rate = 0, ErrorsInARow = 0, BadAnswersInARow = 0 };
+        server with { Sessions = 0, Waiting = 0, Rate = 0, ErrorsInARow = 0, BadAnswersInARow = 0, Suspicion = null };
 
     private static FrontendCounters Add(FrontendCounters newer, FrontendCounters older) => newer with
     {
@@ -116,6 +116,8 @@ internal static class CounterSum
         HandshakeErrors = newer.HandshakeErrors + older.HandshakeErrors,
         InvalidResponses = newer.InvalidResponses + older.InvalidResponses,
         NoPorts = newer.NoPorts + older.NoPorts,
+        Suspicions = newer.Suspicions + older.Suspicions,
+        Saved = newer.Saved + older.Saved,
         PeakSessions = Math.Max(newer.PeakSessions, older.PeakSessions),
         PeakWaiting = Math.Max(newer.PeakWaiting, older.PeakWaiting),
         PeakRate = Math.Max(newer.PeakRate, older.PeakRate),

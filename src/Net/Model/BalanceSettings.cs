@@ -23,6 +23,12 @@ public sealed record BalanceSettings
 
     public Redispatch Redispatch { get; init; }
 
+    /// <summary>Null if <c>server-failover</c> is off.</summary>
+    public FailoverSettings? Failover { get; init; }
+
+    /// <summary>While no server is usable, servers that accept connections but fail their check get requests.</summary>
+    public bool FailOpen { get; init; }
+
     /// <summary>
     /// Servers see the client's own address (HAProxy <c>source 0.0.0.0 usesrc clientip</c>). They must route their responses through this
     /// node.

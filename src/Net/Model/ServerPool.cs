@@ -22,6 +22,12 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>Servers that accept only sessions bound to them by persistence, because they are draining or have weight 0.</summary>
     public ImmutableArray<PoolServer> BoundOnly { get; init; } = [];
 
+    /// <summary>Servers that are down by their check but may have restarted since. A request tries them rather than wait.</summary>
+    public ImmutableArray<PoolServer> Restarting { get; init; } = [];
+
+    /// <summary>True if a server is missing from the pool only because it did not accept connections, so that it may soon return.</summary>
+    public bool AwaitsRestart { get; init; }
+
     /// <summary>All servers of the backend, including unusable ones. The data plane may discard the state of any other server.</summary>
     public ImmutableArray<ServerSettings> Members { get; init; } = [];
 
@@ -31,7 +37,7 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>Compares the server lists by content.</summary>
     public bool Equals(ServerPool? other) =>
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
-        && SelectsByRole == other.SelectsByRole;
+        && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);
 }
@@ -56,4 +62,7 @@ public sealed record PoolServer : ServerSettings
 
     /// <summary>True if the server gets new sessions only while the others are full or unavailable.</summary>
     public bool Overflow { get; init; }
+
+    /// <summary>True for a server of <see cref="ServerPool.BoundOnly"/> that may stand in for the pool's servers, such as a backup.</summary>
+    public bool IsSpare { get; init; }
 }

@@ -21,6 +21,7 @@ namespace HaActors.Proxy.Backends;
 /// <item>Connecting, once connected: Open.</item>
 /// <item>Connecting, on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item>
 /// <item>Pausing, on the timer: Connecting.</item>
+/// <item>With server-failover, when no server is left to try: Holding. Holding, on the timer: as for AcquireServer.</item>
 /// <item>Any state, on Release: None.</item>
 /// </list>
 /// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
@@ -30,10 +31,14 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 {
     private StickLookup? _stick;    // created for the first backend with a stick table
     private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
+    private RequestFailover? _failover;     // created for the first backend with server-failover
     private long _deadline;
+    private long _connectingSince;
     private int _earlyBytes;        // received from the client before a server was connected
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
+    private bool _usesFailover;
+    private SessionOutcome _lastFailure;    // reported if server-failover finds no other server
 
     public IExchangeClient Session => session;
 
@@ -64,6 +69,15 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// <summary>The hash of the balancing key, if the backend's algorithm uses one.</summary>
     public ulong Hash { get; private set; }
 
+    /// <summary>Null if the backend had no <c>server-failover</c> when the server was requested.</summary>
+    public RequestFailover? Failover => _usesFailover ? _failover : null;
+
+    /// <summary>True if the request has reached a server before this attempt, and was sent again without <c>retry-on</c>.</summary>
+    public bool IsResent { get; private set; }
+
+    /// <summary>True while the exchange waits for a server, and has none of its own.</summary>
+    public bool IsWaiting => State is ExchangeState.Queued or ExchangeState.Holding;
+
     /// <summary>Timings and retries of the server selection, for session listings and logs.</summary>
     public ServerSelectionStats Search;
 
@@ -93,14 +107,34 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// is reported to the exchange's owner.
     /// </summary>
     /// <param name="bound">The server named by a persistence cookie, or null.</param>
-    public void AcquireServer(ulong hash, LoopServer? bound = null)
+    public void AcquireServer(ulong hash, LoopServer? bound = null, RequestTraits traits = default)
     {
-        (Hash, _attempts) = (hash, 0);
+        Hash = hash;
+        _attempts = 0;
+        IsResent = false;
         _tried?.Clear();
         bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
+        _usesFailover = Backend!.FailoverPolicy is not null;
+        if (_usesFailover)
+        {
+            (_failover ??= new RequestFailover(this)).Begin(Backend.FailoverPolicy!, bound, traits);
+            _lastFailure = SessionOutcome.NoServer;
+            SelectWithFailover();
+            return;
+        }
+
         Connect(
             Backend!.TryAcquireSlot(hash, [], bound, out var wanted) ?? Backend.EnqueueOrAcquire(this, [], wanted),
             SessionOutcome.NoServer);
+    }
+
+    /// <summary>Makes one attempt to open a new connection, without a slot, a timeout or counters.</summary>
+    public void Probe(LoopServer server)
+    {
+        Backend = server.Backend;
+        Server = server;
+        State = ExchangeState.Connecting;
+        OpenConnection();
     }
 
     /// <summary>Called when a slot has become free and has been reserved for this exchange.</summary>
@@ -108,7 +142,17 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         try
         {
-            Connect(server, SessionOutcome.NoServer);
+            // The slots of a frozen server become free as its requests move away.
+            if (_usesFailover && server.Record.Fault == ServerFault.Unresponsive && Backend!.FindTrustedServer(server, Tried) is not null)
+            {
+                server.ReleaseSlot();
+                SelectWithFailover();
+            }
+            else
+            {
+                Connect(server, SessionOutcome.NoServer);
+            }
+
             owner.Process();
         }
         catch (Exception error)
@@ -131,16 +175,43 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             Fail(SessionOutcome.QueueTimeout);
         else if (State == ExchangeState.Pausing)
             RetryAfterPause(Server!);
+        else if (State == ExchangeState.Holding)
+            SelectWithFailover();
+        else if (_connectingSince + this.ConnectTimeout() - Loop.Now is > 0 and var left && !HasBetterServer())
+            SetTimer(left);
         else
             RetryOrFail(SessionOutcome.ConnectTimeout);
         owner.Process();
     }
 
-    /// <summary>Opens a new connection after a reused one turned out to be dead.</summary>
+    /// <summary>Opens a new connection after the server has refused a request without processing it.</summary>
     public void Reconnect()
     {
         CloseConnection();
         Connect(Server, SessionOutcome.NoServer, forceNew: true);
+    }
+
+    /// <summary>
+    /// Opens a new connection after a reused one has closed. The request may have crashed the server, so this is allowed only while
+    /// <see cref="IsResent"/> is false.
+    /// </summary>
+    public void ResendAfterStaleConnection()
+    {
+        IsResent = true;
+        Reconnect();
+    }
+
+    /// <summary>Abandons the open connection for the second attempt that <see cref="Failover"/> has allowed.</summary>
+    public void Repeat()
+    {
+        IsResent = true;
+        _lastFailure = SessionOutcome.NoServer;
+        CloseConnection();
+        ReleaseSlot();
+        // A sticky client stays if its server has merely closed the connection.
+        if (_failover!.HasAlternative() && (!_failover.IsSticky || Server!.Record.Fault == ServerFault.Unresponsive))
+            (_tried ??= []).Add(Server!);
+        SelectWithFailover();
     }
 
     /// <summary>True if the request on the open connection may safely be sent again, and the retries are not used up.</summary>
@@ -197,6 +268,50 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     private EventLoop Loop { get; } = session.Client.Loop;
 
+    private ReadOnlySpan<LoopServer> Tried => CollectionsMarshal.AsSpan(_tried);
+
+    /// <summary>Connects to the best server that has not been tried, holds the exchange if there is none, or fails.</summary>
+    private void SelectWithFailover()
+    {
+        var failover = _failover!;
+        var server = Backend!.FailoverSelector.Select(this, failover, Tried, out var mustWait);
+        if (server is not null || Ticket?.Queue is not null)
+        {
+            if (Server is { } previous)
+                CountRetry(previous, isElsewhere: server != previous);
+            Connect(server, _lastFailure);
+            return;
+        }
+
+        if (!mustWait)
+            failover.Policy.Outage.Observe(Loop.Now);
+        if (!mustWait && !failover.CanHold)
+        {
+            Connect(null, _lastFailure);
+            return;
+        }
+
+        State = ExchangeState.Holding;
+        _attempts = 0;
+        _tried?.Clear();
+        failover.OnHeld();
+        SetTimer(RequestFailover.HoldIntervalMilliseconds);
+    }
+
+    /// <summary>True if a connection attempt that takes unusually long should be given up.</summary>
+    private bool HasBetterServer() =>
+        _usesFailover
+        && (!Server!.InPool
+            || Backend!.FindTrustedServer(Server, Tried) is not null
+            || (Server.Record.Fault == ServerFault.Unreachable && Backend.FindSpare(Tried) is not null));
+
+    private void CountRetry(LoopServer failed, bool isElsewhere)
+    {
+        failed.Counters.Add(isElsewhere ? ServerCounter.Redispatches : ServerCounter.Retries, 1);
+        Search.Retries++;
+        Search.Redispatched |= isElsewhere;
+    }
+
     /// <summary>Gets a connection to a server.</summary>
     /// <param name="server">
     /// The server on which a slot is held. If null, the exchange waits in its queue, or fails if it is not queued.
@@ -217,19 +332,31 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         (Server, HasSlot) = (server, true);
         if (Search.Assigned < 0)
             Search.Assigned = Loop.Now;
+        // A request that is sent for the last time must not meet a stale connection.
+        forceNew |= IsResent && !server.UsesHttp2;
         Connection = forceNew ? null : reuse?.TryAcquire(server, this);
         if (Connection is not null)
         {
             server.CountReuse();
+            _connectingSince = -1;
             ContinueConnect(ConnectResult.Connected);
             return;
         }
 
         _attempts++;
         server.CountAttempt();
-        SetTimer(this.ConnectTimeout());
+        var timeout = this.ConnectTimeout();
+        if (Failover is { RetriesConnections: true } failover && (!failover.IsSticky || !server.InPool))
+            timeout = Math.Min(timeout, failover.Policy.ConnectLimit);
+        SetTimer(timeout);
+        OpenConnection();
+    }
+
+    private void OpenConnection()
+    {
+        _connectingSince = Loop.Now;
         Connection = Loop.Backends.Connections.Rent();
-        ContinueConnect(Connection.Connect(server, this, session.Endpoints.Source));
+        ContinueConnect(Connection.Connect(Server!, this, session.Endpoints.Source));
     }
 
     /// <summary>Handles the result of a connection attempt: notifies the owner, retries or fails.</summary>
@@ -245,7 +372,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
                 State = ExchangeState.Open;
                 Search.Connected = Connection!.LastActive = Loop.Now;
                 Loop.Wheel.Cancel(this);
-                if (!_isCounted)
+                if (HasSlot && !_isCounted)
                 {
                     _isCounted = true;
                     Server!.CountSession(Loop.Now);
@@ -253,6 +380,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
                 }
 
                 _stick?.RecordServer(Server!);
+                Failover?.OnConnected(Server!, _connectingSince < 0 ? -1 : Loop.Now - _connectingSince);
                 owner.OnConnected();
                 break;
             case ConnectResult.Refused:
@@ -275,11 +403,33 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         var failed = Server!;
         CloseConnection();
+        // Only a probe connects without a slot.
+        if (!HasSlot)
+        {
+            Fail(outcome);
+            return;
+        }
+
         if (outcome == SessionOutcome.NoResources)
+        {
             failed.Counters.Add(ServerCounter.NoPorts, 1);
+        }
         else
+        {
             failed.CountFailure(isRequest: reuse is not null);
-        StartNextAttempt(failed, outcome);
+            Failover?.OnConnectFailed(failed);
+        }
+
+        if (Failover is not { RetriesConnections: true })
+        {
+            StartNextAttempt(failed, outcome);
+            return;
+        }
+
+        ReleaseSlot();
+        (_tried ??= []).Add(failed);
+        _lastFailure = outcome;
+        SelectWithFailover();
     }
 
     private void StartNextAttempt(LoopServer failed, SessionOutcome outcome)
@@ -298,11 +448,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             if (!ReferenceEquals(other, failed))
             {
                 if (other is not null)
-                {
-                    failed.Counters.Add(ServerCounter.Redispatches, 1);
-                    (Search.Retries, Search.Redispatched) = (Search.Retries + 1, true);
-                }
-
+                    CountRetry(failed, isElsewhere: true);
                 Connect(other, outcome);
                 return;
             }
@@ -311,8 +457,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         }
 
         State = ExchangeState.Pausing;
-        failed.Counters.Add(ServerCounter.Retries, 1);
-        Search.Retries++;
+        CountRetry(failed, isElsewhere: false);
         SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
     }
 
@@ -322,10 +467,21 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         _tried ??= [];
         _tried.Remove(failed);
         _tried.Add(failed);
+        if (_usesFailover && Backend!.FindTrustedServer(failed, Tried) is not null)
+            AvoidSuspects(_tried);
         _tried.RemoveAll(static server => !server.AcceptsNewSessions);
         if (_tried.Count > 0 && _tried.Count == Backend!.ServerCount)
             _tried.RemoveAt(0);
         return CollectionsMarshal.AsSpan(_tried);
+    }
+
+    private void AvoidSuspects(List<LoopServer> avoided)
+    {
+        foreach (var server in Backend!.ActiveServers)
+        {
+            if (server.Record.Fault != ServerFault.None && !avoided.Contains(server))
+                avoided.Insert(0, server);
+        }
     }
 
     private void RetryAfterPause(LoopServer server)

@@ -12,6 +12,9 @@ internal enum ExchangeState : byte
     /// <summary>Waiting before retrying the server that has just failed.</summary>
     Pausing,
 
+    /// <summary>Waiting, without a slot, for any server to accept connections again.</summary>
+    Holding,
+
     /// <summary>Connecting to the server, including the TLS handshake.</summary>
     Connecting,
 
@@ -19,9 +22,23 @@ internal enum ExchangeState : byte
     Open,
 }
 
+/// <summary>How long an exchange may be held while no server accepts it.</summary>
+internal enum HoldLimit
+{
+    /// <summary>Not at all, because there is another response or no client.</summary>
+    None,
+
+    /// <summary>Only as long as retries would take, because there is a maintenance page or the frontend needs the slot.</summary>
+    Brief,
+
+    Full,
+}
+
 /// <summary>The owner of an exchange: a session, or one of its requests in progress.</summary>
 internal interface IExchangeOwner
 {
+    HoldLimit HoldLimit => HoldLimit.None;
+
     /// <summary>
     /// Called when the server connection is ready, so the owner can send its initial data. A call of <see cref="Process"/> follows.
     /// </summary>

@@ -5,6 +5,7 @@ using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends.Balance;
+using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
@@ -22,6 +23,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     private readonly Dictionary<string, LoopServer> _known = [];
     private LoopServer[] _pool = [];
+    private LoopServer[] _spares = [];
     private Balancer? _balancer;
     private Balancer? _overflow;
     private SharedQueueState? _queueState;
@@ -42,6 +44,17 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     /// <summary>The number of servers that accept new sessions.</summary>
     public int ServerCount { get; private set; }
+
+    /// <summary>The servers that accept new sessions.</summary>
+    public ReadOnlySpan<LoopServer> ActiveServers => _pool.AsSpan(0, ServerCount);
+
+    /// <summary>See <see cref="ServerPool.Restarting"/>. These servers are not in the pool.</summary>
+    public LoopServer[] Restarting { get; private set; } = [];
+
+    /// <summary>Null without <c>server-failover</c>.</summary>
+    public FailoverPolicy? FailoverPolicy { get; private set; }
+
+    public FailoverSelector FailoverSelector => field ??= new FailoverSelector(this);
 
     /// <summary>Mode http: the header for <see cref="BalanceAlgorithm.Header"/>, in lower case.</summary>
     public byte[] HashHeader { get; private set; } = [];
@@ -83,6 +96,11 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         _balancer = Balancer.Create(pool, first, plan.Table, _balancer?.Next ?? 0);
         _overflow = overflow.Length == 0 ? null : Balancer.Create(pool, overflow, plan.OverflowTable, _overflow?.Next ?? 0);
         ServerCount = first.Length + overflow.Length;
+        FailoverPolicy = plan.Failover;
+        _spares = [.. _pool.Where(server => server.Settings!.IsSpare).OrderBy(server => server.Settings!.Backup)];
+        Restarting = [.. plan.Restarting.Select(each => GetOrCreateServer(each, plan.Tls))];
+        foreach (var server in Restarting)
+            server.InPool = false;
         HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
         Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie);
         // Stagger the loops, so they do not all start with the same server.
@@ -143,6 +161,43 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         }
 
         return null;
+    }
+
+    /// <summary>The server that a hashing algorithm selects, or null if there is none.</summary>
+    public LoopServer? FindByHash(ulong hash) => (LoopServer?)_balancer?.Pick(hash, []);
+
+    /// <summary>Returns a server that accepts new sessions and is not a suspect, or null.</summary>
+    public LoopServer? FindTrustedServer(LoopServer except, ReadOnlySpan<LoopServer> tried)
+    {
+        LoopServer? best = null;
+        foreach (var server in ActiveServers)
+        {
+            if (server == except || server.Record.Fault != ServerFault.None || tried.Contains(server))
+                continue;
+            // A server with unanswered requests may be about to become a suspect too.
+            if (server.Record.Unanswered == 0)
+                return server;
+            if (best is null || server.Record.RespondedAt > best.Record.RespondedAt)
+                best = server;
+        }
+
+        return best;
+    }
+
+    /// <summary>Returns the server that stands in while no regular one accepts connections, or null.</summary>
+    public LoopServer? FindSpare(ReadOnlySpan<LoopServer> tried)
+    {
+        LoopServer? best = null;
+        foreach (var server in _spares)
+        {
+            if (tried.Contains(server))
+                continue;
+            var sharesLoad = !server.Settings!.Backup || (Settings.Balancing.AllBackups && best is { Settings.Backup: true });
+            if (best is null || (sharesLoad && server.OpenSessions < best.OpenSessions))
+                best = server;
+        }
+
+        return best;
     }
 
     /// <summary>The open sessions of all servers across all loops, for the log.</summary>

@@ -3,6 +3,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends.Balance;
+using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Tls;
 
@@ -26,6 +27,8 @@ internal sealed class LoopServer : BalancedServer
     public string Name { get; }
 
     public ServerLoad Load { get; }
+
+    public ServerRecord Record => Load.Record;
 
     public CounterCell Counters { get; }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
 using HaActors.Proxy.Tls;
@@ -32,6 +33,12 @@ internal sealed record PoolPlan(
 {
     /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];
+
+    /// <summary>See <see cref="ServerPool.Restarting"/>.</summary>
+    public ImmutableArray<PlannedServer> Restarting { get; init; } = [];
+
+    /// <summary>The same for all pools of the backend; null without <c>server-failover</c>.</summary>
+    public FailoverPolicy? Failover { get; init; }
 }
 
 /// <summary>One server of a <see cref="PoolPlan"/>.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using HaActors.Proxy.Backends.Failover;
 
 namespace HaActors.Proxy.Backends;
 
@@ -24,6 +25,9 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// The server's <c>LoopServer</c> on each loop; null if that loop has not created it yet. Each entry is written by its loop's thread.
     /// </summary>
     public LoopServer?[] Locals { get; } = new LoopServer?[loops];
+
+    /// <summary>Used only with <c>server-failover</c>.</summary>
+    public ServerRecord Record { get; } = new();
 
     /// <summary>Connections that were refused, reset or timed out.</summary>
     public ConsecutiveFailures ConnectionErrors { get; } = new();

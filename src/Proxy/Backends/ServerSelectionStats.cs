@@ -1,3 +1,5 @@
+using HaActors.Net.Traffic.Stats;
+
 namespace HaActors.Proxy.Backends;
 
 /// <summary>
@@ -24,4 +26,10 @@ internal struct ServerSelectionStats
 
     /// <summary>True if the session moved to another server after a failure.</summary>
     public bool Redispatched;
+
+    /// <summary>How <see cref="FailedServer"/> failed.</summary>
+    public ServerFault Fault;
+
+    /// <summary>With <c>server-failover</c>: the first server that failed the request or kept it waiting; otherwise null.</summary>
+    public LoopServer? FailedServer;
 }

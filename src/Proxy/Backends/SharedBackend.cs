@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
@@ -29,6 +30,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly RateMeter _requestRate = new();
     private long _plans;
     private TlsConnector? _tls;
+    private FailoverPolicy? _failover;      // created for the first pool with server-failover
     private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
     private readonly SharedQueueState _waiting = new(loops.Length);
     private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
@@ -51,6 +53,10 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             .. pool.Servers.Select(server => PlanServer(server, stick, false)),
             .. pool.BoundOnly.Select(server => PlanServer(server, stick, true)),
         ];
+        ImmutableArray<PlannedServer> restarting = [.. pool.Restarting.Select(server => PlanServer(server, null, true))];
+        var failover = pool.Balancing.Failover is null ? null : _failover ??= new FailoverPolicy();
+        _failover?.SetServers(
+            failover is null ? [] : [.. servers.Where(each => !each.OnlyBound).Select(each => each.Load.Record)], Environment.TickCount64);
         var discarded = DiscardRemovedServers(pool);
         if (!discarded.IsEmpty)
             stick?.RetainServers(_servers.Keys.Concat(pool.Members.Select(server => server.Name)).ToHashSet());
@@ -73,6 +79,8 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _http.Loops)
         {
             Discarded = discarded,
+            Restarting = restarting,
+            Failover = failover,
         };
     }
 
@@ -80,6 +88,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     public void SampleRates()
     {
         _requestRate.Sample(_cells.Sum(ExchangeCounter.Requests));
+        _failover?.OnSecond(_requestRate.Current, Environment.TickCount64);
         if (!Volatile.Read(ref _wasUsed.Value))
             return;
         long total = 0;

@@ -90,6 +90,9 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
             NoPorts = Cells.Sum(ServerCounter.NoPorts),
             ErrorsInARow = Load.ConnectionErrors.Count,
             BadAnswersInARow = Load.BadResponses.Count,
+            Suspicion = Load.Record is { IsActive: true, Fault: not ServerFault.None and var fault } ? fault : null,
+            Suspicions = Load.Record.Suspicions,
+            Saved = Cells.Sum(ServerCounter.Saved),
         };
     }
 }

@@ -13,6 +13,8 @@ internal sealed class CacheMiss(RequestContext context, CacheFetch fetch, CacheR
 
     public CacheFetch Fetch => fetch;
 
+    public bool CanReplaceFailure => !_isDecided && fetch.MayServeStale(CacheResult.StaleIfDown);
+
     public bool TryReplaceResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         _isDecided = true;

@@ -147,6 +147,8 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
         OpenOfServer = (int)(exchange.Server?.Load.Open ?? 0),
         Retries = exchange.Search.Retries,
         Redispatched = exchange.Search.Redispatched,
+        FailedServer = exchange.Search.FailedServer?.Name,
+        Fault = exchange.Search.Fault,
         ServerQueue = exchange.Search.ServerQueue,
         BackendQueue = exchange.Search.BackendQueue,
     };

@@ -236,6 +236,6 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     private bool BelongsTo(string backend, string? server) =>
         Exchange.HasSlot
             ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
-            : server is null && (Exchange.State == ExchangeState.Queued ? Exchange.Backend! : Frontend.Backend).Name == backend;
+            : server is null && (Exchange.IsWaiting ? Exchange.Backend! : Frontend.Backend).Name == backend;
 }
 

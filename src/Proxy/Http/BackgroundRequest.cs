@@ -75,7 +75,10 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         _exchange.Reset();
         _exchange.Backend = request.Backend;
         ScheduleResume();
-        _exchange.AcquireServer(request.Backend!.HashRequest(request.Client.Source, request.Head, request.Bytes), bound);
+        _exchange.AcquireServer(
+            request.Backend!.HashRequest(request.Client.Source, request.Head, request.Bytes),
+            bound,
+            RequestTraits.Of(request.Head, request.Bytes, isRepeatable: false));
     }
 
     public void CountBytes(long bytesIn, long bytesOut)
@@ -172,6 +175,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         _keepsAlive = head.KeepsAlive && !ConnectionAuth.IsChallenge(head, bytes) && !_exchange.Backend!.Settings.Http.ServerClose;
         _pending.Clear();
         Server.Server.RecordResponse(head.Status);
+        _exchange.Failover?.OnResponse(head.Status);
         receiver.OnHead(head, bytes);
         _body.Begin(head.Body, head.ContentLength, Server, null);
         _body.SetOutput(BodyKind.UntilClose, NoFilters);
@@ -197,14 +201,14 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
     /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
     private void OnServerClosed()
     {
-        if (_hasBegun || Server.Uses == 0)
+        if (_hasBegun || Server.Uses == 0 || (_exchange.IsResent && !Server.WasRefused))
         {
             OnBadResponse();
             return;
         }
 
         ScheduleResume();
-        _exchange.Reconnect();
+        _exchange.ResendAfterStaleConnection();
     }
 
     private void OnBadResponse()

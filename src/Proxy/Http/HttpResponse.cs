@@ -42,6 +42,9 @@ internal enum ResponseState
     /// The status is listed in the <c>retry-on</c> setting, and the request can be sent again. The response is not forwarded.
     /// </summary>
     Retryable,
+
+    /// <summary>The status is a failure, and <c>server-failover</c> allows a second attempt. The response is not forwarded.</summary>
+    Repeatable,
 }
 
 /// <summary>
@@ -235,6 +238,12 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             server.PinToClient();
         var settings = server.Server.Backend.Settings.Http;
         ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !settings.ServerClose;
+        if (exchange.Failover?.OnResponse(head.Status) == true)
+        {
+            server.Server.RecordResponse(head.Status);
+            return ResponseState.Repeatable;
+        }
+
         if (head.Status >= 400 && settings.RetryStatuses.Contains(head.Status) && exchange.CanRetryRequest)
         {
             server.Server.RecordResponse(head.Status);

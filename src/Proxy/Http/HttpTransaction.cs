@@ -84,8 +84,19 @@ internal sealed class HttpTransaction : IExchangeOwner
         TransactionPhase.Suspended or TransactionPhase.Tarpit => Context.Deadline,
         TransactionPhase.Ended or TransactionPhase.Routing or TransactionPhase.Connecting => long.MaxValue,
         _ when UsesTunnelTimeout => Math.Max(Client.LastActive, Server!.LastActive) + Exchange.TunnelTimeout(),
-        _ => Math.Min(ClientDeadline, ServerDeadline),
+        _ => Math.Min(Math.Min(ClientDeadline, ServerDeadline), OverdueDeadline),
     };
+
+    HoldLimit IExchangeOwner.HoldLimit
+    {
+        get
+        {
+            if (Context.Interceptor is { CanReplaceFailure: true })
+                return HoldLimit.None;
+            var hasPage = Http.Errors.HasFile(503) || Exchange.Backend!.Http?.Errors.HasFile(503) == true;
+            return hasPage || _session.Frontend.IsHalfFull ? HoldLimit.Brief : HoldLimit.Full;
+        }
+    }
 
     private Connection Client => _session.Client;
 
@@ -112,6 +123,11 @@ internal sealed class HttpTransaction : IExchangeOwner
     private long ServerDeadline =>
         Server is not null && (Request.Upstream.IsBlocked || AwaitsServerData)
             ? Server.LastActive + Exchange.ServerTimeout()
+            : long.MaxValue;
+
+    private long OverdueDeadline =>
+        _phase == TransactionPhase.AwaitingResponse && Exchange.Failover is { } failover && !Response.HasBegun && !UsesTunnelTimeout
+            ? failover.NextCheck
             : long.MaxValue;
 
     private bool AwaitsServerData =>
@@ -180,6 +196,8 @@ internal sealed class HttpTransaction : IExchangeOwner
             Fail(Context.Response.Status, Context.Response.Outcome);
         else if (_phase == TransactionPhase.Suspended)
             Fail(503, SessionOutcome.NoResources);
+        else if (OverdueDeadline < Math.Min(ClientDeadline, ServerDeadline))
+            OnOverdue(Exchange.Failover!);
         else if (ClientDeadline <= ServerDeadline)
             OnClientTimeout();
         else
@@ -344,12 +362,19 @@ internal sealed class HttpTransaction : IExchangeOwner
         _refusals = 0;
         _reuse.IsRepeatable = isRepeatable;
         _reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
-        Exchange.AcquireServer(Exchange.Backend!.HashRequest(_session.Endpoints.Source, Context.Head, Context.Bytes), Request.CookieServer);
+        var backend = Exchange.Backend!;
+        Exchange.AcquireServer(
+            backend.HashRequest(_session.Endpoints.Source, Context.Head, Context.Bytes),
+            Request.CookieServer,
+            backend.FailoverPolicy is null ? default : RequestTraits.Of(Context.Head, Context.Bytes, isRepeatable));
     }
 
     private void ForwardRequest()
     {
+        var wasUploading = !Request.Upstream.IsAllRead;
         var state = Request.Forward(Exchange);
+        if (wasUploading)
+            Exchange.Failover?.OnUploadProgress();
         if (state == PumpState.SinkBroken)
             OnServerWriteFailed();
         else if (state == PumpState.SourceBroken)
@@ -384,10 +409,14 @@ internal sealed class HttpTransaction : IExchangeOwner
             case ResponseState.Retryable:
                 Retry(SessionOutcome.NoServer);
                 break;
+            case ResponseState.Repeatable:
+                Repeat();
+                break;
             case ResponseState.ClientFailed:
                 Abort(SessionOutcome.ClientReset);
                 break;
             case ResponseState.Invalid:
+                Exchange.Failover?.OnFailure(hasResponded: true);
                 Fail(502, SessionOutcome.BadResponse);
                 break;
             case ResponseState.TooLarge:
@@ -443,6 +472,26 @@ internal sealed class HttpTransaction : IExchangeOwner
         Interrupt(SessionOutcome.ClientTimeout, 408);
     }
 
+    private void OnOverdue(RequestFailover failover)
+    {
+        if (AwaitsUpload)
+        {
+            failover.OnUploadProgress();
+            return;
+        }
+
+        switch (failover.CheckOverdue())
+        {
+            case OverdueAction.Probe:
+                new ServerProbe(Exchange.Server!, failover.Policy, Context).Start();
+                break;
+            case OverdueAction.Repeat:
+                Server!.Server.RecordBadResponse();
+                Repeat();
+                break;
+        }
+    }
+
     private void OnServerTimeout()
     {
         if (!IsResponseComplete)
@@ -474,10 +523,14 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
     private void OnStaleConnection()
     {
-        if (_reuse.IsRepeatable)
+        if (_reuse.IsRepeatable && Exchange.IsResent)
+        {
+            OnServerFailed(Exchange.Server!);
+        }
+        else if (_reuse.IsRepeatable)
         {
             Rewind();
-            Exchange.Reconnect();
+            Exchange.ResendAfterStaleConnection();
         }
         else if (!_reuse.IsFirst && Client.Protocol.IsPersistent)
         {
@@ -496,7 +549,9 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (!Response.HasBegun)
             server.RecordConnectionError();
         server.RecordBadResponse();
-        if (!Response.HasBegun && server.Backend.Settings.Http.RetriesEmptyResponse && Exchange.CanRetryRequest)
+        if (!Response.HasBegun && Exchange.Failover?.OnClosed() == true)
+            Repeat();
+        else if (!Response.HasBegun && server.Backend.Settings.Http.RetriesEmptyResponse && Exchange.CanRetryRequest)
             Retry(SessionOutcome.ServerReset);
         else
             Fail(502, SessionOutcome.ServerReset);
@@ -511,6 +566,13 @@ internal sealed class HttpTransaction : IExchangeOwner
     {
         Rewind();
         Exchange.RetryRequest(outcome);
+    }
+
+    /// <summary>Makes the second attempt of <c>server-failover</c>.</summary>
+    private void Repeat()
+    {
+        Rewind();
+        Exchange.Repeat();
     }
 
     /// <summary>

@@ -33,6 +33,10 @@ internal static class JsonLogFields
         CreateRawField("total_ms", "%Ta"),
         CreateRawField("bytes_out", "%B"),
         new("retries", "The number of retries.", "0", (ref line, in record, _, _) => line.Add(record.Retries)),
+        new("failed_server", "The server that server-failover avoided or waited for.", "s2",
+            WithQuotes((ref line, in record, _, _) => line.Add(record.FailedServer ?? ""))),
+        new("server_fault", "How that server failed: unreachable, unresponsive, errors or slow.", "errors",
+            WithQuotes((ref line, in record, _, _) => line.Add(record.Fault.GetName()))),
         CreateStringField("termination", "%ts"),
     ];
 

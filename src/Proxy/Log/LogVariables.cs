@@ -90,6 +90,13 @@ internal static class LogVariables
                     line.Add((byte)'+');
                 line.Add(record.Retries);
             }),
+        new("%failover", "The server that server-failover avoided or waited for, and its fault, or a dash.", "s2:unresponsive",
+            (ref line, in record, _, _) =>
+            {
+                line.Add(record.FailedServer ?? "-");
+                if (record.FailedServer is not null)
+                    line.Add(":", record.Fault.GetName());
+            }),
         new("%sq", "The position in the server's queue.", "0",
             (ref line, in record, _, _) => line.Add(record.ServerQueue)),
         new("%bq", "The position in the backend's queue.", "0",

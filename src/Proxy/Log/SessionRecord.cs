@@ -47,6 +47,10 @@ internal struct SessionRecord
     public int ServerQueue;
     public int BackendQueue;
 
+    /// <summary>With <c>server-failover</c>: the first server that failed the request or kept it waiting; otherwise null.</summary>
+    public string? FailedServer;
+    public ServerFault Fault;
+
     /// <summary>The format of the line.</summary>
     public LogFormat Format;
 

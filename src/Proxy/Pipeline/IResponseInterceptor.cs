@@ -9,6 +9,9 @@ namespace HaActors.Proxy.Pipeline;
 /// </summary>
 internal interface IResponseInterceptor
 {
+    /// <summary>True if <see cref="TryReplaceFailure"/> would succeed, so that the request need not wait for a server.</summary>
+    bool CanReplaceFailure { get; }
+
     /// <summary>Receives the final head of the server's response, before the stages.</summary>
     bool TryReplaceResponse(ResponseHead head, ReadOnlySpan<byte> bytes);
 

@@ -71,6 +71,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
 
     public override Exchange Exchange => _exchange;
 
+    HoldLimit IExchangeOwner.HoldLimit => Frontend.IsHalfFull ? HoldLimit.Brief : HoldLimit.Full;
+
     public override SessionPhase? CurrentPhase => _phase switch
     {
         Phase.Free => null,
@@ -165,8 +167,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
             case Phase.Connecting when _exchange.Failure is { } failure:
                 End(failure);
                 break;
-            case Phase.Connecting when _exchange.State == ExchangeState.Queued && !Client.IsRegistered:
-                // Watch the client's socket while the session is queued, or a disconnect would go unnoticed.
+            case Phase.Connecting when _exchange.IsWaiting && !Client.IsRegistered:
+                // Watch the client's socket while the session is queued or held, or a disconnect would go unnoticed.
                 if (!Client.TryRegister())
                     End(SessionOutcome.NoResources);
                 break;

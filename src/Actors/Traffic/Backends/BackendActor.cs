@@ -222,7 +222,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
         if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible))
             eligible.RemoveAll(server => server.Settings.Backup);
-        var pool = PoolBuilder.Build(_backend, eligible, _node.Address);
+        eligible = ReserveServers.ApplyFailOpen(_backend, eligible);
+        var pool = ReserveServers.AddTo(PoolBuilder.Build(_backend, eligible, _node.Address), _backend, eligible);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
         // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The existing pool is also
         // kept while startup has checked only one sample server, because that server would otherwise get all the clients.
@@ -308,7 +309,10 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             StateOf(server),
             _addresses[server.Name].Address,
             _admin.StateOf(server),
-            _changes.ApplySlowStart(server, _admin.WeightOf(server)));
+            _changes.ApplySlowStart(server, _admin.WeightOf(server)))
+        {
+            CheckCode = IsCheckOverridden(server) ? null : ResultOf(server)?.Last.Code,
+        };
     }
 
     // A change of weights alone is not logged.

@@ -53,6 +53,9 @@ public static class PoolBuilder
 /// <param name="Weight">The effective weight, 0-256.</param>
 public sealed record ServerCandidate(ServerSettings Settings, HealthState State, IPAddress? Address, AdminState Admin, int Weight)
 {
+    /// <summary>The result of the last check; null if there was none, or if something else determines the state.</summary>
+    public ProbeCode? CheckCode { get; init; }
+
     /// <summary>Whether the server is up or unchecked, has an address, and is not in maintenance.</summary>
     public bool IsUsable => State.IsUsable() && Address is not null && Admin != AdminState.Maint;
 

@@ -62,8 +62,9 @@ internal static class ServerCounter
     public const int Redispatches = 6;
     public const int HandshakeErrors = 7;
     public const int NoPorts = 8;
+    public const int Saved = 9;
 
     /// <summary>The offset of the <see cref="ExchangeCounter"/> counters.</summary>
-    public const int Exchange = 9;
+    public const int Exchange = 10;
     public const int Count = Exchange + ExchangeCounter.Count;
 }

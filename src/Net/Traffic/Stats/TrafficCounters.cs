@@ -163,4 +163,13 @@ public sealed record ServerCounters(
     /// Mode http: consecutive requests that the server did not accept, or whose response had a failure status, was invalid or timed out.
     /// </summary>
     public long BadAnswersInARow { get; init; }
+
+    /// <summary>Why the server is a suspect; null if it is not one.</summary>
+    public ServerFault? Suspicion { get; init; }
+
+    /// <summary>How often the server has become a suspect.</summary>
+    public long Suspicions { get; init; }
+
+    /// <summary>Requests that this server failed or kept waiting, and that succeeded because of <c>server-failover</c>.</summary>
+    public long Saved { get; init; }
 }

@@ -1,0 +1,158 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Proxy.Tests.Backends.Failover;
+
+public sealed class SecondAttemptTests
+{
+    [Theory]
+    [InlineData(500)]
+    [InlineData(502)]
+    [InlineData(503)]
+    [InlineData(ScriptedServer.Close)]
+    public void Failed_get_is_served_by_another_server_and_logged(int status)
+    {
+        using var site = new FailoverSite();
+        site.S1.Script = _ => status;
+
+        Assert.Equal("200 s2", site.Fetch("GET /a"));
+        Assert.EndsWith("s2 s1:errors", site.Proxy.NextLogLine());
+        Assert.Equal((1, 1), (site.Counters.Saved, site.Counters.Redispatches));
+    }
+
+    [Theory]
+    [InlineData("POST /a", 500, "500")]
+    [InlineData("POST /a", ScriptedServer.Close, "502")]
+    [InlineData("PUT /a", 500, "500")]
+    [InlineData("DELETE /a", 503, "503")]
+    [InlineData("GET /a", 504, "504")]
+    [InlineData("GET /a", 404, "404")]
+    public void Unsafe_methods_and_other_statuses_are_not_repeated(string request, int status, string expected)
+    {
+        using var site = new FailoverSite();
+        site.S1.Script = _ => status;
+
+        Assert.StartsWith(expected, site.Fetch(request));
+        Assert.Equal(1, site.Count(request));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(true, 3)]
+    [InlineData(false, 3)]
+    public void Request_that_crashes_its_server_reaches_at_most_two(bool usesFailover, int servers)
+    {
+        using var site = new FailoverSite(servers, pool => usesFailover ? pool : pool with { Balancing = new() });
+        site.WarmUp();
+        foreach (var server in site.Servers)
+        {
+            server.Script = _ =>
+            {
+                if (servers > 1)
+                    server.StopListening();
+                return ScriptedServer.Close;
+            };
+        }
+
+        Assert.StartsWith("502", site.Fetch("GET /crash"));
+        Assert.Equal(2, site.Count("GET /crash"));
+    }
+
+    [Fact]
+    public void Suspect_gets_no_posts_on_any_loop_and_returns_through_trials()
+    {
+        using var site = new FailoverSite(loops: 4);
+        site.WarmUp();
+        site.S1.Script = _ => 500;
+        for (var i = 0; i < 3; i++)
+            Assert.Equal("200 s2", site.Fetch("GET /"));
+        Assert.Equal(ServerFault.Errors, site.Counters.Suspicion);
+        for (var i = 0; i < 10; i++)
+            Assert.Equal(("200 s2", "200 s2"), (site.Fetch("GET /"), site.Fetch("POST /")));
+
+        site.S1.Script = _ => 200;
+        ProxyFixture.WaitUntil(
+            () =>
+            {
+                Thread.Sleep(50);
+                return site.Fetch("GET /") == "200 s1" && site.Counters.Suspicion is null;
+            },
+            "the return of s1");
+        Assert.Equal("200 s1", site.Fetch("POST /"));
+    }
+
+    [Fact]
+    public void Suspect_is_used_when_it_is_the_last_server()
+    {
+        using var site = new FailoverSite();
+        site.WarmUp();
+        site.S1.Script = request => request == "GET /" ? 500 : 200;
+        for (var i = 0; i < 3; i++)
+            site.Fetch("GET /");
+        Assert.Equal(ServerFault.Errors, site.Counters.Suspicion);
+
+        site.Use(site.Pool with { Servers = [site.Pool.Servers[0]], BoundOnly = [site.Pool.Servers[1]] });
+        Assert.Equal("200 s1", site.Fetch("POST /order"));
+        Assert.Equal("500 s1", site.Fetch("GET /"));
+    }
+
+    [Fact]
+    public void Broken_url_gets_few_second_attempts_and_condemns_no_server()
+    {
+        using var site = new FailoverSite();
+        site.WarmUp("GET /index.php?page=home");
+        site.S1.Script = site.S2.Script = _ => 500;
+        for (var i = 0; i < 60; i++)
+            Assert.StartsWith("500", site.Fetch("GET /index.php?page=broken"));
+
+        Assert.InRange(site.Count("GET /index.php?page=broken"), 61, 75);
+        Assert.Equal(0, site.Counters.Suspicions);
+    }
+
+    [Fact]
+    public void Sticky_client_gets_the_error_of_its_own_server()
+    {
+        using var site = new FailoverSite(configure: pool => pool with { Http = new() { Cookie = new CookieSettings("S") } });
+        site.S1.Script = _ => 500;
+
+        Assert.Equal("500 s1", site.Fetch("GET /", "Cookie: S=s1\r\n"));
+        Assert.Empty(site.S2.Received);
+    }
+
+    [Fact]
+    public void Retry_on_replaces_the_second_attempt()
+    {
+        using var site = new FailoverSite(3, pool => pool with
+        {
+            Balancing = new() { Failover = new(RetriesConnections: true, RepeatsRequests: false) },
+            Http = new() { RetryStatuses = [404] },
+        });
+        site.S1.Script = site.S2.Script = request => request == "GET /missing" ? 404 : 500;
+
+        Assert.Equal("500 s1", site.Fetch("GET /"));
+        Assert.Equal("200 s3", site.Fetch("GET /missing"));
+    }
+
+    [Fact]
+    public void Healthy_requests_allocate_nothing()
+    {
+        using var site = new FailoverSite(configure: pool => pool with { Balance = BalanceAlgorithm.RoundRobin });
+        var client = site.Send("GET /");
+        FailoverSite.Read(client);
+        var totals = new List<long>();
+        for (var round = 0; round < 8; round++)
+        {
+            for (var i = 0; i < 20; i++)
+            {
+                client.SendText($"GET /user/{i}?tab={round} HTTP/1.1\r\nHost: a\r\n\r\n");
+                FailoverSite.Read(client);
+            }
+
+            site.Proxy.Plane.RunOnEveryLoop((_, _) => totals.Add(GC.GetAllocatedBytesForCurrentThread()));
+        }
+
+        // A garbage collection caused by another test counts as an allocation, so one clean round is enough.
+        Assert.Contains(totals.Zip(totals.Skip(1)), pair => pair.First == pair.Second);
+    }
+}
