@@ -72,17 +72,6 @@ public sealed record NodeTimings
     /// <summary>The timeout for releasing all addresses in a graceful stop.</summary>
     public TimeSpan ReleaseTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long the new owner of a VIP waits for the current owner to confirm that the move is prepared.</summary>
-    public TimeSpan HandoverRequestTimeout { get; init; } = TimeSpan.FromSeconds(2);
-
-    /// <summary>
-    /// The delay before a handover request is repeated, in case it or its reply was lost. About ten times the usual reply time.
-    /// </summary>
-    public TimeSpan HandoverRetryInterval { get; init; } = TimeSpan.FromMilliseconds(300);
-
-    /// <summary>How long a prepared move may take, in addition to four advertisement intervals.</summary>
-    public TimeSpan HandoverMoveTimeout { get; init; } = TimeSpan.FromSeconds(5);
-
     /// <summary>How often a node verifies that it can receive packets for spread VIPs.</summary>
     public TimeSpan SpreadRefreshInterval { get; init; } = TimeSpan.FromSeconds(30);
 

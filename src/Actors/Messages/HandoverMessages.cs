@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Messages;
@@ -21,22 +20,6 @@ public static class HandoverMessages
     /// </summary>
     /// <param name="IsAgreed">False if no owner has agreed to the handover. This node must then not preempt the current owner.</param>
     public sealed record TakeoverPrepared(string Vip, bool IsAgreed = true) : INodeMessage;
-
-    /// <summary>
-    /// This node is stopping and offers its VIPs to the next nodes in their rankings. The reply is <see cref="OffersCompleted"/>, sent when
-    /// each VIP has a ready new owner or has timed out.
-    /// </summary>
-    public sealed record OfferVips(ImmutableArray<Offer> Vips) : INodeMessage;
-
-    /// <summary>One VIP of a stopping node.</summary>
-    /// <param name="Candidates">The nodes that can take the VIP, best first. If one declines, the next is asked.</param>
-    public sealed record Offer(string Vip, ImmutableArray<string> Candidates);
-
-    /// <summary>The reply to <see cref="OfferVips"/>.</summary>
-    public sealed class OffersCompleted : INodeMessage
-    {
-        public static readonly OffersCompleted Instance = new();
-    }
 
     /// <summary>
     /// Waits until the connections that this node still serves for moved VIPs have closed, kills those that remain at the timeout, then

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json.Serialization;
 using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Model;
@@ -12,13 +11,6 @@ namespace HaActors.Actors.Model;
 /// <param name="LinkLocal">Its IPv6 link-local address, or empty.</param>
 public sealed record NodeRoute(string Node, string Address, string LinkLocal)
 {
-    /// <summary>
-    /// The owner before this node, to which this node forwards packets of connections that it does not know. If this node fails, packets
-    /// are forwarded directly to that earlier owner.
-    /// </summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public NodeRoute? Onward { get; init; }
-
     public static NodeRoute From(string node, Neighbour neighbour) =>
         new(
             node,

@@ -10,7 +10,6 @@ using Akka.Serialization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
-using HaActors.Actors.Vip.Handover.Upgrade;
 
 namespace HaActors.Actors.Serialization;
 
@@ -49,12 +48,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private const string IntentShard = "IS1";
     private const string AskCluster = "AC1";
     private const string ClusterHere = "CH1";
-    private const string OfferVip = "OV1";
-    private const string OfferTaken = "OT1";
-    private const string AskHandOver = "AH1";
-    private const string HandOverReady = "HO1";
-    private const string VipTaken = "VT1";
-    private const string KeepingEnded = "KE1";
+    private const string Forwarding = "OT1";
+    private const string BeginForwarding = "HO1";
+    private const string EndForwarding = "KE1";
     private const string TablePage = "RP1";
     private const string TableAck = "RA1";
     private const string GetRanking = "GR1";
@@ -84,12 +80,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         Intent.IntentShard => IntentShard,
         ClusterMessages.AskCluster => AskCluster,
         ClusterMessages.ClusterHere => ClusterHere,
-        RedirectMessages.OfferVip => OfferVip,
-        RedirectMessages.OfferTaken => OfferTaken,
-        RedirectMessages.AskHandOver => AskHandOver,
-        RedirectMessages.HandOverReady => HandOverReady,
-        RedirectMessages.VipTaken => VipTaken,
-        RedirectMessages.KeepingEnded => KeepingEnded,
+        OutsideOwnerMessages.Forwarding => Forwarding,
+        OutsideOwnerMessages.BeginForwarding => BeginForwarding,
+        OutsideOwnerMessages.EndForwarding => EndForwarding,
         ReplicationMessages.Page => TablePage,
         ReplicationMessages.Ack => TableAck,
         TopMessages.GetRanking => GetRanking,
@@ -112,12 +105,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
         TopMessages.NodeRanking ranking => JsonSerializer.SerializeToUtf8Bytes(ranking, WireJson.Default.NodeRanking),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
         ClusterMessages.ClusterHere here => JsonSerializer.SerializeToUtf8Bytes(here, WireJson.Default.ClusterHere),
-        RedirectMessages.OfferVip offer => JsonSerializer.SerializeToUtf8Bytes(offer, WireJson.Default.OfferVip),
-        RedirectMessages.OfferTaken taken => JsonSerializer.SerializeToUtf8Bytes(taken, WireJson.Default.OfferTaken),
-        RedirectMessages.AskHandOver ask => JsonSerializer.SerializeToUtf8Bytes(ask, WireJson.Default.AskHandOver),
-        RedirectMessages.HandOverReady ready => JsonSerializer.SerializeToUtf8Bytes(ready, WireJson.Default.HandOverReady),
-        RedirectMessages.VipTaken owner => JsonSerializer.SerializeToUtf8Bytes(owner, WireJson.Default.VipTaken),
-        RedirectMessages.KeepingEnded ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.KeepingEnded),
+        OutsideOwnerMessages.Forwarding reply => JsonSerializer.SerializeToUtf8Bytes(reply, WireJson.Default.Forwarding),
+        OutsideOwnerMessages.BeginForwarding begin => JsonSerializer.SerializeToUtf8Bytes(begin, WireJson.Default.BeginForwarding),
+        OutsideOwnerMessages.EndForwarding ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.EndForwarding),
         _ => throw new ArgumentException($"{obj.GetType()} has no manifest", nameof(obj)),
     };
 
@@ -148,12 +138,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
             NodeRanking => Read(bytes, manifest, WireJson.Default.NodeRanking, ranking => HasNoNulls(ranking.Entries)),
             AskCluster => Read(bytes, manifest, WireJson.Default.AskCluster, _ => true),
             ClusterHere => Read(bytes, manifest, WireJson.Default.ClusterHere, here => HasNoNulls(here.Members)),
-            OfferVip => Read(bytes, manifest, WireJson.Default.OfferVip, _ => true),
-            OfferTaken => Read(bytes, manifest, WireJson.Default.OfferTaken, _ => true),
-            AskHandOver => Read(bytes, manifest, WireJson.Default.AskHandOver, _ => true),
-            HandOverReady => Read(bytes, manifest, WireJson.Default.HandOverReady, _ => true),
-            VipTaken => Read(bytes, manifest, WireJson.Default.VipTaken, _ => true),
-            KeepingEnded => Read(bytes, manifest, WireJson.Default.KeepingEnded, _ => true),
+            Forwarding => Read(bytes, manifest, WireJson.Default.Forwarding, _ => true),
+            BeginForwarding => Read(bytes, manifest, WireJson.Default.BeginForwarding, _ => true),
+            EndForwarding => Read(bytes, manifest, WireJson.Default.EndForwarding, _ => true),
             _ => Reject(manifest, "unknown manifest"),
         };
     }
@@ -248,12 +235,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
 [JsonSerializable(typeof(TopMessages.NodeRanking))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]
 [JsonSerializable(typeof(ClusterMessages.ClusterHere))]
-[JsonSerializable(typeof(RedirectMessages.OfferVip))]
-[JsonSerializable(typeof(RedirectMessages.OfferTaken))]
-[JsonSerializable(typeof(RedirectMessages.AskHandOver))]
-[JsonSerializable(typeof(RedirectMessages.HandOverReady))]
-[JsonSerializable(typeof(RedirectMessages.VipTaken))]
-[JsonSerializable(typeof(RedirectMessages.KeepingEnded))]
+[JsonSerializable(typeof(OutsideOwnerMessages.Forwarding))]
+[JsonSerializable(typeof(OutsideOwnerMessages.BeginForwarding))]
+[JsonSerializable(typeof(OutsideOwnerMessages.EndForwarding))]
 [JsonSerializable(typeof(Intent.IntentEntry[]))]
 [JsonSerializable(typeof(PlanBody))]
 internal sealed partial class WireJson : JsonSerializerContext;

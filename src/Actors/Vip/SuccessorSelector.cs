@@ -37,14 +37,6 @@ internal sealed class SuccessorSelector
         ];
     }
 
-    /// <summary>Returns the nodes that can take a VIP that this node releases, in plan order.</summary>
-    public static ImmutableArray<string> CandidatesFor(string vip, ClusterSnapshot snapshot, string self) =>
-    [
-        .. (snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes ?? []).Where(node =>
-            node != self && snapshot.HasCurrentReport(node)
-            && snapshot.Reports.TryGetValue(node, out var report) && !report.Drained && report.Load?.Idle.Contains(vip) != true),
-    ];
-
     private string? SuccessorOf(ClusterSnapshot snapshot, string vip) =>
         snapshot.Plan.Rankings.GetValueOrDefault(vip)?.Nodes.FirstOrDefault(node =>
             !_disconnected.ContainsKey(node) && snapshot.HasCurrentReport(node));

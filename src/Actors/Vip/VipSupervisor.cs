@@ -40,7 +40,6 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private readonly Dictionary<string, Assignment> _assignments = [];      // the last one sent to each VIP actor
     private readonly SuccessorSelector _succession = new();
     private readonly VipStates _states;
-    private readonly HashSet<string> _offered = [];     // offered during a graceful stop
     private ServiceSettings _settings;
     private ImmutableSortedDictionary<string, long> _dropped;
     private IActorRef _handover = ActorRefs.Nobody;
@@ -84,7 +83,6 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         Receive<PlanTimedOut>(_ => OnPlanTimeout());
         Receive<HandoverMessages.TakeoverPrepared>(may => _vips[may.Vip].Tell(may));
         Receive<VipMessages.ReleaseVips>(Release);
-        Receive<HandoverMessages.OffersCompleted>(_ => OnOffersCompleted());
         Receive<HandoverMessages.DrainKeptConnections>(end => _handover.Tell(end));
         Receive<HandoverMessages.KeptConnectionsDrained>(ended => Context.Parent.Tell(ended));
         Receive<SpreadMessages.SpreadMembersChanged>(Context.Parent.Tell);
@@ -119,7 +117,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     protected override void PreStart()
     {
-        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services.Moving, _timings), "handover"));
+        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services.Moving), "handover"));
         if (_settings.Vips.Any(IsSpread) || _services.Spreading.Book.Vips.Count > 0)
             _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_settings, _services.Spreading, _timings), "spread"));
         foreach (var vip in _settings.Vips)
@@ -356,9 +354,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         _isIsolated = isIsolated;
     }
 
-    /// <summary>
-    /// Starts a graceful stop. This node's VIPs are offered to the next nodes, so that connections survive, and then released.
-    /// </summary>
+    /// <summary>Starts a graceful stop. The relay keeps the connections of the released VIPs.</summary>
     private void Release(VipMessages.ReleaseVips release)
     {
         (_releaseRequester, _releaseCause, _isReleased) = (Sender, release.Cause, false);
@@ -367,25 +363,6 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         if (!_hasInitialStates || (_source == RankingSource.None && _states.Masters.Any()))
         {
             Stash.Stash();
-            return;
-        }
-
-        SendVipOffers([.. _states.Masters]);
-    }
-
-    private void SendVipOffers(string[] vips)
-    {
-        _offered.UnionWith(vips);
-        _handover.Tell(new HandoverMessages.OfferVips([.. vips.Select(vip => new HandoverMessages.Offer(
-            vip, _snapshot is { } snapshot ? SuccessorSelector.CandidatesFor(vip, snapshot, _settings.Node.Name) : []))]));
-    }
-
-    // While the offers were pending, another stopping node may have handed a VIP to this node. That VIP must be offered too.
-    private void OnOffersCompleted()
-    {
-        if (_states.Masters.Except(_offered).ToArray() is { Length: > 0 } more)
-        {
-            SendVipOffers(more);
             return;
         }
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
+using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
@@ -60,11 +60,10 @@ internal static class HandOverCommand
             if (await network.KeepAddressesAsync(vip, vip.DrainTimeout + LifetimeMargin) is not { } own)
                 return Fail($"{vip.Name}: the connections to this VIP cannot be preserved", errors);
 
-            var message =
-                new RedirectMessages.HandOverReady(vip.Name, RedirectMessages.HandOverReady.Unsolicited, NodeRoute.From(node.Name, own));
+            var message = new OutsideOwnerMessages.BeginForwarding(vip.Name, NodeRoute.From(node.Name, own));
             foreach (var member in members)
             {
-                if (!await client.TrySendOfferAsync(member, message, ReplyTimeout))
+                if (!await client.TryBeginForwardingAsync(member, message, ReplyTimeout))
                     return Fail($"{vip.Name}: {member} does not respond", errors);
             }
         }
@@ -82,7 +81,7 @@ internal static class HandOverCommand
         finally
         {
             foreach (var (vip, member) in vips.SelectMany(_ => members, (vip, member) => (vip, member)))
-                client.Tell(member, new RedirectMessages.KeepingEnded(vip.Name, node.Name, null));
+                client.Tell(member, new OutsideOwnerMessages.EndForwarding(vip.Name, node.Name));
         }
     }
 

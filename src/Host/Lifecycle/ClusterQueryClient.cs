@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
-using HaActors.Actors.Vip.Handover.Upgrade;
+using HaActors.Actors.Messages;
 using HaActors.Config;
 using Microsoft.Extensions.Logging;
 
@@ -21,13 +21,13 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
     public Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, TimeSpan timeout) =>
         ActorSystemHost.AskMembersAsync(_system, node, timeout);
 
-    /// <summary>Sends a handover offer and returns whether the member acknowledged it in time.</summary>
+    /// <summary>Sends the request and returns whether the member acknowledged it in time.</summary>
     /// <param name="member">"HOST:PORT".</param>
-    public async Task<bool> TrySendOfferAsync(string member, RedirectMessages.HandOverReady message, TimeSpan timeout)
+    public async Task<bool> TryBeginForwardingAsync(string member, OutsideOwnerMessages.BeginForwarding message, TimeSpan timeout)
     {
         try
         {
-            await SelectHandoverActor(member).Ask<RedirectMessages.OfferTaken>(message, timeout);
+            await SelectHandoverActor(member).Ask<OutsideOwnerMessages.Forwarding>(message, timeout);
             return true;
         }
         catch (AskTimeoutException)
@@ -36,7 +36,7 @@ internal sealed class ClusterQueryClient : IAsyncDisposable
         }
     }
 
-    public void Tell(string member, RedirectMessages.KeepingEnded message) => SelectHandoverActor(member).Tell(message);
+    public void Tell(string member, OutsideOwnerMessages.EndForwarding message) => SelectHandoverActor(member).Tell(message);
 
     public async ValueTask DisposeAsync() => await ActorSystemHost.ShutdownAsync(_system);
 

@@ -143,11 +143,6 @@ public sealed partial class ConnectionRelay(
     public void SetLastResort(string vip, Neighbour? machine) =>
         Update(() => _lastResorts = machine is null ? _lastResorts.Remove(vip) : _lastResorts.SetItem(vip, machine));
 
-    /// <summary>Returns the addresses at which this node receives a VIP's segments after a move; null if it cannot.</summary>
-    public Neighbour? FindOwnAddresses(VipSettings vip) => vip.MovesConnections && !_result.Unheld.Contains(vip.Name)
-        ? _result.Interfaces.GetValueOrDefault(vip.RelayInterface ?? vip.Interface)
-        : null;
-
     /// <summary>Whether this node owns or drains a VIP.</summary>
     public bool Serves(string vip)
     {

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Akka.Actor;
 using HaActors.Actors.Gossip;
 using HaActors.Actors.Messages;
@@ -7,7 +8,6 @@ using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Serialization;
 using HaActors.Actors.Tests.Placement.Solver;
-using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Health;
 using HaActors.Net.Traffic;
 using HaActors.Tests.Fakes;
@@ -64,14 +64,9 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "RK1", new TopMessages.NodeRanking("h1", [new("shop.test", "/cart", new(5, 4, 3, 2, 1))]) },
         { "AC1", new ClusterMessages.AskCluster("10.0.0.1:4053") },
         { "CH1", new ClusterMessages.ClusterHere(["10.0.0.1:4053", "10.0.0.2:4053"]) },
-        { "OV1", new RedirectMessages.OfferVip("web", "h1") },
-        { "OT1", new RedirectMessages.OfferTaken("web", "h2") },
-        { "OT1", new RedirectMessages.OfferTaken("web", "h2") { Declined = true } },
-        { "AH1", new RedirectMessages.AskHandOver("web", 3, "h2") },
-        { "HO1", new RedirectMessages.HandOverReady("web", 3, new NodeRoute("h1", "10.77.0.11", "fe80::1")) },
-        { "HO1", new RedirectMessages.HandOverReady("web", 3, null) },
-        { "VT1", new RedirectMessages.VipTaken("web", "h2", null) },
-        { "KE1", new RedirectMessages.KeepingEnded("web", "h1", new NodeRoute("h3", "10.77.0.13", "")) },
+        { "OT1", new OutsideOwnerMessages.Forwarding("web", "h2") },
+        { "HO1", new OutsideOwnerMessages.BeginForwarding("web", new NodeRoute("h1", "10.77.0.11", "fe80::1")) },
+        { "KE1", new OutsideOwnerMessages.EndForwarding("web", "h1") },
     };
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -107,6 +102,19 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
 
             Assert.Equal(count, servers.Count(server => snapshot.Health.Find("h2", name, server.Server)?.Check == "PROCTOUT"));
         }
+    }
+
+    [Theory]
+    [InlineData("HO1", """{"vip":"web","attempt":0,"route":{"node":"h1","address":"10.77.0.11","linkLocal":""}}""")]
+    [InlineData("OT1", """{"vip":"web","taker":"h2"}""")]
+    [InlineData("KE1", """{"vip":"web","keeper":"h1","next":null}""")]
+    public void Messages_of_hand_over_keep_every_property_that_the_previous_release_requires(string manifest, string json)
+    {
+        var message = _serializer.FromBinary(Encoding.UTF8.GetBytes(json), manifest);
+
+        Assert.Equal(PropertiesOf(Encoding.UTF8.GetBytes(json)), PropertiesOf(_serializer.ToBinary(message)));
+
+        static string[] PropertiesOf(byte[] body) => [.. JsonElement.Parse(body).EnumerateObject().Select(each => $"{each}").Order()];
     }
 
     [Fact]

@@ -38,20 +38,6 @@ public sealed class SuccessorSelectorTests : VirtualTimeTest
         Assert.Equal("v1", Assert.Single(_succession.OnDisconnected("h1", silent, "h3")));
     }
 
-    [Fact]
-    public void Released_vip_is_offered_only_to_nodes_that_can_own_it()
-    {
-        var snapshot = ThreeNodes();
-        Assert.Equal("h2 h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot, "h1")));
-        Assert.Equal("h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.WithStaleNodes(["h2"]), "h1")));
-        Assert.Equal(
-            "h3",
-            string.Join(
-                ' ', SuccessorSelector.CandidatesFor("v1", snapshot.Reporting("h2", report => report with { Drained = true }), "h1")));
-        Assert.Equal("h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.Idle("h2", "v1"), "h1")));
-        Assert.Equal("h2 h3", string.Join(' ', SuccessorSelector.CandidatesFor("v1", snapshot.Idle("h2", "v2"), "h1")));
-    }
-
     private static ClusterSnapshot ThreeNodes() => Snapshots.Of(3, Plan.None with
     {
         Epoch = 1,

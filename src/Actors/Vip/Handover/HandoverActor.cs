@@ -1,9 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Cluster;
-using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Model;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Relay;
@@ -18,22 +16,19 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 {
     private readonly ServiceSettings _settings;
     private readonly HandoverServices _services;
-    private readonly NodeTimings _timings;
     private readonly ConnectionRelay _relay;
     private readonly Action _onRelayChanged;
 
     // The VIPs that this node should take but whose current owner it does not know yet.
     private readonly SortedSet<string> _awaitingOwner = new(StringComparer.Ordinal);
 
-    private RedirectProtocol _upgrade = null!;
     private ClusterSnapshot? _snapshot;
     private IActorRef? _drainRequester;
 
-    public HandoverActor(ServiceSettings settings, HandoverServices services, NodeTimings timings)
+    public HandoverActor(ServiceSettings settings, HandoverServices services)
     {
         _settings = settings;
         _services = services;
-        _timings = timings;
         _relay = services.Moves.Relay;
         var self = Self;
         _onRelayChanged = () => self.Tell(new RelayChanged());
@@ -43,22 +38,22 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Receive<VipMessages.NodeDisconnected>(OnDisconnected);
         Receive<HandoverMessages.PrepareTakeover>(prepare => PrepareTakeover(prepare.Vip, prepare.AwaitOwner));
         Receive<HandoverMessages.DrainKeptConnections>(Drain);
-        Receive<RelayChanged>(_ => OnRelayChanged());
+        Receive<OutsideOwnerMessages.BeginForwarding>(BeginForwarding);
+        Receive<OutsideOwnerMessages.EndForwarding>(ended => _services.Moves.OutsideOwners.Remove(ended.Vip, ended.Keeper));
+        Receive<RelayChanged>(_ => ReplyIfDrained());
         Receive<DrainTimedOut>(_ => _relay.AbortDrains());
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
-        Receive<object>(message => _upgrade.TryHandle(message));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     private string NodeName => _settings.Node.Name;
 
-    public static Props Props(ServiceSettings settings, HandoverServices services, NodeTimings timings) =>
-        Akka.Actor.Props.Create(() => new HandoverActor(settings, services, timings));
+    public static Props Props(ServiceSettings settings, HandoverServices services) =>
+        Akka.Actor.Props.Create(() => new HandoverActor(settings, services));
 
     protected override void PreStart()
     {
-        _upgrade = new RedirectProtocol(Context, Timers, _settings, _relay, _services.Moves.Redirects, _services.Time, _timings);
         _relay.Changed += _onRelayChanged;
         _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1);
     }
@@ -75,11 +70,11 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             return;
 
         _snapshot = snapshot;
-        _upgrade.OnSnapshot(snapshot);
+        _services.Moves.OutsideOwners.RemoveFinished(_services.Time.GetElapsedTime(0), snapshot.View.Nodes.ContainsKey);
         var switching = _settings.Vips.Where(vip => vip.Provider is not null && PlannedMoves.IsSwitching(snapshot, vip.Name, NodeName));
         _relay.SetCluster(new RelayCluster(
             [.. snapshot.View.Nodes.Values.Where(node => node.Name != NodeName).Select(node => Describe(node, snapshot))],
-            [.. switching.Select(vip => vip.Name), .. _upgrade.FindTransitVips()],
+            [.. switching.Select(vip => vip.Name)],
             [.. snapshot.ExternalMasters().Keys]));
         foreach (var vip in _awaitingOwner.ToArray())
             PrepareTakeover(vip, awaitOwner: true);
@@ -103,7 +98,6 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         if (changed.State != VipState.Backup)
             _awaitingOwner.Remove(changed.Vip);
-        _upgrade.OnOwnershipChanged(changed.Vip, changed.State == VipState.Master);
     }
 
     private void PrepareTakeover(string vip, bool awaitOwner)
@@ -117,7 +111,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             _awaitingOwner.Add(vip);
         else if (owner is null || owner == NodeName)
             parent.Tell(new HandoverMessages.TakeoverPrepared(vip, IsAgreed: false));
-        else if (!_upgrade.TryRequest(vip, owner))
+        else
             _relay.WhenApplied(() => parent.Tell(new HandoverMessages.TakeoverPrepared(vip)));
     }
 
@@ -128,10 +122,14 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         _relay.WhenApplied(_onRelayChanged);
     }
 
-    private void OnRelayChanged()
+    private void BeginForwarding(OutsideOwnerMessages.BeginForwarding request)
     {
-        _upgrade.OnDrainsChanged();
-        ReplyIfDrained();
+        if (_settings.Vips.FirstOrDefault(vip => vip.Name == request.Vip && vip.MovesConnections) is { } moved)
+            _services.Moves.OutsideOwners.Add(moved, request.Route, _services.Time.GetElapsedTime(0));
+
+        var requester = Sender;
+        var self = Self;
+        _relay.WhenApplied(() => requester.Tell(new OutsideOwnerMessages.Forwarding(request.Vip, NodeName), self));
     }
 
     // Without a successor, no node relays to this one. Connections of other programs then stay open, so that they survive a restart.

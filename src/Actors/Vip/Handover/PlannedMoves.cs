@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
-using HaActors.Actors.Vip.Handover.Upgrade;
 using HaActors.Net.Relay;
 
 namespace HaActors.Actors.Vip.Handover;
@@ -11,9 +10,9 @@ public sealed class PlannedMoves(ConnectionRelay relay)
     public ConnectionRelay Relay => relay;
 
     /// <summary>The VIPs whose connections this node still serves after a move. Thread-safe.</summary>
-    public ImmutableArray<string> Kept => [.. relay.Draining.Union(Redirects.Promised.Keys)];
+    public ImmutableArray<string> Kept => relay.Draining;
 
-    internal RedirectState Redirects { get; } = new();
+    internal OutsideOwners OutsideOwners { get; } = new(relay);
 
     /// <summary>True if a provider may still route a VIP to this node, and another node remains that can claim it.</summary>
     public static bool IsSwitching(ClusterSnapshot snapshot, string vip, string self) =>

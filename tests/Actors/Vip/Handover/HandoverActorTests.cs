@@ -5,25 +5,24 @@ using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Relay;
 using HaActors.Tests.Fakes;
 using static HaActors.Actors.Messages.HandoverMessages;
-using static HaActors.Actors.Vip.Handover.Upgrade.RedirectMessages;
+using static HaActors.Actors.Messages.OutsideOwnerMessages;
 
 namespace HaActors.Actors.Tests.Vip.Handover;
 
-/// <summary>When h1 may take or release a VIP. h2 relays, and h3 runs release 0.2.</summary>
+/// <summary>When h1 may take or release a VIP.</summary>
 public sealed class HandoverActorTests : VirtualTimeTest
 {
-    private static readonly NodeRoute H3 = new("h3", "10.77.0.13", "");
+    private static readonly NodeRoute Outside = new("h9", "10.77.0.19", "");
 
-    private static readonly ClusterSnapshot Mixed = Snapshots.Of(3, Plan.None, 1).Owning("h1").Owning("h3")
-        .Reporting("h2", report => report with { Relay = [new RelayEndpoint("v1", "v1", 12, 12, "")] })
-        .Reporting("h3", report => report with { Relay = null });
+    private static readonly ClusterSnapshot Cluster = Snapshots.Of(2, Plan.None, 1).Owning("h1")
+        .Reporting("h2", report => report with { Relay = [new RelayEndpoint("v1", "v1", 12, 12, "")] });
 
     private readonly IActorRef _actor;
 
     public HandoverActorTests()
     {
         _actor = StartActor();
-        _actor.Tell(Mixed);
+        _actor.Tell(Cluster);
     }
 
     private FakeHandover Kernel => (FakeHandover)Services.Handover;
@@ -37,7 +36,7 @@ public sealed class HandoverActorTests : VirtualTimeTest
         Assert.Empty(Received<TakeoverPrepared>());
 
         Kernel.BlockedCallPrefix = "relay";
-        _actor.Tell(Mixed.Owning("h2", "v1"));
+        _actor.Tell(Cluster.Owning("h2", "v1"));
         Assert.Empty(Received<TakeoverPrepared>());
 
         Kernel.Release();
@@ -46,68 +45,49 @@ public sealed class HandoverActorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Owner_of_the_previous_release_gets_unrecognized_segments_from_its_reply_until_its_drain_ends()
-    {
-        RequestFromH3();
-        _actor.Tell(new HandOverReady("v1", 1, H3));
-        Assert.Equal([new TakeoverPrepared("v1")], Received<TakeoverPrepared>());
-
-        var reloaded = StartActor();
-        Assert.Equal(H3.Address, LastResort);
-        reloaded.Tell(new KeepingEnded("v1", "h3", new NodeRoute("h4", "10.77.0.14", "")));
-        Assert.Equal("10.77.0.14", LastResort);
-        reloaded.Tell(new KeepingEnded("v1", "h4", null));
-        Assert.Null(LastResort);
-    }
-
-    [Fact]
-    public void Report_replaces_a_lost_message_that_a_drain_has_ended()
-    {
-        RequestFromH3();
-        _actor.Tell(new HandOverReady("v1", 1, H3));
-        _actor.Tell(Mixed with { ReceivedAt = Mixed.ReceivedAt.SetItem("h3", Clock.GetTimestamp()) });
-        Assert.NotNull(LastResort);
-
-        Advance(TimeSpan.FromSeconds(3));
-        _actor.Tell(Mixed with { ReceivedAt = Mixed.ReceivedAt.SetItem("h3", Clock.GetTimestamp()) });
-        Assert.Null(LastResort);
-    }
-
-    [Fact]
-    public void Owner_of_the_previous_release_is_not_preempted_without_its_reply()
-    {
-        RequestFromH3();
-        Advance(Timings.HandoverRequestTimeout + Timings.HandoverRetryInterval);
-
-        Assert.Equal([new TakeoverPrepared("v1", IsAgreed: false)], Received<TakeoverPrepared>());
-    }
-
-    [Fact]
-    public void Stopping_node_waits_only_for_a_successor_of_the_previous_release()
-    {
-        _actor.Tell(new OfferVips([new Offer("v1", ["h3", "h2"])]), TestActor);
-        Assert.Empty(Received<OffersCompleted>());
-
-        _actor.Tell(new OfferTaken("v1", "h3") { Declined = true });
-        Assert.Single(Received<OffersCompleted>());
-    }
-
-    [Fact]
     public void Owner_outside_the_cluster_is_acknowledged_once_segments_are_passed_to_it()
     {
-        _actor.Tell(new HandOverReady("v1", HandOverReady.Unsolicited, new NodeRoute("h9", "10.77.0.19", "")), TestActor);
-        _actor.Tell(Mixed);
+        _actor.Tell(new BeginForwarding("v1", Outside), TestActor);
+        _actor.Tell(Cluster);
 
-        Assert.Equal([new OfferTaken("v1", "h1")], Received<OfferTaken>());
-        Assert.Equal("10.77.0.19", LastResort);
+        Assert.Equal([new Forwarding("v1", "h1")], Received<Forwarding>());
+        Assert.Equal(Outside.Address, LastResort);
     }
 
-    private IActorRef StartActor() => Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving, Timings));
-
-    private void RequestFromH3()
+    [Fact]
+    public void Owner_outside_the_cluster_gets_segments_across_a_reload_until_its_drain_ends()
     {
-        _actor.Tell(Mixed.Owning("h3", "v1"));
-        _actor.Tell(new PrepareTakeover("v1", AwaitOwner: false));
-        Assert.Empty(Received<TakeoverPrepared>());
+        _actor.Tell(new BeginForwarding("v1", Outside), TestActor);
+        var reloaded = StartActor();
+        reloaded.Tell(new EndForwarding("v1", "h8"));
+        Assert.Equal(Outside.Address, LastResort);
+
+        reloaded.Tell(new EndForwarding("v1", Outside.Node));
+        Assert.Null(LastResort);
     }
+
+    [Fact]
+    public void Owner_outside_the_cluster_is_forgotten_after_the_drain_timeout()
+    {
+        _actor.Tell(new BeginForwarding("v1", Outside), TestActor);
+        Advance(Samples.Vips(1)[0].DrainTimeout);
+        _actor.Tell(Cluster);
+        Assert.NotNull(LastResort);
+
+        Advance(TimeSpan.FromSeconds(6));
+        _actor.Tell(Cluster);
+        Assert.Null(LastResort);
+    }
+
+    [Fact]
+    public void Owner_outside_the_cluster_is_forgotten_when_it_joins()
+    {
+        _actor.Tell(new BeginForwarding("v1", Outside with { Node = "h3" }), TestActor);
+        Assert.NotNull(LastResort);
+
+        _actor.Tell(Snapshots.Of(3, Plan.None, 1));
+        Assert.Null(LastResort);
+    }
+
+    private IActorRef StartActor() => Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving));
 }
