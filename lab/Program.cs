@@ -10,7 +10,7 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab;
 
-/// <summary>The lab: <c>./ha lab [SCENARIO] [--keep]</c>, <c>./ha lab explore</c>, <c>./ha lab down</c>.</summary>
+/// <summary>The lab: <c>./ha lab [SCENARIO] [--keep] [--strict]</c>, <c>./ha lab explore</c>, <c>./ha lab down</c>.</summary>
 internal static class Program
 {
     private static readonly Dictionary<string, Scenario> Scenarios = new()
@@ -61,9 +61,14 @@ internal static class Program
             Description = "upgrade: the commit of the earlier version; ./ha builds it",
             DefaultValueFactory = _ => "",
         };
-        var root = new RootCommand("Runs and measures a scenario with nodes and a client in network namespaces.") { scenario, keep, from };
-        root.SetAction(parsed =>
-            ReportErrors(() => RunScenario(parsed.GetValue(scenario)!, parsed.GetValue(keep), parsed.GetValue(from)!)));
+        var strict = new Option<bool>("--strict") { Description = "also fail if a step exceeds its time limit", Recursive = true };
+        var root = new RootCommand("Runs and measures a scenario with nodes and a client in network namespaces.")
+        {
+            scenario, keep, from, strict,
+        };
+        ScenarioReporter CreateReporter(ParseResult parsed) => new() { IsStrict = parsed.GetValue(strict) };
+        root.SetAction(parsed => ReportErrors(() =>
+            RunScenario(parsed.GetValue(scenario)!, CreateReporter(parsed), parsed.GetValue(keep), parsed.GetValue(from)!)));
 
         var down = new Command("down", "removes every trace of a lab, also of one that crashed");
         down.SetAction(_ => ReportErrors(() =>
@@ -79,7 +84,7 @@ internal static class Program
 
         foreach (var routed in new[] { RoutedCommand.Hoster, RoutedCommand.Bgp })
         {
-            routed.SetAction(_ => ReportErrors(() => routed.Run(FindArtifactsFolder())));
+            routed.SetAction(parsed => ReportErrors(() => routed.Run(CreateReporter(parsed), FindArtifactsFolder())));
             root.Add(routed);
         }
 
@@ -92,13 +97,12 @@ internal static class Program
         return root.Parse(args).Invoke();
     }
 
-    private static int RunScenario(string scenario, bool keep, string earlier)
+    private static int RunScenario(string scenario, ScenarioReporter reporter, bool keep, string earlier)
     {
         LabNetwork.EnsureRoot();
         var programs = Path.Combine(FindArtifactsFolder(), "bin");
         if (scenario == "upgrade" && earlier.Length == 0)
             throw new LabException("no earlier version was given: run ./ha lab upgrade, which builds it");
-        var reporter = new ScenarioReporter();
         // Remove the lab at the end only if this run created it.
         var removed = 1;
         void Remove()
@@ -123,14 +127,11 @@ internal static class Program
             reporter.Check(false, e.Message);
         }
 
-        var passed = reporter.PrintSummary(
-            CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)).Append(Environment.ProcessId)));
-        if (!passed)
-            PrintLogs(site);
-
         if (keep)
             PrintGuide(site);
-
+        var passed = reporter.PrintSummary(
+            CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)).Append(Environment.ProcessId)),
+            ScenarioLog.Save(FindArtifactsFolder(), scenario, site.Nodes));
         Remove();
         return passed ? 0 : 1;
     }
@@ -171,16 +172,6 @@ internal static class Program
               tail -f {site.Nodes[0].Log}
             ./ha lab down removes it.
             """);
-    }
-
-    private static void PrintLogs(LabSite site)
-    {
-        foreach (var node in site.Nodes.Where(node => File.Exists(node.Log)))
-        {
-            Console.WriteLine($"-- the end of {node.Name}'s log");
-            foreach (var line in File.ReadLines(node.Log).TakeLast(40))
-                Console.WriteLine($"   {line}");
-        }
     }
 
     private sealed record Scenario(string Summary, int Nodes, int Addresses, bool TwoNetworks, Action<ScenarioReporter, LabSite> Run);

@@ -84,7 +84,11 @@ internal sealed class BgpScenario(ScenarioReporter reporter, RoutedSite site, bo
         var gap = pings.Stop()[0];
         reporter.RecordMeasurement($"no reply for {gap.Longest.TotalMilliseconds:0} ms");
         if (!isShort)
-            reporter.Check(!gap.IsOngoing && gap.Longest <= MaxOutage, $"the router follows within {MaxOutage.TotalMilliseconds} ms");
+        {
+            reporter.Check(!gap.IsOngoing, "the router follows");
+            reporter.CheckDuration(gap.Longest, MaxOutage, "the outage");
+        }
+
         LabNetwork.SetCable(owner.Name, plugged: true);
     }
 

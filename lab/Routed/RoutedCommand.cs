@@ -13,7 +13,7 @@ internal sealed class RoutedCommand(string name, string description, int nodes, 
 
     public static RoutedCommand Bgp => new("bgp", "BIRD announces the address, with BFD", nodes: 2, BgpScenario.Run);
 
-    public int Run(string artifacts)
+    public int Run(ScenarioReporter reporter, string artifacts)
     {
         LabNetwork.EnsureRoot();
         LabNetwork.EnsureNoLabExists();
@@ -21,11 +21,9 @@ internal sealed class RoutedCommand(string name, string description, int nodes, 
         try
         {
             using var site = new RoutedSite(Path.Combine(artifacts, "bin"), nodes);
-            var reporter = new ScenarioReporter();
-            Console.Write(RunScenario(reporter, site, isShort: false));
-            return reporter.PrintSummary(CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name))))
-                ? 0
-                : 1;
+            RunScenario(reporter, site, isShort: false);
+            var share = CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)));
+            return reporter.PrintSummary(share, ScenarioLog.Save(artifacts, Name, site.Nodes)) ? 0 : 1;
         }
         finally
         {

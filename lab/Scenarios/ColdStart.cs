@@ -77,7 +77,8 @@ internal static class ColdStart
         var names = string.Join(
             ' ',
             starts.Select(start => start.Pause == TimeSpan.Zero ? start.Node.Name : $"+{start.Pause.TotalSeconds:0.0}s {start.Node.Name}"));
-        reporter.Check(
+        reporter.Check(owned is not null && LabSite.IsOneCluster(nodes), $"{names}: one cluster owns the addresses");
+        reporter.CheckSpeed(
             owned <= MaxTimeToOwn && cluster <= MaxTimeToCluster,
             $"{names}: owned after {owned?.TotalSeconds ?? double.PositiveInfinity:0.0} s, "
             + $"one cluster {cluster.TotalSeconds:0.0} s after the last start");

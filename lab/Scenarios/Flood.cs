@@ -55,7 +55,7 @@ internal static class Flood
             $"{busy.Answers} responses, 99 % of them within {busy.P99:0.0} ms, during a flood of {rate:0} connections a second");
         reporter.Check(busy.Errors.Count == 0, $"only the flooding client is rejected: {busy.Errors.Count} "
             + $"errors{string.Concat(busy.Errors.Take(3).Select(error => $"; {error}"))}");
-        reporter.Check(busy.P99 <= baseline.P99 * Tolerance * reporter.ToleranceFactor, $"99 % of the responses took at most {Tolerance:0} "
+        reporter.CheckSpeed(busy.P99 <= baseline.P99 * Tolerance, $"99 % of the responses took at most {Tolerance:0} "
             + $"times as long as before: {busy.P99:0.0} ms, previously {baseline.P99:0.0} ms");
         reporter.Await(WaitTimeout, "the kernel drops the flooding client's packets", () =>
             Shell.Try(

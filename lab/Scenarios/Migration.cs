@@ -160,8 +160,9 @@ internal static class Migration
         action();
         Thread.Sleep(TimeSpan.FromMilliseconds(700));
         var (gap, both) = (pings.Stop()[0], arp.Stop().Longest);
-        reporter.Check(gap.Longest <= maxGap, $"{gap.Lost} of {gap.Sent} pings were lost, for {gap.Longest.TotalMilliseconds:0} ms");
-        reporter.Check(both <= legacy.MaxYieldDelay, $"two machines answered for the address for {both.TotalMilliseconds:0} ms at most");
+        reporter.Check(!gap.IsOngoing && (gap.Lost == 0 || maxGap > TimeSpan.Zero), $"{gap.Lost} of {gap.Sent} pings were lost");
+        reporter.CheckDuration(gap.Longest, maxGap, "longest ping gap");
+        reporter.CheckDuration(both, legacy.MaxYieldDelay, "two machines answered for the address");
     }
 
     private static void RunNodeCommand(ScenarioReporter reporter, LabNode node, string command)

@@ -122,7 +122,8 @@ internal static class Partitions
         action();
         var gaps = pings.Stop();
         var worst = gaps.MaxBy(gap => gap.Longest);
-        reporter.Check(
+        reporter.Check(!gaps.Any(gap => gap.IsOngoing), "every address responds to the client");
+        reporter.CheckSpeed(
             worst.Longest <= ThreeNodes.MaxGap,
             $"{gaps.Sum(gap => gap.Lost)} of {gaps.Sum(gap => gap.Sent)} pings were lost, "
             + $"{worst.Longest.TotalMilliseconds:0} ms in a row at most");

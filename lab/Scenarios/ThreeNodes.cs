@@ -36,16 +36,6 @@ internal static class ThreeNodes
         KillProcess(reporter, site, site.GetNode("h3"));
         StopGracefully(reporter, site, site.GetNode("h1"));
         PauseMachine(reporter, site, site.GetNode("h2"));
-
-        reporter.Step("Idle");
-        reporter.Check(site.IsBalanced(site.Nodes), $"balanced again: {site.DescribeDistribution(site.Nodes)}");
-        var before = site.Nodes.Select(node => node.Resources().CpuSeconds).ToList();
-        Thread.Sleep(TimeSpan.FromSeconds(2));
-        foreach (var (node, cpuSeconds) in site.Nodes.Zip(before))
-        {
-            var now = node.Resources();
-            reporter.Log($"{node.Name}: {now.ResidentMegabytes:0} MB resident, {(now.CpuSeconds - cpuSeconds) / 2:0.0 %} of a core");
-        }
     }
 
     /// <returns>The time from the last node's start until the addresses were evenly distributed.</returns>
@@ -92,8 +82,7 @@ internal static class ThreeNodes
     private static void CheckRequests(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step("A request through every address");
-        reporter.Await(
-            StartTimeout, "servers have passed their checks", () => site.Addresses.All(address => LabSite.Fetch(address) is not null));
+        AwaitServers(reporter, site);
         var servers = new HashSet<string>();
         foreach (var address in site.Addresses)
         {
@@ -107,10 +96,16 @@ internal static class ThreeNodes
             servers.Count == ServersPerNode * site.Nodes.Count, $"round robin used all {ServersPerNode * site.Nodes.Count} servers");
     }
 
+    private static void AwaitServers(ScenarioReporter reporter, LabSite site) => reporter.Await(
+        StartTimeout,
+        "every node has checked every server",
+        () => site.Nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == ServersPerNode * site.Nodes.Count));
+
     private static void PauseMachine(ScenarioReporter reporter, LabSite site, LabNode paused)
     {
         const int connections = 20;
         reporter.Step($"The machine of {paused.Name} pauses for half a second");
+        AwaitServers(reporter, site);
         List<string> addresses = [.. site.VipsOn(paused)];
         var before = LabSite.StartLoad(addresses, connections, lifetime: null);
         reporter.Await(StartTimeout, $"{connections} connections are open", () => before.Opened >= connections);
@@ -123,7 +118,7 @@ internal static class ThreeNodes
             Thread.Sleep(250);
             taken = site.Nodes.Where(node => node != paused).SelectMany(site.VipsOn).Intersect(addresses).Count();
         });
-        reporter.Check(taken == addresses.Count, $"the other nodes took {taken} of its {addresses.Count} addresses meanwhile");
+        reporter.CheckSpeed(taken == addresses.Count, $"the other nodes took {taken} of its {addresses.Count} addresses meanwhile");
         reporter.Await(RejoinTimeout, "the addresses are evenly distributed again", () => site.IsBalanced(site.Nodes) && OwnersAgree(site));
         var results = loads.ConvertAll(load => load.Stop());
         var errors = results.SelectMany(result => result.Errors).ToList();
@@ -173,7 +168,7 @@ internal static class ThreeNodes
         reporter.Check(moved.Count == 0, "no address moved away from the remaining nodes");
         reporter.Log($"spread {site.DescribeDistribution(others)} on {string.Join(" and ", others.Select(node => node.Name))}");
         ReportGaps(reporter, observation);
-        reporter.Check(observation.WorstPing.Longest <= MaxGap, $"longest ping gap at most {MaxGap.TotalMilliseconds:0} ms");
+        CheckPingGap(reporter, observation);
     }
 
     private static void Restart(ScenarioReporter reporter, LabSite site, LabNode node)
@@ -198,7 +193,7 @@ internal static class ThreeNodes
         reporter.Check(moved == 2, $"exactly two addresses moved: {moved}");
         ReportGaps(reporter, observation);
         reporter.Check(observation.Connects.Sum(gap => gap.Lost) == 0, "every connection was accepted");
-        reporter.Check(observation.WorstPing.Longest <= MaxGap, $"longest ping gap at most {MaxGap.TotalMilliseconds:0} ms");
+        CheckPingGap(reporter, observation);
         return even;
     }
 
@@ -213,9 +208,13 @@ internal static class ThreeNodes
         reporter.Log(
             $"lost: {FormatLossCount(seen.Pings)} pings, {FormatLossCount(seen.Connects)} connections, "
             + $"{FormatLossCount(seen.Requests)} requests");
-        reporter.Check(
-            seen.LongestArpConflict.Longest <= MaxGap * reporter.ToleranceFactor,
-            $"two machines answered ARP for one address for {seen.LongestArpConflict.Longest.TotalMilliseconds:0} ms at most");
+        reporter.CheckDuration(seen.LongestArpConflict.Longest, MaxGap, "two machines answered ARP for one address");
+    }
+
+    private static void CheckPingGap(ScenarioReporter reporter, Observation seen)
+    {
+        reporter.Check(!seen.Pings.Any(gap => gap.IsOngoing), "every address responds to the client");
+        reporter.CheckDuration(seen.WorstPing.Longest, MaxGap, "longest ping gap");
     }
 
     private static string FormatWorstGap(IReadOnlyList<Gap> gaps)

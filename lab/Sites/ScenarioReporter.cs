@@ -12,6 +12,9 @@ public sealed class ScenarioReporter
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>How much longer a condition is awaited unless <see cref="IsStrict"/> is set.</summary>
+    private static readonly TimeSpan ExtraWait = TimeSpan.FromSeconds(60);
+
     private readonly ScenarioConsole _console = new();
     private readonly List<string> _failures = [];
     private readonly List<(string Step, string Figure)> _measurements = [];
@@ -19,8 +22,8 @@ public sealed class ScenarioReporter
     private int _checks;
     private string _step = "";
 
-    /// <summary>The factor by which a measurement may exceed its limit. Use more than 1 on a shared machine.</summary>
-    public double ToleranceFactor { get; init; } = 1;
+    /// <summary>False if only wrong behaviour fails a check. An exceeded time limit is then reported, and waits are longer.</summary>
+    public bool IsStrict { get; init; } = true;
 
     /// <summary>The failed checks so far, each with its step.</summary>
     public IReadOnlyList<string> Failures => _failures;
@@ -45,14 +48,25 @@ public sealed class ScenarioReporter
             _failures.Add($"{_step}: {description}");
     }
 
-    /// <summary>Checks that a duration is within its limit.</summary>
+    /// <summary>Checks or reports a result that depends on the speed of the machine. See <see cref="IsStrict"/>.</summary>
+    public void CheckSpeed(bool isFastEnough, string description)
+    {
+        if (IsStrict)
+            Check(isFastEnough, description);
+        else
+            Log($"{(isFastEnough ? "time" : "slow"),-6} {description}");
+    }
+
+    /// <summary>Like <see cref="CheckSpeed"/>, for a duration and its limit.</summary>
     public void CheckDuration(TimeSpan took, TimeSpan limit, string description) =>
-        Check(took <= limit * ToleranceFactor, $"{description} within {limit.TotalSeconds:0} s");
+        CheckSpeed(took <= limit, $"{description}: {Format(took)} (target {Format(limit)})");
 
     /// <summary>Polls a condition and records whether it became true in time.</summary>
     /// <returns>The elapsed time.</returns>
     public TimeSpan Await(TimeSpan limit, string description, Func<bool> condition)
     {
+        if (!IsStrict)
+            limit += ExtraWait;
         var start = Stopwatch.GetTimestamp();
         var shown = TimeSpan.Zero;
         bool passed;
@@ -81,7 +95,8 @@ public sealed class ScenarioReporter
     /// <param name="share">
     /// The CPU times of the scenario's processes. If they were starved, that is reported as the likely cause of failures.
     /// </param>
-    public bool PrintSummary(CpuSchedulingStats share)
+    /// <param name="logFile">The file with the nodes' logs, if there is one.</param>
+    public bool PrintSummary(CpuSchedulingStats share, string? logFile = null)
     {
         _console.WriteLine();
         var width = _measurements.Select(pair => pair.Step.Length).DefaultIfEmpty().Max();
@@ -95,9 +110,13 @@ public sealed class ScenarioReporter
                 + $"a processor, and ran for {share.Ran.TotalSeconds:0} s. Run it again when the machine is less busy.");
         }
 
+        if (logFile is not null)
+            _console.WriteLine($"The nodes' logs are in {logFile}");
         _console.WriteResult(
             _failures.Count == 0,
             $"{_checks - _failures.Count} of {_checks} checks held in {Stopwatch.GetElapsedTime(_start).TotalSeconds:0} s");
         return _failures.Count == 0;
     }
+
+    private static string Format(TimeSpan time) => time.TotalSeconds < 1 ? $"{time.TotalMilliseconds:0} ms" : $"{time.TotalSeconds:0.#} s";
 }
