@@ -24,6 +24,12 @@ public sealed class ExampleConfTests
         Assert.Empty(TestConfig.File(Path.Combine(Folder(), name)).Errors);
     }
 
+    [Theory]
+    [InlineData("0.3")]
+    public void Examples_of_an_earlier_release_still_load(string release) => Assert.All(
+        Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases", release)).Where(file => !file.EndsWith("/cluster.conf")),
+        file => Assert.Empty(TestConfig.File(file).Errors));
+
     [Fact]
     public void Two_node_example_also_loads_unchanged_on_the_second_machine()
     {

@@ -16,8 +16,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace HaActors.Host.Tests.State;
 
 /// <summary>
-/// The state folder of each release opens whole. Releases/0.2 was written by a node of that release; its keys and certificate were replaced
-/// by placeholders. Release 0.1 stored only bans, in the same format. Add a folder for each release, and never edit one.
+/// The state folder of each release opens whole. Each was written by a node of that release; its keys and certificate were replaced by
+/// placeholders. Release 0.1 stored only bans, in the same format. Add a folder for each release, and never edit one.
 /// </summary>
 public sealed class ReleasedStateTests : IDisposable
 {
@@ -37,6 +37,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.1")]
     [InlineData("0.2")]
+    [InlineData("0.3")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -47,15 +48,17 @@ public sealed class ReleasedStateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.2")]
-    public void Operator_commands_and_servers_are_kept(string release)
+    [InlineData("0.2", "drain h3=drained", "pin v1=h2", "server app/s3=s3 10.93.0.22:8080", "server-state app/s1=maint")]
+    [InlineData("0.3", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint",
+        "server-state site-shop_test_admin/10_93_0_21_8080=drain")]
+    public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
         var templates = new StateFile<IReadOnlyCollection<TemplateAssignment>>(
             $"{_files.Folder}/templates", new TemplateFormat(), _problems, NullLogger.Instance);
 
         Assert.Equal(
-            ["drain h3=drained", "pin v1=h2", "server app/s3=s3 10.93.0.22:8080", "server-state app/s1=maint", "server-weight app/s1=7"],
+            [.. commands, "server-weight app/s1=7"],
             state.OpenIntent("ha").Current.Entries.Values.Select(entry => $"{entry.Kind} {entry.Subject}={entry.Value}"));
         Assert.Equal("web1 10.0.0.21:8080 weight=50", Assert.Single(state.OpenDiscoveredServers().Find("found", "h1")!.Servers));
         Assert.Equal("127.0.0.1", Assert.Single(templates.Load()!).Addresses[0]);
@@ -63,6 +66,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     [Theory]
     [InlineData("0.2")]
+    [InlineData("0.3")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -83,8 +87,9 @@ public sealed class ReleasedStateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.2")]
-    public void Revisions_have_an_ancestry_and_load_with_their_files(string release)
+    [InlineData("0.2", "ca0a6d6721d0", "e76581cc39d1")]
+    [InlineData("0.3", "c887b0dfa401", "c265c669877f")]
+    public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
         _files.Write("cluster.key", ClusterKey.GenerateFileText());
@@ -98,7 +103,7 @@ public sealed class ReleasedStateTests : IDisposable
         Assert.Equal("192.0.2.9/32", $"{Assert.Single(read.Settings!.Services.Clients.Banned)}");
         var store = loader.StoreOf("ha")!;
         Assert.Equal(
-            [("first", "ca0a6d6721d0", "", "ca0a6d6721d0"), ("second", "e76581cc39d1", "ca0a6d6721d0", "ca0a6d6721d0")],
+            [("first", first, "", first), ("second", second, first, first)],
             store.History.Revisions.Select(each => (each.Comment, each.Id, each.Parent, each.Site)));
         Assert.NotNull(store.Unpack(store.History.Previous!.Bundle));
     }

@@ -1,91 +1,112 @@
-using System.Text.Json;
-using System.Text.RegularExpressions;
+using System.CommandLine;
+using System.Runtime.CompilerServices;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Management;
-using HaActors.Lab.Network;
+using HaActors.Host.Cli;
+using HaActors.Host.Manual;
 
 namespace HaActors.Lab.Tests.Contract;
 
 /// <summary>
-/// A node still offers every external name of release 0.1 (commit b1aa2cb6): configuration keys, commands, switches, JSON keys, routes,
-/// metrics and labels. The list was recorded from a node of that release with the settings below, so no line may be changed or removed.
+/// A node still offers every external name of each release: configuration keys, commands, switches, routes, JSON keys, metrics, labels and
+/// the names that sites generate. Each list was recorded from that release with the configuration beside it, so no line may be changed or
+/// removed. See CONTRIBUTING.md, "Releases".
 /// </summary>
-public sealed partial class ReleaseContractTests
+[Trait("Tier", "Quick")]
+public sealed class ReleaseContractTests
 {
-    private const string Host = "a";
-    private const string Address = "10.77.0.11";
+    private static readonly string[] KindsOfARunningNode = ["route", "metric", "label", "json", "api", "generated"];
 
-    private const string Settings = $$"""
-        ha {
-          cluster { name = lab, seeds = ["{{Address}}:4053"] }
-          track.link { type = interface, interface = eth0 }
-          vips.web { id = 51, addresses = ["10.77.0.101/24"], track = [link] }
-          frontends.www { bind = ["*:80"], mode = http, backend = app, limits.rate { over = "src conn-rate 9999/1h", then = log } }
-          backends.app { check.inter = 200ms, servers.s1.address = "127.0.0.1:9000" }
-        }
+    /// <summary>The release whose list is written instead of checked.</summary>
+    private static readonly string? Recorded = Environment.GetEnvironmentVariable("HA_RECORD_CONTRACT");
 
-        """;
+    public static TheoryData<string> Releases => ["0.1", "0.3"];
 
-    private static readonly ILookup<string, string> Released = File
-        .ReadLines(Path.Combine(AppContext.BaseDirectory, "Contract", "release-0.1.txt"))
-        .Select(line => line.Split(' ', 2))
-        .ToLookup(words => words[0], words => words[1]);
+    [Theory]
+    [MemberData(nameof(Releases))]
+    public void Every_released_key_command_and_switch_still_exists(string release) =>
+        AssertOffered(ReadContract(release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
-    [Fact]
-    public void Every_previously_released_configuration_key_still_exists() => AssertOffered("key", Keys(ReferenceConf.Tree));
-
-    [Fact]
-    public void Every_previously_released_command_and_switch_still_exists() => AssertOffered(
-        "command",
-        Palettes.All.SelectMany(command =>
-            command.Arguments.SelectMany(argument => argument.Switches).Select(name => $"{command} {name}").Append($"{command}")));
-
-    [SkippableFact]
-    public void Running_node_exposes_every_previously_released_API_route_JSON_key_metric_and_label()
+    [SkippableTheory]
+    [MemberData(nameof(Releases))]
+    public void Running_node_shows_every_released_route_JSON_key_metric_and_generated_name(string release)
     {
-        using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
-        using var node = new LabNode(Host, Address, Programs.Folder);
-        Programs.Start(Settings, node);
-        var timeout = TimeSpan.FromSeconds(120);
-        LabFixture.Until(() => Get("/alive", "10.77.0.101").Length > 0, timeout, "the VIP serves requests");
-        LabFixture.Until(() => node.Pbm("ban", "add", "-network", "192.0.2.1").Status == 0, timeout, "a ban is added");
+        using var node = new ContractNode();
+        node.Start(File.ReadAllText(PathOf($"release-{release}.conf")));
+        if (release == Recorded)
+            Record(release, node);
 
-        // A table or series appears only after the node's first report on it.
-        void AwaitOffered(string kind, Func<IEnumerable<string>> offered)
+        foreach (var released in ReadContract(release).GroupBy(KindOf).Where(lines => KindsOfARunningNode.Contains(lines.Key)))
         {
-            if (!SpinWait.SpinUntil(() => !Released[kind].Except(offered()).Any(), LabFixture.ResponseTimeout) || !Released[kind].Any())
-                AssertOffered(kind, offered());
+            if (!SpinWait.SpinUntil(() => !released.Except(Read(node, released.Key, released)).Any(), LabFixture.ResponseTimeout))
+                AssertOffered(released, Read(node, released.Key, released));
         }
-
-        AwaitOffered("route", () => Released["route"].Where(route => Get(route).Length > 0));
-        AwaitOffered("metric", () => MetricType().Matches(Get("/metrics")).Select(match => match.Groups[1].Value));
-        AwaitOffered("label", () =>
-            from line in Get("/metrics").Split('\n')
-            from label in LabelName().Matches(line)
-            select $"{line.Split('{')[0]} {label.Groups[1].Value}");
-        AwaitOffered("json", () =>
-            from command in Released["json"].Select(line => line[..line.LastIndexOf(' ')]).Distinct()
-            from row in JsonElement.Parse(node.Pbm([.. command.Split(' '), "-o", "json"]).Output).EnumerateArray()
-            from key in row.EnumerateObject()
-            select $"{command} {key.Name}");
     }
 
-    private static void AssertOffered(string kind, IEnumerable<string> offered)
+    /// <summary>The backup is that of a node whose files were all in /srv. Its keys were made for this test.</summary>
+    [SkippableTheory]
+    [InlineData("0.3")]
+    public void Backup_of_a_release_is_restored_with_its_revision(string release)
     {
-        Assert.NotEmpty(Released[kind]);
-        Assert.Empty(Released[kind].Except(offered));
+        using var hosts = LabFixture.Hosts(("a", "10.93.0.11/24"));
+
+        // "ip netns exec" gives the command its own mount namespace.
+        var (status, output, error) = Programs.RunIn("a", "sh", "-ec", $"""
+            mount -t tmpfs empty /srv
+            export STATE_DIRECTORY=/srv/state
+            {Programs.Find("haactors")} restore {PathOf($"backup-{release}.tar.gz")}
+            {Programs.Find("haactors")} check --config /srv/haactors/node.conf
+            cat /srv/state/bans /srv/state/intent.json /srv/state/acme.json
+            """);
+
+        Assert.True(status == 0, output + error);
+        Assert.All(["revision 2", "192.0.2.0/28", "app/s3", "BEGIN CERTIFICATE"], text => Assert.Contains(text, output));
     }
 
-    private static IEnumerable<string> Keys(ConfigValue value) =>
-        value is ConfigObject block ? block.Fields.SelectMany(field => Keys(field.Value)).Append(block.Path) : [value.Path];
+    private static void Record(string release, ContractNode node)
+    {
+        // Some tables and series fill only with the second report.
+        Thread.Sleep(TimeSpan.FromSeconds(15));
+        string[] routes =
+        [
+            "/", "/alive", "/tables", "/metrics", "/haproxy", "/;csv", "/stats;csv", "/plan.json",
+            .. Palettes.All.Select(command => $"/{command.Palette}.json"),
+        ];
+        var shown = KindsOfARunningNode.SelectMany(kind => Read(node, kind, routes.Select(route => $"route {route}")));
+        File.WriteAllLines(PathOf($"release-{release}.txt"), ListDeclaredNames().Concat(shown).Distinct().Order(StringComparer.Ordinal));
+    }
 
-    private static string Get(string path, string server = "127.0.0.1:9000") =>
-        Programs.RunIn(Host, "curl", "--noproxy", "*", "--silent", "--fail", "--max-time", "20", $"http://{server}{path}").Output;
+    private static IEnumerable<string> Read(ContractNode node, string kind, IEnumerable<string> released) =>
+        node.ReadNames(kind, released.Select(line => line.Split(' ')[1])).Select(name => $"{kind} {name}");
 
-    [GeneratedRegex("^# TYPE (.+)$", RegexOptions.Multiline)]
-    private static partial Regex MetricType();
+    private static void AssertOffered(IEnumerable<string> released, IEnumerable<string> offered)
+    {
+        Assert.NotEmpty(released);
+        var missing = released.Except(offered).ToList();
+        Assert.True(missing.Count == 0, $"no longer offered:\n{string.Join('\n', missing)}");
+    }
 
-    [GeneratedRegex("""[{,](\w+)=\x22""")]
-    private static partial Regex LabelName();
+    private static IEnumerable<string> ListDeclaredNames() =>
+    [
+        .. ListKeys(ReferenceConf.Tree).Concat(KeyReference.All.Select(entry => entry.Path)).Select(key => $"key {key}"),
+        .. Palettes.All.SelectMany(command => command.Arguments.SelectMany(argument => argument.Switches)
+            .Select(name => $"command {command} {name}")
+            .Append($"command {command}")),
+        .. HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands.SelectMany(command => ListOptions(command)
+            .Select(name => $"program {command.Name} {name}")
+            .Append($"program {command.Name}")),
+    ];
+
+    private static IEnumerable<string> ListOptions(Command command) =>
+        command.Options.SelectMany(option => option.Aliases.Append(option.Name));
+
+    private static IEnumerable<string> ListKeys(ConfigValue value) =>
+        value is ConfigObject block ? block.Fields.SelectMany(field => ListKeys(field.Value)).Append(block.Path) : [value.Path];
+
+    private static string KindOf(string line) => line.Split(' ')[0];
+
+    private static string[] ReadContract(string release) => File.ReadAllLines(PathOf($"release-{release}.txt"));
+
+    private static string PathOf(string file, [CallerFilePath] string here = "") => Path.Combine(Path.GetDirectoryName(here)!, file);
 }
