@@ -6,22 +6,25 @@ cd "$root"
 artifacts=$root/artifacts
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
 # The analyzers take most of a build's time, so only ./ha format runs them.
-build_options=(-c Release -v quiet -p:RunAnalyzers=false)
+build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
 # A rolling upgrade must work from this commit.
-previous_release=2f36b7aa
+previous_release=4379353b
 
 usage() {
     cat <<'TEXT'
 usage: ./ha COMMAND
 
   build                     builds artifacts/bin/haactors and artifacts/bin/pbm
-  test                      builds and runs all tests
-  test NAME... [--filter EXPRESSION]
+  test                      the quick tier: the in-process tests and, as root, a few in network namespaces
+  test full                 every functional test; installs real servers to test against
+  test rest                 the full tier without the quick one
+  test release              packages, the previous release, other kernels, heavy counterparts, the explorer and time limits
+  test [TIER] NAME... [--filter EXPRESSION]
                             only these projects, named like the folders in tests; the filter is that of dotnet test
-  test quick                the tests that need neither root nor services
-  test counterparts         beside real MySQL, Sentinel, Consul and oauth2-proxy; needs root, and is not part of test
+  test counterparts         the part of the release tier that runs real MySQL, Sentinel, Consul and oauth2-proxy
   test coverage [NAME...]   writes a coverage report to artifacts/coverage
-  lab [SCENARIO] [--keep]   runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
+  lab [SCENARIO] [--keep] [--strict]
+                            runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
   lab explore [--seed N] [--minutes M]
                             injects random faults into a cluster and checks its invariants (docs/explore.md)
   lab down                  removes every trace of a lab
@@ -44,20 +47,34 @@ TEXT
 say() { printf 'ha: %s\n' "$*" >&2; }
 die() { say "$*"; exit 1; }
 
-# patiently DESCRIPTION LOG COMMAND [ARGUMENT...]: runs the command with its output in LOG. Shows the elapsed time on a terminal.
+# show_progress DESCRIPTION LOG: reports the elapsed time and the projects that dotnet has compiled, until it is killed. A terminal gets one
+# line that changes, and a file a new line every 20 s.
+show_progress() {
+    local start=$SECONDS next=20 elapsed built
+    while kill -0 $$ 2>/dev/null; do
+        elapsed=$((SECONDS - start))
+        built=$(awk '$2 == "->" { n++; last = $1 } END { if (n) printf ", %d compiled, last %s", n, last }' "$2" 2>/dev/null) || true
+        if [ -t 2 ]; then
+            printf '\r\033[Kha: %s, %d s%s' "$1" "$elapsed" "$built" >&2
+        elif [ "$elapsed" -ge "$next" ]; then
+            say "$1, $elapsed s$built"
+            next=$((next + 20))
+        fi
+        sleep 1
+    done
+}
+
+# patiently DESCRIPTION LOG COMMAND [ARGUMENT...]: runs the command with its output in LOG, and shows its progress.
 patiently() {
-    local what=$1 log=$2 start=$SECONDS status=0 counter=
+    local what=$1 log=$2 start=$SECONDS status=0 progress
     shift 2
-    if [ -t 2 ]; then
-        while printf '\rha: %s, %d s' "$what" $((SECONDS - start)) >&2 && sleep 1 && kill -0 $$ 2>/dev/null; do :; done &
-        counter=$!
-    else say "$what"; fi
+    [ -t 2 ] || say "$what"
+    show_progress "$what" "$log" &
+    progress=$!
     "$@" >"$log" 2>&1 </dev/null || status=$?
-    if [ -n "$counter" ]; then
-        kill "$counter" 2>/dev/null
-        wait "$counter" 2>/dev/null || true
-        printf '\rha: %s, %d s\n' "$what" $((SECONDS - start)) >&2
-    fi
+    kill "$progress" 2>/dev/null
+    wait "$progress" 2>/dev/null || true
+    [ ! -t 2 ] || printf '\r\033[Kha: %s, %d s\n' "$what" $((SECONDS - start)) >&2
     return "$status"
 }
 
@@ -209,7 +226,7 @@ sim)
     shift
     need_sdk
     choose_packages
-    exec dotnet run "${build_options[@]}" --project sim/HaActors.Sim.csproj -- "$@"
+    exec dotnet run -c Release -p:RunAnalyzers=false --project sim/HaActors.Sim.csproj -- "$@"
     ;;
 bench)
     shift

@@ -43,6 +43,7 @@ public sealed class SystemdNotifierTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Full")]
     public void Unit_file_passes_systemd_analyze_verify(bool isStrict)
     {
         const string Analyze = "/usr/bin/systemd-analyze";

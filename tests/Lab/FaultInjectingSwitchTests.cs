@@ -6,6 +6,7 @@ namespace HaActors.Lab.Tests;
 
 /// <summary>Verifies the fault injection and the measurements of the switch that the chaos tests use.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class FaultInjectingSwitchTests
 {
     private const string Address = "10.77.0.101";

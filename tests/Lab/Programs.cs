@@ -5,8 +5,17 @@ namespace HaActors.Lab.Tests;
 /// <summary>The programs that <c>./ha build</c> produces; <c>./ha test</c> builds them first.</summary>
 internal static class Programs
 {
-    /// <summary>artifacts/bin of this checkout.</summary>
-    public static string Folder { get; } = Path.Combine(Root(AppContext.BaseDirectory), "artifacts", "bin");
+    /// <summary>artifacts/bin of this checkout, or the folder beside it with the plain build of the quick tier.</summary>
+    public static string Folder { get; } =
+        Environment.GetEnvironmentVariable("HA_PROGRAMS") ?? Path.Combine(Root(AppContext.BaseDirectory), "artifacts", "bin");
+
+    /// <summary>Returns the folder with the programs of the previous release, or skips the calling test.</summary>
+    public static string FindPreviousRelease()
+    {
+        var release = Environment.GetEnvironmentVariable("HA_PREVIOUS_RELEASE");
+        Skip.If(release is null, "needs the previous release: ./ha test release builds it, in a clone with full history");
+        return Path.GetFullPath(Path.Combine(Folder, "..", "earlier", release, "bin"));
+    }
 
     /// <summary>Returns the full path of a program, or skips the calling test if it is missing.</summary>
     public static string Find(string name)

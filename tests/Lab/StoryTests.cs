@@ -4,8 +4,9 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>Runs the scenarios of <c>./ha lab</c>, <c>./ha lab two-nodes</c> and <c>./ha lab upgrade</c> as tests.</summary>
+/// <summary>Runs the scenarios of <c>./ha lab</c> and <c>./ha lab two-nodes</c> as tests.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Timed")]
 public sealed class StoryTests
 {
     [SkippableFact]
@@ -16,25 +17,11 @@ public sealed class StoryTests
     public void Two_node_cluster_survives_the_failure_of_each_node_and_a_blocked_cluster_port() =>
         AssertScenarioPasses(TwoNodes.Run, TwoNodes.Nodes, TwoNodes.Addresses);
 
-    [SkippableFact]
-    public void Cluster_upgrades_node_by_node_from_the_previous_release()
-    {
-        var release = Environment.GetEnvironmentVariable("HA_PREVIOUS_RELEASE");
-        Skip.If(release is null, "needs the previous release: ./ha test Lab builds it, in a clone with full history");
-        AssertScenarioPasses(Run, Upgrade.Nodes, Upgrade.Addresses);
-
-        void Run(ScenarioReporter story, LabSite site)
-        {
-            site.EarlierPrograms = Path.GetFullPath(Path.Combine(Programs.Folder, "..", "earlier", release, "bin"));
-            Upgrade.Run(story, site);
-        }
-    }
-
-    private static void AssertScenarioPasses(Action<ScenarioReporter, LabSite> run, int nodes, int addresses)
+    internal static void AssertScenarioPasses(Action<ScenarioReporter, LabSite> run, int nodes, int addresses)
     {
         using var lab = LabFixture.CreateLab();
         Programs.Find("haactors");
-        var story = new ScenarioReporter { ToleranceFactor = 10 };
+        var story = TimeLimits.CreateReporter();
         using var site = LabSite.Create(Programs.Folder, nodes, addresses);
         run(story, site);
         Assert.True(story.Failures.Count == 0, string.Join(Environment.NewLine, story.Failures.Concat(site.Nodes.SelectMany(LastLines))));

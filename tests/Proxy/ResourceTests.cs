@@ -9,6 +9,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 namespace HaActors.Proxy.Tests;
 
 [Collection(Exclusive.Name)]
+[Trait("Tier", "Full")]
 public sealed class ResourceTests
 {
     private const int Requests = 10_000;

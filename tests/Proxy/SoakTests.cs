@@ -4,6 +4,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 namespace HaActors.Proxy.Tests;
 
 [Collection(Exclusive.Name)]
+[Trait("Tier", "Full")]
 public sealed class SoakTests
 {
     // For a run of several minutes, use ./ha bench soak.

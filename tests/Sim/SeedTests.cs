@@ -10,8 +10,13 @@ public sealed class SeedTests
     [InlineData(0)]
     [InlineData(100)]
     [InlineData(200)]
+    [Trait("Tier", "Full")]
     public void Hundred_fixed_seeds_keep_every_invariant(int first) => Assert.All(
         Enumerable.Range(first, 100), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
+
+    [Fact]
+    public void Thirty_fixed_seeds_keep_every_invariant() => Assert.All(
+        Enumerable.Range(300, 30), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 
     [Fact]
     public void Stored_schedules_keep_every_invariant() => Assert.All(
@@ -20,6 +25,7 @@ public sealed class SeedTests
 
     /// <summary>String hashes, and with them the order of hash tables, differ between processes.</summary>
     [Fact]
+    [Trait("Tier", "Full")]
     public void Seeds_repeat_exactly_in_another_process()
     {
         var start = new ProcessStartInfo("dotnet", [typeof(ScheduleRun).Assembly.Location, "--seed", "0", "--count", "30"])

@@ -4,6 +4,7 @@ using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
 namespace HaActors.Lab.Tests.Counterparts;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class ConsulTests
 {
     private const string Api = "http://127.0.0.1:8500/v1";

@@ -3,6 +3,7 @@ using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
 namespace HaActors.Lab.Tests.Counterparts;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class MysqlTests
 {
     private const string Checks = "ha.check-defaults { type = mysql, inter = 300ms, timeout = 20s, outlast-inter = true }";

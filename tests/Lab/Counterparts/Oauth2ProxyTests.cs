@@ -9,6 +9,7 @@ using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
 namespace HaActors.Lab.Tests.Counterparts;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class Oauth2ProxyTests
 {
     private const string Issuer = "http://127.0.0.1:8080", Site = "https://app.example.com";

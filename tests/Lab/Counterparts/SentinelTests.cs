@@ -5,6 +5,7 @@ using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
 namespace HaActors.Lab.Tests.Counterparts;
 
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class SentinelTests
 {
     [SkippableFact]

@@ -4,6 +4,7 @@ namespace HaActors.Lab.Tests.Explore;
 
 /// <summary>Real clusters under every named schedule and under the first round of one seed per cluster size, side by side.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class ExplorerTests(ExplorerTests.Runs runs) : IClassFixture<ExplorerTests.Runs>
 {
     /// <summary>A schedule is repeated until each of its rounds has passed once. A failed round is never repeated.</summary>

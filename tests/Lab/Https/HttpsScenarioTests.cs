@@ -4,6 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Https;
 
 /// <summary>The short form of <c>./ha lab https</c>.</summary>
+[Trait("Tier", "Timed")]
 public sealed class HttpsScenarioTests
 {
     [SkippableFact]
@@ -11,7 +12,7 @@ public sealed class HttpsScenarioTests
     {
         using var lab = LabFixture.CreateLab();
         using var site = LabSite.Create(Programs.Folder, HttpsScenario.Nodes, HttpsScenario.Addresses);
-        var reporter = new ScenarioReporter();
+        var reporter = TimeLimits.CreateReporter();
 
         var error = Record.Exception(() => HttpsScenario.RunShort(reporter, site));
 

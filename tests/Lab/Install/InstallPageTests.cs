@@ -5,6 +5,7 @@ namespace HaActors.Lab.Tests.Install;
 
 /// <summary>Runs every command in docs/install.md, in order, on two minimal Debian machines.</summary>
 [StartsFirst]
+[Trait("Tier", "Release")]
 public sealed class InstallPageTests
 {
     private const string Vip = "10.0.0.100";
@@ -16,11 +17,10 @@ public sealed class InstallPageTests
     public void Documented_commands_install_upgrade_and_remove_a_two_node_cluster()
     {
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/sbin/debootstrap"), "needs debootstrap: Debian package debootstrap");
-        var (deb, tarball) = PackageBuild.Make();
+        Skip.IfNot(Directory.Exists(PackageBuild.Tree), "needs a Debian tree: ./ha test release makes it if a mirror is reachable");
+        var (deb, tarball) = PackageBuild.FindPackages();
         var contents = Shell.Run("dpkg-deb", "--contents", deb);
         Assert.All(["docs/README.md", "monitoring/alerts.yml", "monitoring/dashboard.json"], file => Assert.Contains(file, contents));
-        PackageBuild.MakeTree(deb);
         using var hosts = LabFixture.Hosts(
             ("h1", "10.0.0.11/24"), ("h2", "10.0.0.12/24"), ("s1", "10.0.0.21/24"), ("s2", "10.0.0.22/24"), ("client", "10.0.0.9/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");
@@ -65,7 +65,7 @@ public sealed class InstallPageTests
         using var hosts = LabFixture.Hosts(("h1", "10.0.0.11/24"), ("s1", "10.0.0.21/24"), ("client", "10.0.0.9/24"));
         Programs.Serve("s1", "s1", "10.0.0.21:8080");
         var folder = Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, "tool")).FullName;
-        foreach (var package in PackageBuild.MakeTools())
+        foreach (var package in PackageBuild.FindTools())
             File.Copy(package, Path.Combine(folder, Path.GetFileName(package)));
         PackageBuild.Run("env", "-C", folder, "sh", "-ec", new InstallPage(PackageBuild.Page).TakeCommands(Tool));
         using var proxy = Shell.Start(

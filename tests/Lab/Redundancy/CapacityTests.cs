@@ -5,6 +5,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>Fails a node that holds about as many VIPs as an interface has VRIDs.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class CapacityTests
 {
     [SkippableTheory]

@@ -8,6 +8,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>Runs keepalived with the highest or second-highest priority among three routers of a VRID, on a faulty network.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);      // Dialect.Settings

@@ -17,6 +17,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     [SkippableTheory]
     [InlineData(true, 500, 500)]        // removed by the guard
     [InlineData(false, 2000, 3000)]     // removed only by address expiry; the kernel tracks IPv6 lifetimes in whole seconds
+    [Trait("Tier", "Timed")]
     public void Vips_of_a_killed_process_are_removed_from_the_interface(bool guard, int limit, int limitV6)
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"), ("watcher", "10.77.0.2/24"));
@@ -31,16 +32,16 @@ public sealed class CrashTests(ITestOutputHelper output)
         LabNative.Signal(a.Id, LabNative.SigKill);
         Await(() => Holders("a") == "", () => "address gone");
         output.WriteLine($"guard {guard}: address gone {since.ElapsedMilliseconds} ms after SIGKILL");
-        Assert.InRange(since.ElapsedMilliseconds, 0, limit);
+        TimeLimits.Check(since.Elapsed, limit);
         Await(() => HoldersV6("a") == "", () => "IPv6 address gone");
         output.WriteLine($"guard {guard}: IPv6 address gone {since.ElapsedMilliseconds} ms after SIGKILL");
-        Assert.InRange(since.ElapsedMilliseconds, 0, limitV6);
+        TimeLimits.Check(since.Elapsed, limitV6);
         b.AwaitState(VipState.Master);
         Thread.Sleep(300);
         var both = watch.Stop().Longest;
         output.WriteLine($"guard {guard}: two nodes answered for {both.TotalMilliseconds:f0} ms");
         if (guard)
-            Assert.InRange(both.TotalMilliseconds, 0, 250);
+            TimeLimits.Check(both, 250);
         Assert.Equal("b", Holders("a", "b"));
     }
 
@@ -72,6 +73,7 @@ public sealed class CrashTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Tier", "Timed")]
     public void Suspended_master_loses_its_address_and_regains_it_when_resumed()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
@@ -85,7 +87,7 @@ public sealed class CrashTests(ITestOutputHelper output)
         b.AwaitState(VipState.Master);
         Await(() => Holders("a") == "", () => "address gone");
         output.WriteLine($"address gone {since.ElapsedMilliseconds} ms after SIGSTOP");
-        Assert.InRange(since.ElapsedMilliseconds, 0, 2000);
+        TimeLimits.Check(since.Elapsed, 2000);
 
         LabNative.Signal(a.Id, SigContinue);
         b.AwaitState(VipState.Backup);

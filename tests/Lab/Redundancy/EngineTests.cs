@@ -14,6 +14,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 public sealed class EngineTests(ITestOutputHelper output)
 {
     [SkippableFact]
+    [Trait("Tier", "Timed")]
     public void Link_failure_causes_a_failover_and_no_ping_is_lost_during_the_failback()
     {
         using var hosts = Hosts();
@@ -30,7 +31,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         Assert.Equal("b", Holders("a", "b"));
         Assert.Equal("masterNoResponse: its machine is dead", b.Transitions.Last().Cause);
         Thread.Sleep(100);
-        Assert.InRange(Report("link cut", probe).Longest.TotalMilliseconds, 1, 250);
+        TimeLimits.CheckOutage(Report("link cut", probe).Longest, 250);
 
         probe = Ping();
         LabNetwork.SetCable("a", plugged: true);
@@ -98,6 +99,7 @@ public sealed class EngineTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Tier", "Timed")]
     public void Vip_stopped_on_the_master_is_taken_over_even_by_a_backup_with_preempt_off()
     {
         using var hosts = Hosts();
@@ -110,7 +112,7 @@ public sealed class EngineTests(ITestOutputHelper output)
         b.AwaitState(VipState.Master);
         Assert.Equal("priority", b.Transitions.Last().Cause);
         Thread.Sleep(100);
-        Assert.InRange(Report("released", probe).Longest.TotalMilliseconds, 1, 100);
+        TimeLimits.CheckOutage(Report("released", probe).Longest, 100);
     }
 
     [SkippableFact]

@@ -9,6 +9,7 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>When a tracked interface fails, the address moves without waiting for the dead interval.</summary>
+[Trait("Tier", "Timed")]
 public sealed class TrackTests(ITestOutputHelper output)
 {
     [SkippableFact]
@@ -38,7 +39,7 @@ public sealed class TrackTests(ITestOutputHelper output)
         Thread.Sleep(100);
         var gap = probe.Stop()[0];
         output.WriteLine($"released for a track, adverts of 1 s: {gap}");
-        Assert.InRange(gap.Longest.TotalMilliseconds, 1, 2500);     // Skew_Time is 0.4 s, the dead interval 3.4 s
+        TimeLimits.CheckOutage(gap.Longest, 2500);     // Skew_Time is 0.4 s, the dead interval 3.4 s
 
         Ip("a", "link", "set", "up1", "up");
         a.AwaitState(VipState.Master);

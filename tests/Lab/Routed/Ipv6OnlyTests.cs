@@ -5,6 +5,7 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Lab.Tests.Routed;
 
+[Trait("Tier", "Timed")]
 public sealed class Ipv6OnlyTests
 {
     private const string Vip = "fd77::100";
@@ -56,7 +57,7 @@ public sealed class Ipv6OnlyTests
 
         void Until(string description, Func<bool> condition)
         {
-            var reporter = new ScenarioReporter();
+            var reporter = TimeLimits.CreateReporter();
             reporter.Await(RoutedSite.MaxWait, description, condition);
             var logs = nodes.Where(node => File.Exists(node.Log)).SelectMany(node => File.ReadLines(node.Log).TakeLast(30));
             Assert.True(reporter.Failures.Count == 0, string.Join('\n', logs.Concat(reporter.Failures)));

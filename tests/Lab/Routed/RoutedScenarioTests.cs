@@ -4,6 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Routed;
 
 /// <summary>Runs the short forms of <c>./ha lab hoster</c> and <c>./ha lab bgp</c>.</summary>
+[Trait("Tier", "Timed")]
 public sealed class RoutedScenarioTests
 {
     [SkippableFact]
@@ -20,7 +21,7 @@ public sealed class RoutedScenarioTests
     {
         using var lab = LabFixture.CreateLab();
         using var site = new RoutedSite(Programs.Folder, nodes: 2);
-        var failures = command.RunScenario(new ScenarioReporter(), site, isShort: true);
+        var failures = command.RunScenario(TimeLimits.CreateReporter(), site, isShort: true);
         Assert.True(failures.Length == 0, failures);
     }
 }

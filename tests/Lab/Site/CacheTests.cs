@@ -4,6 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>The short form of <c>./ha lab cache</c>.</summary>
+[Trait("Tier", "Timed")]
 public sealed class CacheTests
 {
     [SkippableFact]
@@ -12,7 +13,7 @@ public sealed class CacheTests
         using var site = new SiteUnderTest(CacheScenario.Nodes, CacheScenario.Addresses, slowAdverts: true);
         // Other tests share the machine. A stalled node must keep its membership.
         LabSite.AppendSharedConfig("ha.cluster.acceptable-pause = 8s");
-        var reporter = new ScenarioReporter();
+        var reporter = TimeLimits.CreateReporter();
 
         CacheScenario.Run(reporter, site.Lab, outage: TimeSpan.FromSeconds(2));
 

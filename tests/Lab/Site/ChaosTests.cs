@@ -12,6 +12,7 @@ namespace HaActors.Lab.Tests.Site;
 /// version.
 /// </summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
 public sealed class ChaosTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan StepDuration = TimeSpan.FromSeconds(2);

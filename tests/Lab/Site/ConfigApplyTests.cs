@@ -4,6 +4,8 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>The short form of <c>./ha lab apply</c>.</summary>
+[Trait("Tier", "Quick")]
+[Trait("Tier", "Timed")]
 public sealed class ConfigApplyTests
 {
     [SkippableFact]
@@ -12,7 +14,7 @@ public sealed class ConfigApplyTests
         using var site = new SiteUnderTest(ConfigApply.Nodes, ConfigApply.Addresses);
         // Other tests share the machine. A stalled node must keep its addresses and its membership.
         LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 1s, ha.cluster.acceptable-pause = 8s");
-        var reporter = new ScenarioReporter();
+        var reporter = TimeLimits.CreateReporter();
 
         ConfigApply.RunShort(reporter, site.Lab);
 

@@ -6,6 +6,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Adds a key to a running cluster that has none, node by node, as described in docs/upgrade.md.</summary>
+[Trait("Tier", "Timed")]
 public sealed class KeySwitchTests
 {
     [SkippableFact]
@@ -34,7 +35,7 @@ public sealed class KeySwitchTests
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));
         Assert.All(
             pings.Stop(),
-            gap => Assert.True(gap.Longest <= ThreeNodes.MaxGap, $"{gap.Address} was away for {gap.Longest.TotalMilliseconds:0} ms"));
+            gap => TimeLimits.Check(gap.Longest, ThreeNodes.MaxGap.TotalMilliseconds));
     }
 
     private static void RunNodeCommand(LabNode target, params string[] command)

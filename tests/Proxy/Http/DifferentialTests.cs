@@ -10,6 +10,7 @@ namespace HaActors.Proxy.Tests.Http;
 /// <summary>
 /// Sends the requests that we forward to real HAProxy and nginx. Any request that one of them rejects needs a reason in the table.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class DifferentialTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("haactors-diff-");

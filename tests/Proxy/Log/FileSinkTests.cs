@@ -83,6 +83,7 @@ public sealed class FileSinkTests : IDisposable
     [SkippableTheory]
     [InlineData("copytruncate")]
     [InlineData("nocopytruncate")]
+    [Trait("Tier", "Full")]
     public void Logrotate_loses_no_line(string way)
     {
         Skip.IfNot(File.Exists("/usr/sbin/logrotate"), "logrotate is not installed");

@@ -11,6 +11,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 namespace HaActors.Proxy.Tests.Tls;
 
 /// <summary>Tests TLS to servers, using nginx with valid and invalid certificates.</summary>
+[Trait("Tier", "Full")]
 public sealed class ServerTlsTests : IDisposable
 {
     private const int LargeBody = 3 * 1024 * 1024;

@@ -367,6 +367,7 @@ public sealed class PlacementPlannerTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "Release")]
     public void Plan_for_a_large_cluster_is_computed_within_the_time_limit()
     {
         // ./ha bench placement measures; this only notices a planner that takes a hundred times as long.

@@ -155,6 +155,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     [SkippableFact]
+    [Trait("Tier", "Full")]
     public async Task Every_metric_except_haactors_counter_total_passes_promtool_check()
     {
         Skip.IfNot(File.Exists("/usr/bin/promtool"), "needs promtool: Debian package prometheus");

@@ -8,9 +8,11 @@ using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Native;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health.Probes;
 
+[Collection(Exclusive.Name)]
 public sealed class ProgramProbeTests : IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
@@ -184,7 +186,7 @@ public sealed class ProgramProbeTests : IDisposable
         for (var i = 0; i < 50; i++)
             await Task.WhenAll(RunAsync("exit 0"), RunAsync("echo $$"));
 
-        // Other tests of this process open descriptors meanwhile, but not by the hundred.
+        // The runtime may open assemblies meanwhile. A leak would be a descriptor for each of the hundred programs.
         Assert.InRange(Directory.GetFiles("/proc/self/fd").Length, 0, before + 60);
         Assert.DoesNotContain(Children(), stat => stat.Contains("(sh) Z", StringComparison.Ordinal));
     }

@@ -1,4 +1,4 @@
-namespace HaActors.Proxy.Tests;
+namespace HaActors.Tests.Shared;
 
 /// <summary>Tests that measure the process as a whole (descriptors, limits): nothing else may run meanwhile.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]

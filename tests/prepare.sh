@@ -1,0 +1,74 @@
+# Sourced by tests/run.sh: installs and builds all that the tests need, so that no test builds anything.
+
+# None of these packages starts a service. A test whose program is missing skips itself and says why.
+install_quick() {
+    need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables conntrack=conntrack curl=curl openssl=openssl \
+        pebble=pebble /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
+}
+
+install_full() {
+    need_debian "the tests against real services" tcpdump=tcpdump keepalived=keepalived ucarp=ucarp bird=bird2 iptables-legacy=iptables \
+        /usr/lib/frr/vrrpd=frr nginx=nginx-light haproxy=haproxy wrk=wrk h2load=nghttp2-client nghttpd=nghttp2-server \
+        redis-server=redis-server postfix=postfix /usr/lib/dovecot/imap=dovecot-imapd /usr/lib/dovecot/pop3=dovecot-pop3d \
+        /usr/lib/dovecot/lmtp=dovecot-lmtpd slapd=slapd unbound=unbound dnsmasq=dnsmasq-base mariadbd=mariadb-server-core \
+        '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' '/usr/lib/postgresql/*/bin/postgres=postgresql' \
+        /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio hatop=hatop prometheus=prometheus \
+        prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd \
+        chromium=chromium || true
+}
+
+# is_wanted TEXT: false if a filter was given that does not mention the text, so that one test does not need the whole tier's preparation.
+is_wanted() { [[ -z $filter || $filter == *"$1"* ]]; }
+
+prepare_release() {
+    export HA_TIME_LIMITS=on
+    is_chosen Lab || return 0
+    ! is_wanted Counterparts || . "$root/tests/Lab/Counterparts/install.sh"
+    # A shallow clone lacks the commit. The upgrade tests then skip themselves.
+    if is_wanted PreviousRelease && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
+        build_earlier "$previous_release"
+        export HA_PREVIOUS_RELEASE=$earlier
+    fi
+    if is_wanted Install; then
+        need_debian "the package tests" wget=wget debootstrap=debootstrap \
+            /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
+        # Fast compression; the contents are the same.
+        DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$root/ha" package
+        "$root/ha" package tool
+        patiently "making a Debian tree" "$tests_log/debian-12.log" sh tests/Lab/Install/tree.sh "$artifacts/debian-12" \
+            "$artifacts"/package/haactors_*_"$(dpkg --print-architecture)".deb || tail -n 5 "$tests_log/debian-12.log" >&2
+    fi
+}
+
+# The quick tier runs the programs of its one build, which are not precompiled.
+link_plain_programs() {
+    export HA_PROGRAMS=$artifacts/plain
+    mkdir -p "$HA_PROGRAMS"
+    ln -sfn ../build/bin/HaActors.Host/release/haactors "$HA_PROGRAMS/haactors"
+    ln -sfn ../build/bin/pbm/release/pbm "$HA_PROGRAMS/pbm"
+    ln -sfn ../build/bin/HaActors.Lab/release/lab "$HA_PROGRAMS/lab"
+}
+
+# prepare_tests PROJECT...
+prepare_tests() {
+    local installation projects
+    # The installation mostly waits for the network and the disk, so it runs during the build.
+    { install_quick; [ "$tier" = quick ] || [[ ! $chosen =~ Lab|Proxy|Host ]] || install_full; } &
+    installation=$!
+
+    # A solution filter builds the common references of the chosen projects once.
+    projects=$(for name in "$@"; do echo "tests/$name/HaActors.$name.Tests.csproj"; done; ! is_chosen Lab || echo src/Pbm/pbm.csproj)
+    projects=$(sed 's/.*/"&"/' <<<"$projects" | paste -sd,)
+    echo "{ \"solution\": { \"path\": \"../../HaActors.sln\", \"projects\": [$projects] } }" >"$tests_log/chosen.slnf"
+    patiently "building the tests" "$tests_log/build.log" dotnet build "$tests_log/chosen.slnf" "${build_options[@]}" \
+        || { cat "$tests_log/build.log" >&2; die "building the tests failed"; }
+
+    if is_chosen Lab && [ "$tier" = quick ]; then
+        link_plain_programs
+    elif is_chosen Lab; then
+        build_programs
+        build_lab
+    fi
+    wait "$installation"
+    [ "$tier" != release ] || prepare_release
+}
