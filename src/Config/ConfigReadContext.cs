@@ -37,6 +37,12 @@ internal sealed class ConfigReadContext
     /// <summary>The entries of <c>ha.userlists</c>, to which rules refer.</summary>
     public Dictionary<string, UserList> UserLists { get; set; } = [];
 
+    /// <summary>The routes of sites, by the name of their backend.</summary>
+    public Dictionary<string, RouteSettings> Routes { get; } = [];
+
+    /// <summary>The paths of the limits that stand for the <c>rate-limit</c> of a site.</summary>
+    public HashSet<string> SiteLimits { get; } = [];
+
     /// <summary>Fingerprints of referenced files, stored as values so that a changed file counts as a configuration change.</summary>
     public IEnumerable<WrittenValue> FileFingerprints => _fileFingerprints;
 

@@ -23,8 +23,8 @@ public sealed record ConfigResult(
     /// <summary>The node's own file. Null after a syntax error.</summary>
     internal ConfigDocument? Own { get; init; }
 
-    /// <summary>The configuration with frontends and backends in place of its sites. Null after a syntax error.</summary>
-    internal ConfigObject? Expanded { get; init; }
+    /// <summary>The configuration with frontends, backends and rules in place of its sites. Only for a valid one.</summary>
+    internal Lazy<ConfigObject>? Expanded { get; init; }
 
     /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
     internal ConfigOverlay? Overlay { get; init; }
@@ -123,7 +123,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
-        root = SiteExpansion.Expand(root, reading, out var sites);
+        root = SiteEntries.Add(root, reading, out var sites);
         var top = new Section(reading, root, ReferenceConf.Tree);
         var ha = top.GetSection("ha");
         var akka = top.GetBlock("akka");
@@ -131,7 +131,6 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var nodeSection = ha.GetSection("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
-        reading.UserLists = UserListReader.Read(ha);
         var localKeys = LocalKeys.Read(nodeSection);
         var vips = VipReader.Read(
             ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
@@ -142,11 +141,10 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Placement = PlacementReader.Read(ha.GetSection("placement")),
             Tracks = TrackReader.Read(ha),
-            Sites = sites,
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
-        services = IdentityHeaders.CopyToBackends(services);
+        services = IdentityHeaders.CopyToBackends(new SiteBinder(services, reading).Bind(sites));
         var log = LogReader.Read(ha.GetSection("log"));
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.
         if (log.Format == ProcessLogFormat.Json && root.Find(["ha", "log", "sessions", "to"]) is ConfigScalar { Text: "stdout" })
@@ -167,7 +165,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             LogFormat = log.Format,
             SessionLog = log.Sessions,
         };
-        // Already expanded. Reading the keys makes them suggestions for a misspelled one.
+        // Already read, with the sites.
+        ha.Find("userlists");
         ha.Find("sites");
         ha.Find("site-defaults");
         ha.RejectUnknownKeys();
@@ -175,6 +174,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
+        if (sites.Count > 0 && reading.Errors.IsEmpty)
+            new UnreachableRules(services, root, reading).Report();
         ImmutableArray<WrittenValue> written =
             [.. WrittenValue.FromTree(asWritten), .. reading.FileFingerprints.DistinctBy(content => content.Path)];
         settings = settings with
@@ -190,7 +191,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
         {
             Own = own,
-            Expanded = root,
+            Expanded = new(() => new SiteRuleText(sites).AddRules(root)),
             Overlay = overlay,
             Files = [.. reading.Files],
             SkippedFiles = [.. reading.SkippedFiles],

@@ -40,6 +40,7 @@ public sealed class DataPlane : IDataPlane
     private readonly LoopGroup _loops;
     private readonly ResourceBudget _budget;
     private readonly FrontendRegistry _frontends;
+    private readonly PoolRegistry _pools;
     private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
     private readonly StickTableRegistry _stick = new();
     private readonly CacheRegistry _caches;
@@ -87,7 +88,8 @@ public sealed class DataPlane : IDataPlane
         _caches = factory.Caches;
         _files = factory.Files;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
-        _frontends = new FrontendRegistry(_loops, _budget, Certificates);
+        _pools = new PoolRegistry(_loops, _caches);
+        _frontends = new FrontendRegistry(_loops, _budget, Certificates, _pools);
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in Loops)
             loop.Start();
@@ -164,9 +166,9 @@ public sealed class DataPlane : IDataPlane
     /// <summary>Like <see cref="CloseFrontend"/>, for every frontend.</summary>
     public void CloseFrontends() => ChangeUnlessDisposed(_frontends.CloseAll);
 
-    public void HoldBinds() => ChangeUnlessDisposed(() => _frontends.SetHolding(true));
+    public void BeginRevision() => ChangeUnlessDisposed(_frontends.BeginRevision);
 
-    public void ReleaseBinds() => ChangeUnlessDisposed(() => _frontends.SetHolding(false));
+    public void CommitRevision() => ChangeUnlessDisposed(_frontends.CommitRevision);
 
     public void ReplacePool(ServerPool pool)
     {
@@ -178,11 +180,7 @@ public sealed class DataPlane : IDataPlane
             shared.PoolWithCertificate = pool.Tls?.Certificate is null ? null : pool;
             if (pool.Tls is { Certificate: { } certificate } tls)
                 pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
-            var plan = shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick));
-            _caches.Configure(pool.Name, pool.Http.Cache);
-            // Do not wait for the loops to apply the new pool. It is acceptable that a connection arriving meanwhile uses a server of the
-            // previous pool.
-            _loops.Post((loop, _) => loop.Backends.Get(pool.Name).ReplacePool(plan));
+            _pools.Replace(shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick)));
         }
     }
 
@@ -332,6 +330,7 @@ public sealed class DataPlane : IDataPlane
             if (_disposed)
                 return;
             _disposed = true;
+            _frontends.CloseStaged();
             _watchdog?.Dispose();
             _rateTimer.Dispose();
             _kernelPollTimer.Dispose();

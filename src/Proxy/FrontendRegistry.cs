@@ -13,9 +13,10 @@ using HaActors.Proxy.Tls;
 namespace HaActors.Proxy;
 
 /// <summary>The open and closed frontends of a data plane. Applies their settings and listeners to the loops. Not thread-safe.</summary>
-internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates)
+internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates, PoolRegistry pools)
 {
     private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CompiledFrontend> _staged = [];
     private readonly BindTable _binds = new();
     private readonly SessionLimit _sessionLimit = new();
 
@@ -40,38 +41,50 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
             ? null
             : new TlsTerminator(frontend.Name, frontend.Tls, TicketKeys, certificates, shared.Loops[0].Tls);
         // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
-        HttpFrontend?[] http = [.. loops.All.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop))];
+        HttpFrontend?[] http =
+            [.. loops.All.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop, frontend.Name))];
         ConnectionRules?[] rules = [.. loops.All.Select(loop => ConnectionRules.Create(frontend, loop.Rules))];
+        var wasOpen = _binds.ByFrontend.Contains(frontend.Name);
         var opened = _binds.OpenMissing(frontend, opener);
         var taken = _binds.Assign(frontend, opened);
         var tables = Limits.UpdateLimits(frontend.Name, frontend.Limits);
         ClientLimits[] limits = [.. loops.All.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
         _frontends[frontend.Name] = shared;
-        shared.Settings = frontend;
-
-        loops.Run((loop, i) =>
+        var compiled = new CompiledFrontend(shared, frontend, tls, http, rules, limits);
+        // A frontend that has nothing in common with the previous revision need not wait. Checks of that revision may connect to it.
+        if (_binds.IsHolding && (wasOpen || taken.Count > 0 || frontend.ServedBackends().Any(pools.MayBeOutdated)))
         {
-            var local = shared.Loops[i];
-            local.Apply(frontend, loop, tls, http[i], rules[i], limits[i]);
-            foreach (var bind in opened)
-                loop.Frontends.AddListener(local, bind.Sockets[i]);
-            foreach (var bind in taken)
-                loop.Frontends.MoveListener(_frontends[bind.Frontend].Loops[i], local, bind.Sockets[i]);
-        });
-        Close(_binds.RemoveUnconfigured());
-        foreach (var socket in _binds.ByFrontend[frontend.Name].SelectMany(bind => bind.Sockets))
-            ListenSockets.ApplySettings(socket, frontend);
+            _staged[frontend.Name] = compiled;
+            return;
+        }
+
+        _staged.Remove(frontend.Name);
+        Activate([compiled], replacePools: null);
     }
 
     public void Close(string frontend) => Close(_binds.Remove(bind => bind.Frontend == frontend));
 
     public void CloseAll() => Close(_binds.Remove(_ => true));
 
-    /// <summary>See <see cref="IDataPlane.HoldBinds"/>.</summary>
-    public void SetHolding(bool isHolding)
+    /// <summary>Closes the frontends that wait for their revision, whose sockets a loop that stops may not know.</summary>
+    public void CloseStaged() => Close(_binds.Remove(bind => _staged.ContainsKey(bind.Frontend)));
+
+    /// <inheritdoc cref="IDataPlane.BeginRevision"/>
+    public void BeginRevision()
     {
-        _binds.IsHolding = isHolding;
-        Close(_binds.RemoveUnconfigured());
+        _binds.IsHolding = true;
+        pools.BeginRevision();
+    }
+
+    /// <inheritdoc cref="IDataPlane.CommitRevision"/>
+    public void CommitRevision()
+    {
+        CompiledFrontend[] staged = [.. _staged.Values];
+        _staged.Clear();
+        _binds.IsHolding = false;
+        Activate(staged, pools.CommitRevision());
+        if (staged.Length > 0)
+            RefreshCertificates();
     }
 
     /// <summary>Loads renewed certificates for use in new handshakes. Listeners and open connections are not affected.</summary>
@@ -105,6 +118,36 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
         return [.. _frontends.Select(entry => entry.Value.ReadCounters(entry.Key, isOpen: binds.Contains(entry.Key)))];
     }
 
+    /// <summary>Applies frontends and pools between two events of each loop.</summary>
+    private void Activate(CompiledFrontend[] frontends, Action<EventLoop>? replacePools)
+    {
+        var binds = _binds.ByFrontend;
+        loops.Run((loop, i) =>
+        {
+            foreach (var (shared, settings, tls, http, rules, limits) in frontends)
+            {
+                shared.Loops[i].Apply(settings, loop, tls, http[i], rules[i], limits[i]);
+                foreach (var bind in binds[settings.Name])
+                    loop.Frontends.SetListener(shared.Loops[i], bind.Sockets[i]);
+            }
+
+            if (replacePools is null)
+                return;
+            foreach (var closed in _frontends.Values.Select(shared => shared.Loops[i]).Where(local => local.IsClosed))
+                closed.KeepBackendRules();
+            replacePools(loop);
+            loop.Frontends.Revision++;
+        });
+        foreach (var frontend in frontends)
+        {
+            frontend.Shared.Settings = frontend.Settings;
+            foreach (var socket in binds[frontend.Settings.Name].SelectMany(bind => bind.Sockets))
+                ListenSockets.ApplySettings(socket, frontend.Settings);
+        }
+
+        Close(_binds.RemoveUnconfigured());
+    }
+
     private void Close(List<Bind> removed)
     {
         if (removed.Count > 0)
@@ -112,7 +155,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
             loops.Run((loop, i) =>
             {
                 foreach (var bind in removed)
-                    loop.Frontends.RemoveListener(_frontends[bind.Frontend].Loops[i], bind.Sockets[i]);
+                    loop.Frontends.RemoveListener(bind.Sockets[i]);
             });
         }
 
@@ -120,4 +163,13 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
         budget.Listeners = loops.All.Length * _binds.All.Count;
         _sessionLimit.MaxSessions = budget.MaxSessions(budget.Listeners);
     }
+
+    /// <summary>A frontend that is ready for the loops. The arrays are indexed by loop.</summary>
+    private sealed record CompiledFrontend(
+        SharedFrontend Shared,
+        FrontendSettings Settings,
+        TlsTerminator? Tls,
+        HttpFrontend?[] Http,
+        ConnectionRules?[] Rules,
+        ClientLimits[] Limits);
 }

@@ -125,7 +125,7 @@ public sealed class ResourceTests
         {
             frontend.Apply(
                 plane.Frontend, loop, tls: null, http: null, rules: null, new ClientLimits(plane.Plane.Guard, [], isHttp: false, loop));
-            loop.Frontends.AddListener(frontend, refused);
+            loop.Frontends.SetListener(frontend, refused);
         });
         WaitUntil(() => frontend.Counters.Read(FrontendCounter.AcceptPauses) > 1, "two attempts");
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -15,11 +15,14 @@ internal static class EffectiveServers
             ? configured with { Backends = [.. configured.Backends.Select(backend => IsDynamic(backend) ? Combine(backend) : backend)] }
             : configured;
 
-        bool IsDynamic(BackendSettings backend) => backend.Discovery is not null || intent.Servers.Contains(backend.Name);
+        bool IsDynamic(BackendSettings backend) => backend.Discovery is not null || NamesOf(backend).Any(intent.Servers.Contains);
+
+        static string[] NamesOf(BackendSettings backend) => backend.SharesServersOf is { } pool ? [backend.Name, pool] : [backend.Name];
 
         BackendSettings Combine(BackendSettings backend)
         {
-            var added = intent.Servers[backend.Name].Where(entry => entry.Kind == IntentKey.AddedServer).Select(entry => entry.Value);
+            var added = NamesOf(backend).SelectMany(name => intent.Servers[name])
+                .Where(entry => entry.Kind == IntentKey.AddedServer).Select(entry => entry.Value);
             var found = backend.Discovery is null ? [] : discovered.GetLists(backend.Name).SelectMany(list => list.Servers);
             var others = added.Concat(found).Select(line => ServerEntry.Parse(line).ToSettings(backend.ServerDefaults));
             return backend with
@@ -29,7 +32,8 @@ internal static class EffectiveServers
             };
 
             ServerSettings WithAddress(ServerSettings server) =>
-                intent.ValueOf(new IntentKey(IntentKey.ServerAddress, $"{backend.Name}/{server.Name}")) is { Length: > 0 } address
+                NamesOf(backend).Select(name => intent.ValueOf(new IntentKey(IntentKey.ServerAddress, $"{name}/{server.Name}")))
+                    .FirstOrDefault(value => value is { Length: > 0 }) is { } address
                 && server.AddressPosition == 0 && ServerEntry.TryParse(address) is { } target
                     ? server with { Host = target.Host, Port = target.Port }
                     : server;

@@ -24,7 +24,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         (settings.Current, settings.Pending) = (next, null);
         settings.RemovedFrontends = settings.RemovedFrontends.Union(FrontendNamesOf(previous)).Except(FrontendNamesOf(next));
         settings.RemovedCaches = settings.RemovedCaches.Union(CachesOf(previous)).Except(CachesOf(next));
-        services.DataPlane.HoldBinds();
+        services.DataPlane.BeginRevision();
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
             services.Redundancy.Close(vip.Name, Cause);
@@ -55,8 +55,8 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
     }
 
     /// <summary>
-    /// Closes the listeners that the current revision does not have. Runs after the frontends of the current revision have opened, so that
-    /// a port that passes from one frontend to another is never closed. Also empties the caches of removed backends.
+    /// Switches the traffic to the current revision, and closes the listeners that it does not have. Runs after its frontends have opened,
+    /// so that a port that passes from one frontend to another is never closed. Also empties the caches of removed backends.
     /// </summary>
     public void Complete()
     {
@@ -67,7 +67,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         }
 
         settings.RemovedFrontends = [];
-        services.DataPlane.ReleaseBinds();
+        services.DataPlane.CommitRevision();
         foreach (var backend in settings.RemovedCaches)
             services.DataPlane.PurgeCache(new CachePurge { Backend = backend });
         settings.RemovedCaches = [];

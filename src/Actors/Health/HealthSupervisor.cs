@@ -13,7 +13,7 @@ namespace HaActors.Actors.Health;
 
 /// <summary>
 /// Owns a health check actor per checked backend and an actor per agent. Distributes the probe assignments, and forwards a server's check
-/// result to the servers that track it. One per node, created by the guardian.
+/// result to the servers that track it or share its check. One per node, created by the guardian.
 /// </summary>
 internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 {
@@ -32,12 +32,14 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private readonly Dictionary<(string Backend, (string, string, int) Server), IActorRef> _agents = [];
     private ServiceSettings _settings;
+    private SharedChecks _shared;
     private long _agentsStarted;
     private long? _isolatedAt;
 
     public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
     {
         (_settings, _services, _timings, _assignments) = (settings, services, timings, new ProbeAssignmentTracker(settings));
+        _shared = new SharedChecks(settings);
         _trackers = (from backend in settings.Backends
                      from server in backend.Servers
                      where !server.Health.Track.IsEmpty
@@ -46,8 +48,8 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<HealthMessages.AgentStateChanged>(changed => Context.Parent.Tell(changed));
-        Receive<HealthMessages.TrafficErrors>(errors => _checks.GetValueOrDefault(errors.Backend)?.Tell(errors));
-        Receive<HealthMessages.ServerReturned>(returned => _checks.GetValueOrDefault(returned.Backend)?.Tell(returned));
+        Receive<HealthMessages.TrafficErrors>(OnTrafficErrors);
+        Receive<HealthMessages.ServerReturned>(OnServerReturned);
         Receive<HealthMessages.IsolationChanged>(OnIsolationChanged);
         Receive<HealthMessages.NetworkRestored>(SendToChecks);
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -72,7 +74,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         var all = (from backend in backends
                    from server in backend.Servers
                    let check = backend.CheckOf(server)
-                   where check is not null
+                   where check is not null && !_shared.IsFollower(backend.Name, server.Name)
                    select new { backend, server, check }).ToList();
         var takesSamples = isStart && !_settings.Vips.IsEmpty && InitialCheckPolicy.ShouldDeferChecks(all.Count);
         if (takesSamples)
@@ -115,7 +117,11 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     {
         _settings = replaced.Next;
         _assignments.UpdateServers(replaced.Next);
-        foreach (var backend in replaced.Changed)
+        var before = _shared;
+        _shared = new SharedChecks(replaced.Next);
+        var regrouped = replaced.Next.Backends.Where(backend => backend.Http.Route is not null
+            && backend.Servers.Any(each => before.LeaderOf(backend.Name, each.Name) != _shared.LeaderOf(backend.Name, each.Name))).ToList();
+        foreach (var backend in replaced.Changed.UnionBy(regrouped, backend => backend.Name))
         {
             var remaining = backend.Servers.Select(server => server.Identity()).ToHashSet();
             foreach (var (key, agent) in _agents.Where(each => each.Key.Backend == backend.Name && !remaining.Contains(each.Key.Server)))
@@ -126,7 +132,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
             var servers = from each in backend.Servers.Index()
                           let check = backend.CheckOf(each.Item)
-                          where check is not null
+                          where check is not null && !_shared.IsFollower(backend.Name, each.Item.Name)
                           select new HealthCheckActor.CheckedServer(
                               each.Item, GetStaggeredStart(each.Index, backend.Servers.Length, check.Inter));
             if (_checks.TryGetValue(backend.Name, out var checks))
@@ -136,6 +142,27 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         }
 
         StartMissingAgents(replaced.Changed);
+        foreach (var backend in regrouped)
+        {
+            foreach (var server in backend.Servers.Where(server => _shared.IsFollower(backend.Name, server.Name)))
+            {
+                var leader = _shared.LeaderOf(backend.Name, server.Name);
+                if (_services.HealthStates.Get(leader.Backend, server with { Name = leader.Server }) is { } known)
+                    PassOn(known, backend.Name, server);
+            }
+        }
+    }
+
+    private void OnTrafficErrors(HealthMessages.TrafficErrors errors)
+    {
+        var leader = _shared.LeaderOf(errors.Backend, errors.Server);
+        _checks.GetValueOrDefault(leader.Backend)?.Tell(errors with { Backend = leader.Backend, Server = leader.Server });
+    }
+
+    private void OnServerReturned(HealthMessages.ServerReturned returned)
+    {
+        var leader = _shared.LeaderOf(returned.Backend, returned.Server);
+        _checks.GetValueOrDefault(leader.Backend)?.Tell(returned with { Backend = leader.Backend, Server = leader.Server });
     }
 
     private void OnStopBackends(ReloadMessages.StopBackends command)
@@ -167,12 +194,15 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         var server = new ServerName(result.Backend, result.Server);
         _assignments.RecordResult(server, result);
         Context.Parent.Tell(result);
-        foreach (var (backend, tracker) in _trackers[server])
-        {
-            var passedOn = result with { Backend = backend, Server = tracker.Name };
-            _services.HealthStates.Set(tracker, passedOn);
-            Context.Parent.Tell(passedOn);
-        }
+        foreach (var (backend, tracker) in _trackers[server].Concat(_shared.FollowersOf(server)))
+            PassOn(result, backend, tracker);
+    }
+
+    private void PassOn(HealthMessages.ServerChecked result, string backend, ServerSettings server)
+    {
+        var passedOn = result with { Backend = backend, Server = server.Name };
+        _services.HealthStates.Set(server, passedOn);
+        OnServerChecked(passedOn);
     }
 
     private void CheckAll()

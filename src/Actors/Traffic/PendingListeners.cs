@@ -60,6 +60,32 @@ internal sealed class PendingListeners
         return released;
     }
 
+    /// <summary>
+    /// Stops waiting for checks and lookups. Frontends in mode http still wait until each returned backend has set a pool, so that
+    /// they never open with a backend's previous rules.
+    /// </summary>
+    /// <param name="released">The frontends that can open now.</param>
+    public HashSet<string> StopAwaitingChecks(out List<FrontendSettings> released)
+    {
+        AwaitsLookups = false;
+        released = [.. _entries.Values.Select(entry => entry.Frontend).Where(frontend => frontend.Http is null)];
+        released.ForEach(frontend => _entries.Remove(frontend.Name));
+        HashSet<string> awaited = [.. _entries.Values.SelectMany(entry => entry.Backends)];
+        _unstarted.Clear();
+        _unchecked.Clear();
+        return awaited;
+    }
+
+    /// <summary>Removes and returns the frontends that waited only for this backend.</summary>
+    public List<FrontendSettings> Release(string backend)
+    {
+        List<FrontendSettings> released = [];
+        foreach (var entry in _entries.Values.Where(entry => entry.Backends.Remove(backend) && entry.Backends.Count == 0))
+            released.Add(entry.Frontend);
+        released.ForEach(frontend => _entries.Remove(frontend.Name));
+        return released;
+    }
+
     /// <summary>Stops waiting for any backend. Removes and returns all frontends.</summary>
     public List<FrontendSettings> ReleaseAll()
     {

@@ -8,16 +8,19 @@ namespace HaActors.Actors.Traffic;
 
 /// <summary>
 /// The states that operators and agents request for the servers of one backend, independent of health checks. As in HAProxy, a server that
-/// tracks another server inherits maintenance, drain and an agent's "down", but not weight or maxconn.
+/// tracks another server inherits maintenance, drain and an agent's "down", but not weight or maxconn. The path of a site inherits
+/// both state and weight from the backend whose servers it shares.
 /// </summary>
 internal sealed class ServerAdminStates
 {
     private readonly string _backend;
+    private readonly string _pool;
     private readonly Dictionary<(string Backend, string Server), AgentState> _agents = [];
 
     public ServerAdminStates(BackendSettings backend, TrafficServices services)
     {
         (_backend, Overrides) = (backend.Name, services.Overrides.Last);
+        _pool = backend.SharesServersOf ?? backend.Name;
         var own = backend.Servers.Select(server => new ServerName(backend.Name, server.Name));
         foreach (var server in own.Concat(backend.Servers.SelectMany(server => server.Health.Track)))
         {
@@ -34,7 +37,9 @@ internal sealed class ServerAdminStates
 
     public AdminState StateOf(ServerSettings server)
     {
-        var strictest = StateOf(_backend, server.Name, server.Disabled);
+        var strictest = StateOf(_pool, server.Name, server.Disabled);
+        if (_pool != _backend && StateOf(_backend, server.Name, isDisabled: false) is var own && own > strictest)
+            strictest = own;
         foreach (var tracked in server.Health.Track)
         {
             var state = StateOf(tracked.Backend, tracked.Server, server.Health.TrackedDisabled.Contains(tracked));
@@ -60,8 +65,8 @@ internal sealed class ServerAdminStates
         return null;
     }
 
-    public int WeightOf(ServerSettings server) =>
-        AgentStateOf(_backend, server.Name).ScaleWeight(Overrides.WeightOf(_backend, server.Name, server.Weight));
+    public int WeightOf(ServerSettings server) => AgentStateOf(_backend, server.Name)
+        .ScaleWeight(Overrides.WeightOf(_backend, server.Name, Overrides.WeightOf(_pool, server.Name, server.Weight)));
 
     public int MaxConnectionsOf(ServerSettings server) => AgentStateOf(_backend, server.Name).MaxConnections ?? server.MaxConnections;
 

@@ -58,7 +58,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<HealthMessages.TrafficErrors>(errors => Context.Parent.Tell(errors));
         Receive<HealthMessages.ServerReturned>(returned => Context.Parent.Tell(returned));
-        Receive<FirstCheckTimedOut>(_ => StartWaitingListeners());
+        Receive<FirstCheckTimedOut>(_ => OnFirstCheckTimedOut());
+        Receive<BackendActor.PoolSet>(set => _pending.Release(set.Backend).ForEach(StartListener));
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
         Receive<TrafficMessages.ListenerResult>(OnListenerResult);
         Receive<TrafficMessages.FrontendWarning>(OnListenerWarning);
@@ -181,6 +182,20 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         Context.Parent.Tell(changed);
         _pending.Release(changed).ForEach(StartListener);
+    }
+
+    private void OnFirstCheckTimedOut()
+    {
+        var awaited = _pending.StopAwaitingChecks(out var released);
+        foreach (var backend in awaited)
+        {
+            if (_backends.TryGetValue(backend, out var actor))
+                actor.Tell(BackendActor.SetPoolNow.Instance);
+            else
+                released.AddRange(_pending.Release(backend));
+        }
+
+        released.ForEach(StartListener);
     }
 
     private void StartWaitingListeners() => _pending.ReleaseAll().ForEach(StartListener);

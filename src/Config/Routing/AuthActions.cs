@@ -25,7 +25,8 @@ internal static class AuthActions
         _ => null,
     };
 
-    private static UserList FindUserList(ActionSyntax call, string name)
+    /// <exception cref="FormatException">The name is neither a list nor a valid file.</exception>
+    public static UserList FindUserList(ActionSyntax call, string name)
     {
         if (!PasswordHash.IsAvailable)
             throw new FormatException("basic-auth: libcrypt.so.1 is not installed");

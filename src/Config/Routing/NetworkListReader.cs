@@ -26,7 +26,8 @@ internal static class NetworkListReader
         return lists;
     }
 
-    private static ImmutableArray<IPNetwork> ReadNetworks(Section section, string key)
+    /// <summary>Reads a list of networks and of files that list networks.</summary>
+    public static ImmutableArray<IPNetwork> ReadNetworks(Section section, string key)
     {
         var networks = ImmutableArray.CreateBuilder<IPNetwork>();
         foreach (var entry in section.GetList(key))

@@ -4,12 +4,12 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
 
-/// <summary>An entry of <c>ha.sites</c>.</summary>
+/// <summary>An entry of <c>ha.sites</c>, with the values that the readers of frontends and backends have yet to validate.</summary>
 /// <param name="Hosts">The site's name and then its aliases, in lower case.</param>
-/// <param name="Routes">Ordered so that a path precedes the paths that enclose it. The last is the site itself.</param>
+/// <param name="Routes">In the order of <see cref="SiteSettings.Paths"/>.</param>
 internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, ImmutableArray<SiteRoute> Routes)
 {
-    public string Id => Routes[^1].BackendName;
+    public string Id => Routes[^1].Path.Backend;
 
     public ImmutableArray<ConfigScalar> Certificates { get; init; } = [];
 
@@ -18,9 +18,16 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
 
     public ConfigScalar? RateLimit { get; init; }
 
-    public SiteSettings ToSettings() =>
-        new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => new SitePath(route.Prefix, route.BackendName))]);
+    public SiteSettings ToSettings() => new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)]);
 }
 
-/// <param name="Prefix">A path without a trailing slash; empty for the whole site.</param>
-internal sealed record SiteRoute(string Prefix, string BackendName, ConfigObject Backend);
+/// <summary>A site or one of its paths.</summary>
+/// <param name="Backend">The keys of its backend.</param>
+internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigObject Backend)
+{
+    /// <summary>The backend of the path or site that encloses this one; null for the site.</summary>
+    public string? Parent { get; init; }
+
+    /// <summary>The source of <see cref="RouteSettings.Users"/>.</summary>
+    public ConfigScalar? PasswordFile { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 
@@ -16,10 +17,11 @@ internal static partial class SiteReader
         defaults.RejectUnknownKeys();
 
         var sites = new List<Site>();
+        var access = new AccessReader(ha.Reading);
         foreach (var (name, value) in ha.GetBlock("sites")?.Fields ?? [])
         {
-            if (value is ConfigObject block && (name.Contains('.') || SiteBackend.HasTarget(block) || block.Find("paths") is not null))
-                sites.Add(ReadSite(name, block, defaults));
+            if (value is ConfigObject block && (name.Contains('.') || RouteReader.HasTarget(block) || block.Find("paths") is not null))
+                sites.Add(ReadSite(name, block, defaults, access));
             else
                 ha.Reading.Fail(value, "must be a host name in quotes with a block: \"www.example.com\" { to = \"10.0.0.21:8080\" }");
         }
@@ -30,7 +32,7 @@ internal static partial class SiteReader
         return sites;
     }
 
-    private static Site ReadSite(string name, ConfigObject block, Section defaults)
+    private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access)
     {
         var section = defaults.DefaultsFor(block);
         var hosts = ReadHosts(section, BlockBuilder.Derive(block, name));
@@ -45,8 +47,8 @@ internal static partial class SiteReader
         if (acme?.Find("names") is { } names)
             section.Reading.Fail(names, "is set by the site; add names with aliases = [\"www.example.com\"]");
         var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
-        var whole = new SiteBackend(hosts[0].Text, "", block, section, usesTls, parent: null);
-        var site = new Site(hosts, usesTls, ReadRoutes(section, whole, defaults))
+        var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
+        var site = new Site(hosts, usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))])
         {
             Certificates = certificates,
             Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", hosts).Build() : null,
@@ -81,26 +83,28 @@ internal static partial class SiteReader
         return "must be a host name or \"*.DOMAIN\"; for all other names, set ha.frontends.sites-http.backend";
     }
 
-    private static ImmutableArray<SiteRoute> ReadRoutes(Section site, SiteBackend whole, Section defaults)
+    /// <summary>Returns the routes in the order in which they are matched.</summary>
+    private static List<RouteReader> ReadPaths(Section site, RouteReader whole)
     {
-        List<SiteBackend> backends = [whole];
-        foreach (var (path, value) in (site.GetBlock("paths")?.Fields ?? []).OrderBy(field => field.Key.TrimEnd('*', '/').Length))
+        var entries = new List<(PathKey Key, ConfigObject Block)>();
+        foreach (var (text, value) in site.GetBlock("paths")?.Fields ?? [])
         {
-            var prefix = path.TrimEnd('*', '/');
-            if (value is ConfigObject block && PathPattern().IsMatch(path))
-                backends.Insert(0, backends.First(other => other.Encloses(prefix)).CreateChild(prefix, block));
-            else
-                site.Reading.Fail(value, "must be a path below / with a block, such as \"/api\" { to = \"10.0.0.31:8080\" }");
+            if (value is not ConfigObject block)
+                site.Reading.Fail(value, PathKey.Rule);
+            else if (RuleErrors.ParseOrReport(site.Reading, BlockBuilder.Derive(block, text), () => PathKey.Parse(text)) is { } key)
+                entries.Add((key, block));
         }
 
-        if (backends.Count == 1 && !whole.Responds)
+        List<RouteReader> prefixes = [whole];
+        foreach (var (key, block) in entries.Where(entry => entry.Key.Pattern is null).OrderBy(entry => entry.Key.Text.Length))
+            prefixes.Insert(0, Create(key, block));
+        if (entries.Count == 0 && !whole.Responds)
             site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\" or redirect = \"URL\"", site.Source);
-        return [.. backends.Select(backend => backend.Build(defaults))];
+        return [.. entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)), .. prefixes];
+
+        RouteReader Create(PathKey key, ConfigObject block) => prefixes.First(other => other.Path.Encloses(key)).CreateChild(key, block);
     }
 
     [GeneratedRegex(@"^(\d+/\d+[a-z]+)?\z")]
     private static partial Regex RatePattern();
-
-    [GeneratedRegex(@"^(/\.?[A-Za-z0-9_~-][A-Za-z0-9._~-]*)+(/\*?)?\z")]
-    private static partial Regex PathPattern();
 }

@@ -33,14 +33,16 @@ internal static class LimitReader
         {
             var section = new Section(frontend.Reading, block);
             if (Read(name, section, acls, isHttp || frontend.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)) is { } limit)
-                limits.Add(limit);
+                limits.Add(limit with { IsOfSite = frontend.Reading.SiteLimits.Contains($"{frontend.Path}.limits.{name}") });
             section.RejectUnknownKeys();
         }
 
-        if (limits.Count > LimitSettings.MaxPerFrontend)
+        foreach (var limit in limits.Where(limit => limit is { IsOfSite: true, Count: not LimitCount.Requests }))
+            frontend.Reading.Fail($"{frontend.Path}.limits.{limit.Name}.over", limit.Text, "must count http-req-rate", frontend.Source);
+        if (limits.Count(limit => !limit.IsOfSite) is > LimitSettings.MaxPerFrontend and var count)
         {
             frontend.Reading.Fail(
-                $"{frontend.Path}.limits", $"{limits.Count}", $"must have at most {LimitSettings.MaxPerFrontend} limits", frontend.Source);
+                $"{frontend.Path}.limits", $"{count}", $"must have at most {LimitSettings.MaxPerFrontend} limits", frontend.Source);
         }
 
         return limits.ToImmutable();

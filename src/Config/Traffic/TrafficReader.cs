@@ -205,8 +205,8 @@ internal static class TrafficReader
         var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
         var servers = ServerList.Read(section)
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
-        var http = HttpReader.ReadBackend(section);
-        if (servers.IsEmpty && discovery is null && http.Folder is null && http.Rules.IsEmpty && http.ErrorFiles.IsEmpty)
+        var http = HttpReader.ReadBackend(section) with { Route = section.Reading.Routes.GetValueOrDefault(name) };
+        if (servers.IsEmpty && discovery is null && http is { Folder: null, Route: null, Rules.IsEmpty: true, ErrorFiles.IsEmpty: true })
         {
             section.Reading.Fail($"{section.Path}.servers", null,
                 "must have at least one server, unless rules or error-files provide the responses", section.Source);

@@ -15,8 +15,8 @@ internal static class ExpandCommand
             errors.WriteLine(error);
         if (result.Settings is null)
             return ExitStatus.BadConfiguration;
-        Write("ha.frontends", result.Expanded!.Find(["ha", "frontends"]), "", output);
-        Write("ha.backends", result.Expanded.Find(["ha", "backends"]), "", output);
+        Write("ha.frontends", result.Expanded!.Value.Find(["ha", "frontends"]), "", output);
+        Write("ha.backends", result.Expanded.Value.Find(["ha", "backends"]), "", output);
         return ExitStatus.Success;
     }
 

@@ -96,27 +96,24 @@ internal sealed class ActorSystemHost
 
     /// <summary>Waits until every listener has opened or failed.</summary>
     /// <returns>Null on success, otherwise an error message.</returns>
-    public async Task<string?> WaitForStartAsync(TimeSpan timeout)
+    public async Task<string?> WaitForStartAsync(ProgressWait progress, TimeSpan timeout, Action onProgress)
     {
-        try
-        {
-            return (await _guardian.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, timeout)).Failure;
-        }
-        catch (AskTimeoutException)
-        {
-            return $"the listeners were not open after {timeout.TotalSeconds:0} s";
-        }
+        var reply = _guardian.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, Timeout.InfiniteTimeSpan);
+        return await progress.WaitAsync(reply, timeout, onProgress) ? (await reply).Failure : DescribeStall(timeout);
     }
 
     /// <summary>Applies new settings.</summary>
     /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
-    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
+    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next, ProgressWait progress)
     {
-        var reply = _guardian.Ask<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next), ReconfigureTimeout);
-        await Task.WhenAny(reply, Terminated);
+        using var abandon = new CancellationTokenSource();
+        var reply = _guardian.Ask<GuardianMessages.Reconfigured>(
+            new GuardianMessages.Reconfigure(next), Timeout.InfiniteTimeSpan, abandon.Token);
+        await progress.WaitAsync(Task.WhenAny(reply, Terminated), ReconfigureTimeout);
         if (reply.IsCompletedSuccessfully)
             return await reply;
 
+        await abandon.CancelAsync();
         _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
         var isAccepted = ReferenceEquals(_active.Pending ?? _active.Current, next);
         return (isAccepted, Terminated.IsCompleted) switch
@@ -124,7 +121,7 @@ internal sealed class ActorSystemHost
             // The actor system ended after the settings were accepted. That counts as success, because the next guardian starts with those
             // settings.
             (true, true) => new(null),
-            (true, false) => new($"the listeners were not open after {ReconfigureTimeout.TotalSeconds:0} s"),
+            (true, false) => new(DescribeStall(ReconfigureTimeout)),
             (false, true) => throw new RejoiningException(RejoiningException.Unavailable),
             _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again"),
         };
@@ -235,4 +232,7 @@ internal sealed class ActorSystemHost
     /// <summary>Like <see cref="LeaveAsync"/>, for any actor system.</summary>
     public static Task ShutdownAsync(ActorSystem system) =>
         CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+
+    private static string DescribeStall(TimeSpan timeout) =>
+        $"the listeners were not open after {timeout.TotalSeconds:0} s without progress";
 }

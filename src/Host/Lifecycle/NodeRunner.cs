@@ -20,7 +20,7 @@ internal sealed partial class NodeRunner(
     Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, Takeover? takeover)
     : IRunningNode
 {
-    /// <summary>Timeout for opening all listeners.</summary>
+    /// <summary>How long a start may make no progress.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>The time for releasing the VIPs and closing the listeners, in addition to the shutdown timeout.</summary>
@@ -51,6 +51,8 @@ internal sealed partial class NodeRunner(
     private bool _isSwitchingCluster;
 
     bool IRunningNode.IsStopping => signals.StopRequested.IsCompleted;
+
+    private ProgressWait Progress => field ??= new(() => Environment.CpuUsage.TotalTime, () => parts.Proxy.OpenSteps, TimeProvider.System);
 
     private HostSettings Settings => reloader.Current;
 
@@ -135,9 +137,12 @@ internal sealed partial class NodeRunner(
         _incarnation!.Members.Length > 1 ? Task.WhenAny(_incarnation.LeaveAsync(), Task.Delay(LeaveReserve)) : Task.CompletedTask;
 
     /// <returns>Null once the node serves, otherwise an error message.</returns>
-    private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation) => takeover is null
-        ? await incarnation.WaitForStartAsync(StartTimeout)
-        : takeover.Commit(parts, await incarnation.WaitForStartAsync(Takeover.ListenTimeout));
+    private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation)
+    {
+        var timeout = takeover is null ? StartTimeout : Takeover.ListenTimeout;
+        var failure = await incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
+        return takeover is null ? failure : takeover.Commit(parts, failure);
+    }
 
     private async Task<string> UpgradeAsync(UpgradeCall call)
     {
@@ -156,7 +161,7 @@ internal sealed partial class NodeRunner(
     private void AttachHost(ActorSystemHost incarnation)
     {
         _incarnation = incarnation;
-        ApplySettings apply = incarnation.ReconfigureAsync;
+        ApplySettings apply = next => incarnation.ReconfigureAsync(next, Progress);
         reloader.Apply = apply;
         _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApplyCallback(apply), TaskScheduler.Default);
     }

@@ -17,6 +17,9 @@ internal sealed partial class SystemdNotifier(string? socketName, ILogger? logge
     /// <summary>Reports that startup or a reload has finished.</summary>
     public void NotifyReady() => Send("READY=1");
 
+    /// <summary>Makes systemd wait at least that much longer for the start, even if TimeoutStartSec has passed.</summary>
+    public void NotifyProgress(TimeSpan time) => Send($"EXTEND_TIMEOUT_USEC={(long)time.TotalMicroseconds}");
+
     public void NotifyReloading() => Send("RELOADING=1");
 
     /// <param name="timeout">How long the stop may take. systemd waits that long, even if TimeoutStopSec is shorter.</param>

@@ -16,10 +16,15 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
 {
     private readonly BindTable _binds = new();
     private readonly Dictionary<string, (FrontendSettings Settings, FileSnapshot Files)> _frontends = [];
+
+    // While a revision is open: the frontends that it has opened, each with its earlier settings if it had any.
+    private readonly Dictionary<string, (FrontendSettings Settings, FileSnapshot Files)?> _replaced = [];
     private readonly Dictionary<IPEndPoint, ImmutableArray<int>> _inherited =
         inherited.ToDictionary(listener => IPEndPoint.Parse(listener.Endpoint), listener => listener.Sockets);
 
     public ImmutableHashSet<int> Ports => _binds.Ports;
+
+    public bool IsRevisionOpen => _binds.IsHolding;
 
     /// <summary>The names of the frontends that listen.</summary>
     public IEnumerable<string> Open => _binds.All.Select(bind => bind.Frontend);
@@ -28,7 +33,23 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
     public void OpenFrontend(FrontendSettings frontend, WorkerProcess? worker)
     {
         var files = SettingsFiles.Read(frontend);
-        var opened = _binds.OpenMissing(frontend, OpenSockets);
+        List<Bind> opened;
+        try
+        {
+            opened = _binds.OpenMissing(frontend, OpenSockets);
+        }
+        catch (ListenException) when (_binds.IsHolding && _frontends.ContainsKey(frontend.Name))
+        {
+            // The backends get their new rules anyway, and the old frontend does not fit them.
+            Store(frontend with { Binds = [.. _binds.ByFrontend[frontend.Name].Select(bind => bind.Endpoint)] }, files, [], worker);
+            throw;
+        }
+
+        Store(frontend, files, opened, worker);
+    }
+
+    private void Store(FrontendSettings frontend, FileSnapshot files, List<Bind> opened, WorkerProcess? worker)
+    {
         try
         {
             Apply(worker, frontend, files, opened);
@@ -39,6 +60,8 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
             throw;
         }
 
+        if (_binds.IsHolding)
+            _replaced.TryAdd(frontend.Name, _frontends.TryGetValue(frontend.Name, out var earlier) ? earlier : null);
         _frontends[frontend.Name] = (frontend, files);
         _binds.Assign(frontend, opened);
         Close(_binds.RemoveUnconfigured());
@@ -52,24 +75,33 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
         worker?.Send(new WorkerRequest.CloseFrontend(frontend));
     }
 
-    public void SetHolding(bool isHolding, WorkerProcess? worker)
+    public void BeginRevision() => _binds.IsHolding = true;
+
+    public void CommitRevision()
     {
-        _binds.IsHolding = isHolding;
+        _binds.IsHolding = false;
+        _replaced.Clear();
         Close(_binds.RemoveUnconfigured());
-        worker?.Send(new WorkerRequest.SetHolding(isHolding));
     }
 
-    /// <summary>Brings a new worker to the same state, including the endpoints that are only held.</summary>
+    /// <summary>Gives a new worker the frontends of the last committed revision, with all the endpoints that they hold.</summary>
     public void Replay(WorkerProcess worker)
     {
-        worker.Send(new WorkerRequest.SetHolding(_binds.IsHolding));
         foreach (var binds in _binds.ByFrontend)
         {
+            if (_replaced.GetValueOrDefault(binds.Key, _frontends[binds.Key]) is var (settings, files))
+                Apply(worker, settings with { Binds = [.. binds.Select(bind => bind.Endpoint)] }, files, [.. binds]);
+        }
+    }
+
+    /// <summary>Gives a new worker the frontends of the open revision, after <see cref="Replay"/>.</summary>
+    public void ReplayRevision(WorkerProcess worker)
+    {
+        foreach (var binds in _binds.ByFrontend.Where(binds => _replaced.ContainsKey(binds.Key)))
+        {
             var (settings, files) = _frontends[binds.Key];
-            var owned = binds.Select(bind => bind.Endpoint).ToImmutableArray();
-            Apply(worker, settings with { Binds = owned }, files, [.. binds]);
-            if (!owned.All(settings.Binds.Contains))
-                Apply(worker, settings with { Binds = [.. owned.Intersect(settings.Binds)] }, files, []);
+            var owned = settings with { Binds = [.. binds.Select(bind => bind.Endpoint).Intersect(settings.Binds)] };
+            Apply(worker, owned, files, _replaced[binds.Key] is null ? [.. binds] : []);
         }
     }
 

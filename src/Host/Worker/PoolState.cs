@@ -14,6 +14,9 @@ internal sealed class PoolState(GrantTable grants)
     private readonly Dictionary<string, Entry> _pools = [];
     private readonly HashSet<string> _sticky = [];
 
+    // The pools that the open revision has replaced; null if none is open.
+    private Dictionary<string, Entry>? _replaced;
+
     public bool HasStickTables => _sticky.Count > 0;
 
     public bool NeedsTransparentSockets => _pools.Values.Any(entry => entry.Pool.Balancing.SourceClient);
@@ -45,6 +48,8 @@ internal sealed class PoolState(GrantTable grants)
             throw;
         }
 
+        if (previous is not null && !keepsHttp)
+            _replaced?.TryAdd(pool.Name, previous);
         _pools[pool.Name] = entry;
         if (pool.Balancing.Stick is null)
             _sticky.Remove(pool.Name);
@@ -52,10 +57,22 @@ internal sealed class PoolState(GrantTable grants)
             _sticky.Add(pool.Name);
     }
 
+    public void BeginRevision() => _replaced ??= [];
+
+    public void CommitRevision() => _replaced = null;
+
+    /// <summary>Gives a new worker the pools of the last committed revision.</summary>
     public void Replay(WorkerProcess worker)
     {
-        foreach (var entry in _pools.Values)
-            worker.Apply(entry.ToRequest());
+        foreach (var (name, entry) in _pools)
+            worker.Apply((_replaced?.GetValueOrDefault(name) ?? entry).ToRequest());
+    }
+
+    /// <summary>Gives a new worker the pools of the open revision, after <see cref="Replay"/>.</summary>
+    public void ReplayRevision(WorkerProcess worker)
+    {
+        foreach (var (name, _) in _replaced ?? [])
+            worker.Apply(_pools[name].ToRequest());
     }
 
     private sealed record Entry(ServerPool Pool, FileSnapshot Trust, FileSnapshot Maps)

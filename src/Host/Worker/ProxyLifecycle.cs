@@ -87,6 +87,13 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             Workers.CopyStickEntries(worker, backend: null);
         // Last, because the worker then accepts clients.
         Frontends.Replay(worker);
+        if (Frontends.IsRevisionOpen)
+        {
+            worker.Send(new WorkerRequest.BeginRevision());
+            Pools.ReplayRevision(worker);
+            Frontends.ReplayRevision(worker);
+        }
+
         // Unlike the commands, this call fails if the worker has ended meanwhile.
         worker.Call(new WorkerRequest.ReadHealth());
         LogStarted(_logger, worker.Id, started.Sandbox);

@@ -25,6 +25,7 @@ public sealed class WorkerProxy : IDataPlane
     private readonly ControlThread _control = new();
     private readonly ProxyLifecycle _proxy;
     private readonly WorkerLimits _limits;
+    private long _openSteps;
 
     /// <summary>Begins to start the first worker. Calls wait for it.</summary>
     /// <param name="inherited">The result of <see cref="Detach"/> in the program that this one has replaced.</param>
@@ -53,20 +54,41 @@ public sealed class WorkerProxy : IDataPlane
     /// <summary>The number of old workers that still have connections.</summary>
     public int RetiredWorkers => _control.Run(() => _proxy.Workers.Old.Count);
 
+    /// <summary>Increases when a frontend begins and ends to open, so it is odd meanwhile. Does not wait for the worker.</summary>
+    public long OpenSteps => Volatile.Read(ref _openSteps);
+
     private WorkerProcess? Current => _proxy.Workers.Current;
 
     public void OpenFrontend(FrontendSettings frontend) => ChangeFrontends(frontends =>
     {
         ObjectDisposedException.ThrowIf(_proxy.IsDisposed, this);
-        frontends.OpenFrontend(frontend, Current);
-        _limits.SetSettings(frontend);
+        Interlocked.Increment(ref _openSteps);
+        try
+        {
+            frontends.OpenFrontend(frontend, Current);
+            _limits.SetSettings(frontend);
+        }
+        finally
+        {
+            Interlocked.Increment(ref _openSteps);
+        }
     });
 
     public void CloseFrontend(string frontend) => ChangeFrontends(frontends => frontends.CloseFrontend(frontend, Current));
 
-    public void HoldBinds() => ChangeFrontends(frontends => frontends.SetHolding(true, Current));
+    public void BeginRevision() => ChangeFrontends(frontends =>
+    {
+        frontends.BeginRevision();
+        _proxy.Pools.BeginRevision();
+        Current?.Send(new WorkerRequest.BeginRevision());
+    });
 
-    public void ReleaseBinds() => ChangeFrontends(frontends => frontends.SetHolding(false, Current));
+    public void CommitRevision() => ChangeFrontends(frontends =>
+    {
+        frontends.CommitRevision();
+        _proxy.Pools.CommitRevision();
+        Current?.Send(new WorkerRequest.CommitRevision());
+    });
 
     public void ReplacePool(ServerPool pool) => _control.Run(() =>
     {

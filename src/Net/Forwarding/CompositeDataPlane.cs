@@ -52,9 +52,9 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public ImmutableArray<RouteStep> TraceRoute(RouteQuery query) => proxy.TraceRoute(query);
 
-    public void HoldBinds() => proxy.HoldBinds();
+    public void BeginRevision() => proxy.BeginRevision();
 
-    public void ReleaseBinds() => proxy.ReleaseBinds();
+    public void CommitRevision() => proxy.CommitRevision();
 
     public void ReplacePool(ServerPool pool)
     {

@@ -10,6 +10,9 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     /// <summary>The rule as written, with secrets hidden. It is only displayed and does not affect equality.</summary>
     public string Description { get; init; } = "";
 
+    /// <summary>True for a phase of a <see cref="RouteSettings"/>, which <see cref="HttpAction.Allow"/> does not skip.</summary>
+    public bool IsMandatory { get; init; }
+
     public bool Equals(HttpRule? other) => other is not null && When == other.When && Action == other.Action;
 
     public override int GetHashCode() => HashCode.Combine(When, Action);
@@ -285,6 +288,9 @@ public abstract record HttpAction
     /// <summary>Responds with a redirect.</summary>
     /// <param name="Code">301, 302, 303, 307 or 308.</param>
     public sealed record Redirect(int Code, string Location) : HttpAction;
+
+    /// <summary>Redirects to the same URL with HTTPS. Only a route has this action, so it is never serialized.</summary>
+    public sealed record RedirectToHttps(int Port) : HttpAction;
 
     /// <summary>Replaces all headers of this name with one header.</summary>
     public sealed record SetHeader(string Name, string Value) : HttpAction;

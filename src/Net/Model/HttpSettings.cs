@@ -58,6 +58,11 @@ public sealed record HttpSettings : HttpRuleSettings
     /// <summary>The <see cref="HttpRule.IdentityHeaders"/> of other frontends that share a backend with this one.</summary>
     public ImmutableArray<string> SharedIdentityHeaders { get; init; } = [];
 
+    /// <summary>
+    /// The sites, which select the backend before any rule. <see cref="SiteSettings.PlainFrontend"/> redirects to those that use TLS.
+    /// </summary>
+    public ImmutableArray<SiteSettings> Sites { get; init; } = [];
+
     /// <summary>The header that carries the request ID to servers and on error pages; empty for none.</summary>
     public string RequestIdHeader { get; init; } = "";
 
@@ -87,6 +92,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 
     /// <summary>The folder that the backend serves instead of using servers, or null.</summary>
     public StaticFolder? Folder { get; init; }
+
+    /// <summary>Null unless the backend belongs to a site.</summary>
+    public RouteSettings? Route { get; init; }
 
     /// <summary>The response cache, or null.</summary>
     public CacheSettings? Cache { get; init; }

@@ -10,7 +10,7 @@ namespace HaActors.Net.Model;
 /// <param name="Period">The counting period, 1 s-1 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
 public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, long Max, TimeSpan Period, LimitAction Then)
 {
-    /// <summary>The maximum number of limits per frontend. A session tracks them in a 32-bit mask.</summary>
+    /// <summary>The maximum number of limits per frontend, without those of sites. A session tracks them in a 32-bit mask.</summary>
     public const int MaxPerFrontend = 32;
 
     /// <summary>
@@ -20,6 +20,9 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
 
     /// <summary>The connections or requests that the limit applies to; null for all.</summary>
     public HttpCondition? When { get; init; }
+
+    /// <summary>True if the limit counts only the requests of the site whose <see cref="SiteSettings.Id"/> is its name.</summary>
+    public bool IsOfSite { get; init; }
 
     /// <summary>The limit as written in the configuration, without its action.</summary>
     public string Text { get; init; } = "";

@@ -42,7 +42,7 @@ public sealed record ServiceSettings(
     /// <summary>The <c>ha.track</c> entries: local resources that VIPs may depend on in addition to their interface.</summary>
     public ImmutableArray<TrackSettings> Tracks { get; init; } = [];
 
-    /// <summary>The <c>ha.sites</c> entries, which are already part of the frontends and backends.</summary>
+    /// <summary>The <c>ha.sites</c> entries. Their frontends and backends are among the others.</summary>
     public ImmutableArray<SiteSettings> Sites { get; init; } = [];
 }
 

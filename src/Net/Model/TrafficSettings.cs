@@ -75,7 +75,7 @@ public sealed record FrontendSettings(
     /// </summary>
     public ImmutableArray<HttpRule> ConnectionRules { get; init; } = [];
 
-    /// <summary>Per-source limits across all connections of the frontend; at most <see cref="LimitSettings.MaxPerFrontend"/>.</summary>
+    /// <summary>Per-source limits across all connections of the frontend; see <see cref="LimitSettings.MaxPerFrontend"/>.</summary>
     public ImmutableArray<LimitSettings> Limits { get; init; } = [];
 
     /// <summary>
@@ -114,11 +114,17 @@ public sealed record FrontendSettings(
     public bool Serves(string backend) => ServedBackends().Contains(backend);
 
     /// <summary>
-    /// The backends that this frontend can route to: its default backend, and those selected by a rule or, in mode tcp, by TLS server name.
+    /// The backends that this frontend can route to: its default backend, and those selected by a site, a rule or a TLS server name.
     /// </summary>
     public IEnumerable<string> ServedBackends()
     {
         yield return Backend;
+        foreach (var site in Http?.Sites ?? [])
+        {
+            foreach (var backend in site.Frontend == Name ? site.Backends : [SiteSettings.RedirectBackend])
+                yield return backend;
+        }
+
         foreach (var name in Http is null ? ServerNames : [])
             yield return name.Backend;
         foreach (var rule in Http?.Rules ?? ConnectionRules)
@@ -181,6 +187,12 @@ public sealed record BackendSettings(
 
     /// <summary>The time between lookups of the servers' host names (HAProxy <c>timeout resolve</c>).</summary>
     public TimeSpan ResolveInterval { get; init; } = MaxResolveInterval;
+
+    /// <summary>
+    /// For a path of a site that has the same servers as the site or an enclosing path: that backend. Its admin states, weights and added
+    /// servers apply here too. Otherwise null.
+    /// </summary>
+    public string? SharesServersOf { get; init; }
 
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;

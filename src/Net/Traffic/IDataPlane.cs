@@ -21,13 +21,13 @@ public interface IDataPlane : IDisposable
     void CloseFrontend(string frontend);
 
     /// <summary>
-    /// Defers closing endpoints until <see cref="ReleaseBinds"/>: a reopened frontend keeps listening on those that were removed from its
-    /// settings. Another frontend can then take them over without any client being refused.
+    /// Prepares another configuration. Until <see cref="CommitRevision"/>, clients get the previous settings of all frontends and backends,
+    /// on the previous endpoints, and a server that fails still leaves its pool. No request sees a mixture of both configurations.
     /// </summary>
-    void HoldBinds();
+    void BeginRevision();
 
-    /// <summary>Closes the held endpoints that no frontend has taken.</summary>
-    void ReleaseBinds();
+    /// <summary>Switches to the frontends and pools that were set meanwhile, and closes the endpoints that no frontend has now.</summary>
+    void CommitRevision();
 
     /// <summary>Replaces the servers that new connections of a backend may use.</summary>
     /// <exception cref="ListenException">A TLS file for the servers cannot be used. The previous servers remain.</exception>

@@ -127,7 +127,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         return _cachedCounters = [.. _sortedServers.Select(server => server.ReadCounters())];
     }
 
-    private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
+    public static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
         new([.. servers.Select(server => (server.Name, server.Weight))]);
 
     /// <summary>

@@ -13,19 +13,22 @@ internal sealed class ClientLimits
 {
     private readonly ClientGuard _guard;
     private readonly Limit[] _limits;
+    private readonly Dictionary<string, Limit> _bySite;
     private readonly bool _countsErrors;
     private readonly bool _countsBytes;
 
     public ClientLimits(ClientGuard guard, ImmutableArray<LimitTable> limits, bool isHttp, EventLoop loop)
     {
         _guard = guard;
-        _limits = [.. limits.Select(table => new Limit(table, isHttp, loop))];
+        _limits = [.. limits.Where(table => !table.Settings.IsOfSite).Select(table => new Limit(table, isHttp, loop))];
+        _bySite = limits.Where(table => table.Settings.IsOfSite)
+            .ToDictionary(table => table.Settings.Name, table => new Limit(table, isHttp, loop));
         _countsErrors = limits.Any(table => table.Settings.Count == LimitCount.Errors);
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
 
     /// <summary>True if there are no limits, so requests need no check.</summary>
-    public bool IsEmpty => _limits.Length == 0;
+    public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
 
     /// <summary>Counts a new connection and checks its client against the bans and limits.</summary>
     /// <param name="entered">
@@ -69,29 +72,14 @@ internal sealed class ClientLimits
     }
 
     /// <summary>Counts a request and checks its client against the limits.</summary>
-    public LimitDecision OnRequest(scoped in MessageView request)
+    /// <param name="site">The <see cref="SiteSettings.Id"/> of the request's site, or null.</param>
+    public LimitDecision OnRequest(scoped in MessageView request, string? site = null)
     {
-        var session = request.Client;
-        var client = session.Source;
-        var now = session.Connection.Loop.Now;
         var decision = default(LimitDecision);
         foreach (var limit in _limits)
-        {
-            LimitSource source;
-            if (!limit.IsForRequests || !limit.Applies(request))
-                continue;
-            if (limit.Settings.Key.On == StickKey.Source)
-                source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
-            else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
-                continue;
-            if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
-                trace.Count(limit);
-            else if (limit.Settings.Count == LimitCount.Requests)
-                limit.Table.Count(source, now, 1);
-            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
-                decision = limit.Refuse(source, now, session.Trace);
-        }
-
+            CountRequest(limit, request, ref decision);
+        if (site is not null && _bySite.TryGetValue(site, out var own))
+            CountRequest(own, request, ref decision);
         return decision;
     }
 
@@ -107,6 +95,26 @@ internal sealed class ClientLimits
     {
         if (_countsBytes)
             Count(LimitCount.BytesOut, client, now, bytes);
+    }
+
+    private void CountRequest(Limit limit, scoped in MessageView request, ref LimitDecision decision)
+    {
+        if (!limit.IsForRequests || !limit.Applies(request))
+            return;
+        var session = request.Client;
+        var client = session.Source;
+        var now = session.Connection.Loop.Now;
+        LimitSource source;
+        if (limit.Settings.Key.On == StickKey.Source)
+            source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
+        else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
+            return;
+        if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
+            trace.Count(limit);
+        else if (limit.Settings.Count == LimitCount.Requests)
+            limit.Table.Count(source, now, 1);
+        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+            decision = limit.Refuse(source, now, session.Trace);
     }
 
     private void Count(LimitCount kind, in SocketName client, long now, long amount)

@@ -14,7 +14,7 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     private const int MaxLoops = 64;
 
     private readonly Lazy<SessionRing>? _logRing = log?.CreateRing();
-    private readonly List<Listener> _listeners = [];
+    private readonly Dictionary<int, Listener> _listeners = [];
     private long _sessions;
     private int _sampled;
 
@@ -35,33 +35,38 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     private IEnumerable<Session> Sessions => TcpSessions.All.Concat(HttpSessions.All).Concat(StreamSessions.All);
 
-    public void AddListener(LoopFrontend frontend, int fd)
+    /// <summary>Counts the switches to another configuration.</summary>
+    public int Revision { get; set; }
+
+    /// <summary>Makes the frontend accept the connections of a listening socket, which another frontend may have had.</summary>
+    public void SetListener(LoopFrontend frontend, int fd)
     {
-        var listener = new Listener(loop, frontend, fd);
-        _listeners.Add(listener);
-        frontend.Listeners.Add(listener);
-        listener.Start();
+        if (!_listeners.TryGetValue(fd, out var listener))
+        {
+            frontend.Listeners.Add(listener = _listeners[fd] = new Listener(loop, frontend, fd));
+            listener.Start();
+        }
+        else if (listener.Frontend is var former && former != frontend)
+        {
+            former.Listeners.Remove(listener);
+            frontend.Listeners.Add(listener);
+            listener.MoveTo(frontend);
+            CloseIdleClientsIfClosed(former);
+        }
     }
 
-    public void RemoveListener(LoopFrontend frontend, int fd)
+    /// <summary>Closes a listening socket, even if no frontend has accepted from it yet.</summary>
+    public void RemoveListener(int fd)
     {
-        if (frontend.Listeners.Find(each => each.Fd == fd) is not { } listener)
+        if (!_listeners.Remove(fd, out var listener))
+        {
+            _ = FileDescriptor.Close(fd);
             return;
-        frontend.Listeners.Remove(listener);
-        _listeners.Remove(listener);
+        }
+
+        listener.Frontend.Listeners.Remove(listener);
         listener.Close();
-        CloseIdleClientsIfClosed(frontend);
-    }
-
-    /// <summary>Gives a listening socket to another frontend.</summary>
-    public void MoveListener(LoopFrontend from, LoopFrontend to, int fd)
-    {
-        if (from.Listeners.Find(each => each.Fd == fd) is not { } listener)
-            return;
-        from.Listeners.Remove(listener);
-        to.Listeners.Add(listener);
-        listener.MoveTo(to);
-        CloseIdleClientsIfClosed(from);
+        CloseIdleClientsIfClosed(listener.Frontend);
     }
 
     private void CloseIdleClientsIfClosed(LoopFrontend frontend)
@@ -122,8 +127,7 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     {
         foreach (var session in Sessions)
             session.Kill(SessionOutcome.Killed);
-        foreach (var listener in _listeners)
-            _ = FileDescriptor.Close(listener.Fd);
+        FileDescriptor.CloseAll(_listeners.Keys);
     }
 }
 

@@ -13,15 +13,17 @@ namespace HaActors.Proxy.Frontends;
 /// </summary>
 internal sealed class HttpFrontend : HttpRules
 {
-    public HttpFrontend(HttpSettings settings, EventLoop loop)
+    private Dictionary<LoopBackend, HttpRules?>? _keptRules;
+
+    /// <param name="name">The frontend's name.</param>
+    public HttpFrontend(HttpSettings settings, EventLoop loop, string name)
         : base(settings, loop.Rules, settings.RulesSeeChanges)
     {
         Settings = settings;
         RequestIdHeader = Encoding.ASCII.GetBytes(settings.RequestIdHeader);
-        Reserved = ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders())
-            .Concat(settings.SharedIdentityHeaders)
-            .Append(settings.RequestIdHeader)
-            .Where(name => name.Length > 0));
+        Sites = settings.Sites.IsEmpty ? null : new SiteTable(name, settings.Sites, loop);
+        Reserved = ReservedHeaders.CreateIfAny(
+            settings, settings.SharedIdentityHeaders.Append(settings.RequestIdHeader).Where(header => header.Length > 0));
         MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
         MonitorFail = settings.MonitorFail is null ? null : CompiledCondition.Compile(settings.MonitorFail, loop.Rules);
         RequestCaptures = new HeaderCaptures(settings.RequestCaptures);
@@ -29,6 +31,9 @@ internal sealed class HttpFrontend : HttpRules
     }
 
     public HttpSettings Settings { get; }
+
+    /// <summary>Null if the frontend has no sites.</summary>
+    public SiteTable? Sites { get; }
 
     /// <summary>The timeout for a request head, in milliseconds.</summary>
     public long RequestTimeout => Settings.RequestTimeout.Ticks / TimeSpan.TicksPerMillisecond;
@@ -47,6 +52,14 @@ internal sealed class HttpFrontend : HttpRules
     public HeaderCaptures RequestCaptures { get; }
 
     public HeaderCaptures ResponseCaptures { get; }
+
+    /// <summary>Returns the backend's rules of the same revision as this frontend, or null if it has none.</summary>
+    public HttpRules? RulesOf(LoopBackend backend) =>
+        _keptRules is not null && _keptRules.TryGetValue(backend, out var kept) ? kept : backend.Http;
+
+    /// <summary>Remembers the current rules of the backends, for the clients that remain after a reload has removed the frontend.</summary>
+    public void KeepBackendRules(IEnumerable<LoopBackend> backends) =>
+        _keptRules ??= backends.Distinct().ToDictionary(backend => backend, backend => backend.Http);
 
     /// <summary>
     /// Returns the complete error response, preferring the backend's. Empty means that the connection closes without a response.

@@ -29,6 +29,8 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
 
     public int Fd => fd;
 
+    public LoopFrontend Frontend => frontend;
+
     // A client needs a second socket for its server.
     private bool IsOutOfSockets => loop.Memory.Budget.FreeSockets < 2;
 

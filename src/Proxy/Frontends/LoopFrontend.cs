@@ -74,12 +74,17 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public void Apply(
         FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
     {
+        if (http is null)
+            KeepBackendRules();
         (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backends.Get(settings.Backend), tls, http, rules, limits);
         ServerNames = settings.ServerNames.IsEmpty
             ? null
             : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
         Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
     }
+
+    /// <summary>Call it before other backend rules take effect, if the frontend gets no HTTP settings that belong to them.</summary>
+    public void KeepBackendRules() => Http?.KeepBackendRules(Settings.ServedBackends().Select(Backend.Loop.Backends.Get));
 
     /// <summary>True if a new connection is rejected immediately, rather than with a response to its first request.</summary>
     public bool RejectsConnection(in LimitDecision decision) => decision.Blocks && !(decision.NeedsResponse && Http is not null);

@@ -159,6 +159,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         ClientKeepAlive = CanKeepClient;
         var writer = new HeadWriter(Loop.Memory.HeadBuffer);
         writer.Add(message[..(headLength - 2)]);
+        Context.AddSiteHeaders(message);
         writer.Add(Context.ResponseHeaders.All);
         WriteConnectionHeader(ref writer);
         writer.Add("\r\n"u8);

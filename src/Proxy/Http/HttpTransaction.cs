@@ -236,6 +236,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         ref var id = ref Request.Context is null ? ref Accounting.Record.Id : ref Context.Id;
         if (Http.RequestIdHeader.Length > 0)
             page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
+        Request.Context?.AddSiteHeaders(page);
         var added = Request.Context is null ? default : Context.ResponseHeaders.All;
         Response.SendErrorPage(ErrorResponses.WithHeaders(page, added, retryAfter, memory.HeadBuffer));
         OnResponseStarted();

@@ -10,9 +10,15 @@ public sealed class LimitRegistry : ILimitRegistry
 {
     private const int PrefixBytes = 8;
 
+    // The sites that share counters get the room of at most this many limits, which is 18 MB by default.
+    private const int MaxSharedSizes = 4;
+
     private readonly Lock _lock = new();
     private readonly LimitHitQueue _hitQueue = new();
     private readonly SortedDictionary<string, ImmutableArray<LimitTable>> _limits = new(StringComparer.Ordinal);
+
+    // By frontend, the tables that own counters: its own limits, and one for each group of sites that count alike.
+    private readonly Dictionary<string, ImmutableArray<LimitTable>> _counting = [];
 
     public bool HasLimits
     {
@@ -47,7 +53,7 @@ public sealed class LimitRegistry : ILimitRegistry
     {
         ImmutableArray<LimitTable> tables;
         lock (_lock)
-            tables = _limits.GetValueOrDefault(batch.Frontend, []);
+            tables = _counting.GetValueOrDefault(batch.Frontend, []);
 
         var counters = tables.FirstOrDefault(table => table.Settings.Name == batch.Limit && table.Counters.Rule == batch.Rule)?.Counters;
         counters?.Merge(batch, GetNowMs());
@@ -61,7 +67,7 @@ public sealed class LimitRegistry : ILimitRegistry
         {
             table.Counters.RemoveExpired(GetNowMs());
             if (table.Counters.TakeOverflowCount() > 0)
-                full.Add((table.Frontend, table.Settings));
+                full.Add((table.Frontend, FindUser(table).Settings));
         }
 
         return full;
@@ -84,7 +90,10 @@ public sealed class LimitRegistry : ILimitRegistry
         lock (_lock)
         {
             foreach (var gone in _limits.Keys.Except(frontends).ToArray())
+            {
                 _limits.Remove(gone);
+                _counting.Remove(gone);
+            }
         }
     }
 
@@ -95,20 +104,42 @@ public sealed class LimitRegistry : ILimitRegistry
     {
         lock (_lock)
         {
-            var former = _limits.GetValueOrDefault(frontend, []);
-            var tables = limits.Select(limit =>
-                new LimitTable(frontend, limit, _hitQueue, former.FirstOrDefault(table => table.Settings.Name == limit.Name)));
-            return _limits[frontend] = [.. tables];
+            var former = _limits.GetValueOrDefault(frontend, []).Union(_counting.GetValueOrDefault(frontend, []))
+                .ToDictionary(table => table.Settings.Name);
+            var shared = limits.Where(limit => limit.IsOfSite).GroupBy(SharedNameOf).ToDictionary(sites => sites.Key, CreateShared);
+            var tables = _limits[frontend] = [.. limits.Select(limit => Create(limit, limit.IsOfSite ? shared[SharedNameOf(limit)] : null))];
+            _counting[frontend] = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
+            return tables;
+
+            LimitTable Create(LimitSettings limit, LimitTable? counts) =>
+                new(frontend, limit, _hitQueue, former.GetValueOrDefault(limit.Name), counts);
+
+            LimitTable CreateShared(IGrouping<string, LimitSettings> sites)
+            {
+                var size = sites.Max(limit => limit.Size) * Math.Min(sites.Count(), MaxSharedSizes);
+                return Create(sites.First() with { Name = sites.Key, IsOfSite = false, Size = size }, counts: null);
+            }
         }
     }
+
+    // No configured limit has such a name.
+    private static string SharedNameOf(LimitSettings limit) =>
+        $"sites {limit.Period.Ticks} {limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6}";
 
     // The clock of the event loops.
     private static long GetNowMs() => Environment.TickCount64;
 
+    /// <summary>Returns the first configured limit that has the counters of a table.</summary>
+    private LimitTable FindUser(LimitTable table)
+    {
+        lock (_lock)
+            return _limits.GetValueOrDefault(table.Frontend, []).FirstOrDefault(each => each.Counters == table.Counters, table);
+    }
+
     private LimitTable[] GetTables()
     {
         lock (_lock)
-            return [.. _limits.Values.SelectMany(tables => tables)];
+            return [.. _counting.Values.SelectMany(tables => tables)];
     }
 
     private static IPNetwork? NetworkOf(in LimitSource source, LimitKey key) =>

@@ -1,3 +1,5 @@
+using System.Text;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Proxy.Matching;
 
@@ -23,20 +25,25 @@ internal sealed class LimitTable
 
     // The clients that have already been reported. In each entry, the upper 32 bits identify the client and the lower 32 bits the report
     // interval.
-    private readonly long[] _reported = new long[ReportSlots];
+    private readonly long[] _reported;
+
+    // Distinguishes the clients of this site in counters that several sites share. It is the same on all nodes.
+    private readonly UInt128 _site;
     private readonly long _reportInterval;
     private readonly LimitHitQueue _hitQueue;
     private long _refused;
 
     /// <param name="former">The limit's table before a reload, or null.</param>
-    public LimitTable(string frontend, LimitSettings settings, LimitHitQueue hitQueue, LimitTable? former)
+    /// <param name="shared">For the limit of a site, the table that has its counts. Otherwise null.</param>
+    public LimitTable(string frontend, LimitSettings settings, LimitHitQueue hitQueue, LimitTable? former, LimitTable? shared = null)
     {
         (Frontend, Settings, _hitQueue) = (frontend, settings, hitQueue);
         Key = new RequestKey(settings.Key.On, settings.Key.Name);
         _refused = former?.Refused ?? 0;
-        Counters = former is not null && former.CountsSameThingAs(settings) ? former.Counters : new LimitCounters(frontend, settings);
-        if (former is not null && former.Counters != Counters && former.Counters.Rule == Counters.Rule)
-            Counters.CopyFrom(former.Counters, Environment.TickCount64);
+        _reported = shared?._reported ?? new long[ReportSlots];
+        Counters = shared?.Counters ?? CreateCounters(former is { Settings.IsOfSite: false } ? former : null);
+        if (shared is not null && Encoding.UTF8.GetBytes(settings.Name) is var name)
+            _site = new UInt128(StableHash.Compute(name), StableHash.Compute(name, seed: 1));
         _reportInterval = settings.Then is LimitAction.Ban ? BanReportInterval
             : settings.Count == LimitCount.OpenConnections ? ConnectionReportInterval
             : Math.Max((long)settings.Period.TotalMilliseconds, MinReportInterval);
@@ -62,19 +69,19 @@ internal sealed class LimitTable
     public void RemoveConnection(in LimitSource source) => Counters.RemoveConnection(source.Number);
 
     /// <param name="now">Loop time in milliseconds.</param>
-    public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number, now, amount);
+    public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number ^ _site, now, amount);
 
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
     /// <param name="uncounted">An amount to add to the counted one.</param>
     public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) =>
-        Counters.GetClusterTotal(source.Number, now) + uncounted > Settings.Max;
+        Counters.GetClusterTotal(source.Number ^ _site, now) + uncounted > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
     /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>
     public bool RecordRefusal(in LimitSource source, long now)
     {
         Interlocked.Increment(ref _refused);
-        var key = Counters.KeyOf(source.Number);
+        var key = Counters.KeyOf(source.Number ^ _site);
         ref var reported = ref _reported[key % ReportSlots];
         var mark = (long)((key & 0xFFFFFFFF00000000) | (uint)(now / _reportInterval));
         // Another loop may refuse the same source concurrently. Only one of them reports it.
@@ -88,6 +95,16 @@ internal sealed class LimitTable
             return true;
         Volatile.Write(ref reported, 0);
         return false;
+    }
+
+    private LimitCounters CreateCounters(LimitTable? former)
+    {
+        if (former is not null && former.CountsSameThingAs(Settings))
+            return former.Counters;
+        var counters = new LimitCounters(Frontend, Settings);
+        if (former?.Counters.Rule == counters.Rule)
+            counters.CopyFrom(former.Counters, Environment.TickCount64);
+        return counters;
     }
 
     private bool CountsSameThingAs(LimitSettings settings) =>

@@ -28,6 +28,9 @@ public static class Patterns
         ? [Encoding.UTF8.GetBytes(value), legacy]
         : [Encoding.UTF8.GetBytes(value)];
 
+    /// <summary>Escapes the characters that cannot appear in a request target, as UTF-8.</summary>
+    public static string PercentEncode(string value) => Encoding.ASCII.GetString(PercentEncode(Encoding.UTF8.GetBytes(value)));
+
     /// <summary>Escapes the bytes that cannot appear in a request target.</summary>
     internal static byte[] PercentEncode(byte[] value) => value.AsSpan().ContainsAnyExceptInRange((byte)'!', (byte)'~')
         ? Encoding.ASCII.GetBytes(string.Concat(value.Select(code => code is > 0x20 and < 0x7f ? $"{(char)code}" : $"%{code:X2}")))

@@ -21,10 +21,14 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>For the cache's stage and the log. It stays valid after <see cref="Release"/>, until the next request begins.</summary>
     public CacheRecord Cache;
 
+    /// <summary>The progress through the guards of other paths of the <see cref="Site"/>.</summary>
+    public int GuardPosition;
+
     private PooledBuffer _received;
     private PooledBuffer _outgoing;
     private int _outgoingLength;
     private RequestId _id;
+    private int _revision;
     private uint? _draw;
     private IAwaitedWork? _awaited;
     private MessageChanges? _responseChanges;
@@ -35,7 +39,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public LoopFrontend Frontend { get; private set; } = null!;
 
-    /// <summary>The frontend's settings when the request began. A reload does not change them.</summary>
+    /// <summary>The frontend's settings when the request began. A reload changes them only by <see cref="RestartIfOutdated"/>.</summary>
     public HttpFrontend Http { get; private set; } = null!;
 
     public RequestHead Head => head;
@@ -50,6 +54,15 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>The position in the <see cref="RequestPipeline"/>.</summary>
     public int StageIndex { get; set; }
+
+    /// <summary>True if the request passes the stages for a second time, and has therefore been counted.</summary>
+    public bool IsRestarted { get; private set; }
+
+    /// <summary>Null if no site has the request's host.</summary>
+    public LoopSite? Site { get; set; }
+
+    /// <summary>The headers that <see cref="AddSiteHeaders"/> has yet to add, or null.</summary>
+    public SiteHeaders? SiteHeaders { get; set; }
 
     /// <summary>Null until it has been selected.</summary>
     public LoopBackend? Backend { get; private set; }
@@ -108,13 +121,31 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     {
         Client = client;
         Frontend = frontend;
-        Http = http;
         Cache = default;
         _received = Memory.Rent(head.Length);
         received[..head.Length].CopyTo(_received.Span);
-        head.NormalizesPath = http.Settings.NormalizesPath;
-        head.NormalizesHost = http.Settings.NormalizesHost;
-        http.Reserved?.RemoveFrom(head, received);
+        UseSettings(http);
+    }
+
+    /// <summary>
+    /// Routes the request again from the start if a reload has happened while it waited, as for a login. Otherwise it would pass some
+    /// rules of the old configuration and some of the new one, which together may lack a guard that each of them has.
+    /// </summary>
+    public void RestartIfOutdated()
+    {
+        if (_revision == loop.Frontends.Revision || ContentSource is not null || Interceptor is not null || Frontend.Http is not { } http)
+            return;
+        ResetRouting();
+        IsRestarted = true;
+        head.ParseAgain(_received.Span[..head.Length]);
+        UseSettings(http);
+    }
+
+    /// <summary>Adds the site's headers to <see cref="ResponseHeaders"/>, for a response that passes no response rules.</summary>
+    public void AddSiteHeaders(ReadOnlySpan<byte> response)
+    {
+        SiteHeaders?.AppendMissing(response, ResponseHeaders);
+        SiteHeaders = null;
     }
 
     /// <summary>Returns the request as the input of conditions and templates.</summary>
@@ -125,7 +156,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public void SelectBackend(LoopBackend backend)
     {
         Backend = backend;
-        BackendRules = backend.Http;
+        BackendRules = Http.RulesOf(backend);
         Rules = default;
     }
 
@@ -204,9 +235,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         pool.Return(this);
         _received.Return();
         ClearOutgoing();
-        ChangesIfAny?.Clear();
         _responseChanges?.Clear();
-        ResponseHeaders.Clear();
         ResponseFilters.Release();
         _awaited?.Cancel(this);
         _awaited = null;
@@ -216,18 +245,38 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Interceptor = null;
         BackgroundReceiver?.Release();
         BackgroundReceiver = null;
-        HasLogin = false;
+        ResetRouting();
+        IsRestarted = false;
         _id = default;
         _draw = null;
         Client = null!;
         Http = null!;
-        Rules = default;
         Response = default;
-        StageIndex = 0;
+        ServerName = null;
+    }
+
+    private void UseSettings(HttpFrontend http)
+    {
+        Http = http;
+        _revision = loop.Frontends.Revision;
+        head.NormalizesPath = http.Settings.NormalizesPath;
+        head.NormalizesHost = http.Settings.NormalizesHost;
+        http.Reserved?.RemoveFrom(head, Bytes);
+    }
+
+    /// <summary>Discards what the stages have decided.</summary>
+    private void ResetRouting()
+    {
+        ChangesIfAny?.Clear();
+        ResponseHeaders.Clear();
+        HasLogin = false;
+        Rules = default;
+        StageIndex = GuardPosition = 0;
         MaxBodySize = 0;
+        Site = null;
+        SiteHeaders = null;
         Backend = SubrequestBackend = null;
         BackendRules = null;
-        ServerName = null;
         User = null;
         PendingLogin = null;
     }

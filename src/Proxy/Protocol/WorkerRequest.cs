@@ -22,7 +22,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(Start), nameof(Start))]
 [JsonDerivedType(typeof(OpenFrontend), nameof(OpenFrontend))]
 [JsonDerivedType(typeof(CloseFrontend), nameof(CloseFrontend))]
-[JsonDerivedType(typeof(SetHolding), nameof(SetHolding))]
+[JsonDerivedType(typeof(BeginRevision), nameof(BeginRevision))]
+[JsonDerivedType(typeof(CommitRevision), nameof(CommitRevision))]
 [JsonDerivedType(typeof(ReplacePool), nameof(ReplacePool))]
 [JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
 [JsonDerivedType(typeof(SetClientLists), nameof(SetClientLists))]
@@ -67,7 +68,9 @@ internal abstract record WorkerRequest
 
     internal sealed record CloseFrontend(string Frontend) : Command;
 
-    internal sealed record SetHolding(bool IsHolding) : Command;
+    internal sealed record BeginRevision : Command;
+
+    internal sealed record CommitRevision : Command;
 
     /// <param name="KeepsHttp">True if the pool's HTTP settings are omitted, because they are those of its predecessor.</param>
     internal sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;

@@ -10,13 +10,18 @@ namespace HaActors.Proxy.Rules;
 /// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
 internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment, bool seesChanges)
 {
-    public RuleSet Rules { get; } = new(settings.Rules, environment, seesChanges);
+    public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
 
-    public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
+    public RuleSet ResponseRules { get; } = new(RouteRules.ForResponses(settings), environment, seesChanges);
 
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
-    public ReservedHeaders? Reserved { get; protected init; } =
-        ReservedHeaders.CreateIfAny(settings.Rules.SelectMany(rule => rule.IdentityHeaders()));
+    public ReservedHeaders? Reserved { get; protected init; } = ReservedHeaders.CreateIfAny(settings, []);
+
+    /// <summary>For the backend of a site: those of <see cref="Rules"/> that decide about access. Otherwise null.</summary>
+    public RuleSet? Guards { get; private set; }
+
+    /// <summary>Null unless the backend belongs to a site with headers.</summary>
+    public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route);
 
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
@@ -31,9 +36,16 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>
     /// Compiles the rules of a backend. Returns null if nothing is configured, so that requests can skip them entirely.
     /// </summary>
-    public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment) =>
-        settings.Rules.IsEmpty && settings.ResponseRules.IsEmpty && settings.ErrorFiles.IsEmpty && settings.Compression.Codings.IsEmpty
-        && settings.Folder is null && settings.Cache is null
-            ? null
-            : new HttpRules(settings, environment, seesChanges: true);
+    public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment)
+    {
+        if (settings is { Rules: [], ResponseRules: [], ErrorFiles.IsEmpty: true, Compression.Codings: [] }
+            and { Folder: null, Cache: null, Route: null, ForwardedFor: false })
+        {
+            return null;
+        }
+
+        var compiled = new HttpRules(settings, environment, seesChanges: true);
+        compiled.Guards = settings.Route is null ? null : compiled.Rules.Where(RouteRules.IsGuard);
+        return compiled;
+    }
 }

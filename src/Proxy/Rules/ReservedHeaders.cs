@@ -1,15 +1,32 @@
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Rules;
 
 /// <summary>Request headers that only the proxy may set.</summary>
-internal sealed class ReservedHeaders(IEnumerable<string> names)
+/// <param name="exactOnly">Headers that a client may send, but not in another spelling, which rules and the proxy would overlook.</param>
+internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<string>? exactOnly = null)
 {
     private readonly byte[][] _names = [.. names.Select(Encoding.ASCII.GetBytes)];
+    private readonly byte[][] _exactOnly = [.. (exactOnly ?? []).Select(Encoding.ASCII.GetBytes)];
 
-    /// <summary>Returns null if there are no names, so that requests can skip the header check entirely.</summary>
-    public static ReservedHeaders? CreateIfAny(IEnumerable<string> names) => names.Any() ? new ReservedHeaders(names) : null;
+    /// <summary>Returns the headers of a frontend or backend. Null if there are none, so that requests can skip the check.</summary>
+    public static ReservedHeaders? CreateIfAny(HttpRuleSettings settings, IEnumerable<string> more)
+    {
+        List<string> names = [.. settings.Rules.SelectMany(rule => rule.IdentityHeaders()), .. more];
+        List<string> exactOnly = settings.ForwardedFor ? ["X-Forwarded-For", "X-Forwarded-Proto"] : [];
+        if (settings is HttpPoolSettings { Route: { } route })
+        {
+            names.AddRange(route.IdentityHeaders);
+            names.AddRange(route.Target == RouteTarget.Servers ? RouteRules.ClientHeaders : []);
+            exactOnly.AddRange(settings.Rules
+                .Select(rule => (rule.Action as HttpAction.SetHeader)?.Name ?? (rule.Action as HttpAction.DeleteHeader)?.Name)
+                .OfType<string>());
+        }
+
+        return names.Count + exactOnly.Count == 0 ? null : new ReservedHeaders(names, exactOnly);
+    }
 
     /// <summary>Removes the headers from a request. No rule sees them afterwards, even one that reads the request as received.</summary>
     public void RemoveFrom(MessageHead head, ReadOnlySpan<byte> bytes)
@@ -26,6 +43,12 @@ internal sealed class ReservedHeaders(IEnumerable<string> names)
         foreach (var reserved in _names)
         {
             if (IsSameName(name, reserved))
+                return true;
+        }
+
+        foreach (var exact in _exactOnly)
+        {
+            if (IsSameName(name, exact) && !Ascii.EqualsIgnoreCase(name, exact))
                 return true;
         }
 

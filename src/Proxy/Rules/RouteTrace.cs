@@ -14,7 +14,7 @@ internal sealed class RouteTrace
     public void AddRule(HttpRule rule, bool hasBackend) => Add("rule", rule.Description + rule.Action switch
     {
         HttpAction.BasicAuth or HttpAction.ForwardAuth => " (assuming a valid login)",
-        HttpAction.UseBackend when hasBackend => " (no effect: an earlier rule selected the backend)",
+        HttpAction.UseBackend when hasBackend => " (no effect: the backend is already selected)",
         _ => "",
     });
 

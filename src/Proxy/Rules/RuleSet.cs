@@ -17,13 +17,21 @@ internal sealed class RuleSet
     /// received.
     /// </param>
     public RuleSet(ImmutableArray<HttpRule> rules, RuleEnvironment environment, bool seesChanges)
+        : this([.. rules.Select(rule => new CompiledRule(rule, environment))], seesChanges)
     {
-        _rules = [.. rules.Select(rule => new CompiledRule(rule, environment))];
+    }
+
+    private RuleSet(CompiledRule[] rules, bool seesChanges)
+    {
+        _rules = rules;
         _index = new HostIndex(_rules.Select(rule => rule.When));
         _seesChanges = seesChanges;
     }
 
     public bool IsEmpty => _rules.Length == 0;
+
+    /// <summary>Returns some of the rules, without compiling them again.</summary>
+    public RuleSet Where(Func<HttpRule, bool> isKept) => new(Array.FindAll(_rules, rule => isKept(rule.Source)), _seesChanges);
 
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
     public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
@@ -38,7 +46,8 @@ internal sealed class RuleSet
         for (var i = _index.FindNextRule(cursor.Next, message); i < _rules.Length; i = _index.FindNextRule(i + 1, message))
         {
             var rule = _rules[i];
-            if ((cursor.IsAllowed && rule.Backend is null) || (rule.When is not null && !rule.When.Evaluate(message)))
+            var isSkipped = cursor.IsAllowed && rule.Backend is null && !rule.Source.IsMandatory;
+            if (isSkipped || (rule.When is not null && !rule.When.Evaluate(message)))
                 continue;
             message.Client.Trace?.AddRule(rule.Source, hasBackend: cursor.Backend is not null);
             switch (rule.Action)
@@ -95,7 +104,7 @@ internal struct RuleCursor
 {
     public int Next;
 
-    /// <summary>True after an <c>allow</c> rule. Only rules that select a backend still apply.</summary>
+    /// <summary>True after an <c>allow</c> rule. Only mandatory rules and those that select a backend still apply.</summary>
     public bool IsAllowed;
 
     /// <summary>The backend that a rule has selected, or null.</summary>

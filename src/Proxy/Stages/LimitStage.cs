@@ -13,8 +13,8 @@ internal sealed class LimitStage() : RequestStage("limits")
     {
         var frontend = request.Frontend;
         var decision = request.Client.LimitDecision;
-        if (!decision.Blocks && !frontend.Limits.IsEmpty)
-            decision = frontend.Limits.OnRequest(request.View());
+        if (!decision.Blocks && !frontend.Limits.IsEmpty && !request.IsRestarted)
+            decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id);
         if (!decision.Blocks)
             return StageResult.Continue;
         if (decision.Then is LimitAction.Tarpit tarpit)

@@ -46,7 +46,8 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
 
     private HttpRules? RulesOf(RequestContext request) => owner == RuleOwner.Frontend ? request.Http : request.BackendRules;
 
-    private StageResult Apply(RuleSet rules, RequestContext request)
+    /// <summary>Runs a set of rules from the request's cursor on.</summary>
+    public StageResult Apply(RuleSet rules, RequestContext request)
     {
         // Only a successful login clears the pending rule.
         if (request.PendingLogin is { } failed)
@@ -82,6 +83,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
         HttpAction.Return => request.Respond(rule.Response),
         HttpAction.ReturnFile file => request.Respond(rule.Response, file.Content.AsMemory()),
         HttpAction.Redirect redirect => Redirect(request, view, redirect.Code, rule.Text),
+        HttpAction.RedirectToHttps https => RedirectToHttps(request, view, https.Port, rule.Text),
         _ => request.Fail(500, "the action does not apply to requests"),
     };
 
@@ -90,6 +92,29 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
         var writer = new HeadWriter(request.Memory.HeadBuffer);
         writer.Add(LocalResponses.RedirectHead(status));
         location.Write(ref writer, view);
+        writer.Add("\r\n\r\n"u8);
+        return writer.Overflowed ? request.Fail(500, RewriteFailed) : request.Respond(writer.Written);
+    }
+
+    private static StageResult RedirectToHttps(RequestContext request, scoped in MessageView view, int port, TextFormat uri)
+    {
+        request.Head.TryGetValue(request.Bytes, "host"u8, out var written);
+        var host = request.Head.NormalizeHost(written, out var nameLength);
+        long addressed = 80;
+        if (nameLength < host.Length)
+            HeadSyntax.TryParseDigits(host[(nameLength + 1)..], out addressed);
+        var writer = new HeadWriter(request.Memory.HeadBuffer);
+        writer.Add(LocalResponses.RedirectHead(308));
+        writer.Add("https://"u8);
+        writer.Add(host[..nameLength]);
+        // If a router has translated the port of this request, it presumably translates port 443 too.
+        if (port != 443 && addressed == view.Destination.Port)
+        {
+            writer.Add((byte)':');
+            writer.Add(port);
+        }
+
+        uri.Write(ref writer, view);
         writer.Add("\r\n\r\n"u8);
         return writer.Overflowed ? request.Fail(500, RewriteFailed) : request.Respond(writer.Written);
     }

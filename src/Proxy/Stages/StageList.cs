@@ -13,6 +13,7 @@ internal static class StageList
     public static RequestStage[] Create(EventLoop loop, LiveCertificates certificates, FileLoader files)
     {
         var passwords = new PasswordChecks(loop);
+        var backendRules = new RuleStage(RuleOwner.Backend, passwords);
         return
         [
             // First, so that it sees a response after all rules and other filters.
@@ -20,12 +21,14 @@ internal static class StageList
             // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
             new AcmeChallengeStage(certificates),
             new MonitorStage(),
+            new SiteStage(),
             new LimitStage(),
             new ClientCertificateStage(),
             new RuleStage(RuleOwner.Frontend, passwords),
             new BackendSelectionStage(),
             new BodySizeStage(),
-            new RuleStage(RuleOwner.Backend, passwords),
+            new GuardStage(backendRules),
+            backendRules,
             new StaticFolderStage(loop, files),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.
             new CacheStage(loop, loop.Layers.Get<CacheRegistry>()),

@@ -63,7 +63,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
                 _policyByName.Add(name, auths.IndexOf(entry.Auth));
         }
 
-        var selection = new CertificateSelection(_certificates);
+        var selection = new CertificateSelection(_certificates, settings.OwnCertificates);
         var reusable = previous is not null && CertificateContext.AreCompatible(previous._settings, settings) ? previous._contexts : [];
         var firstKey = KeyOf(selection.Default);
         _first = new CertificateContext(frontend, selection.Default, settings, ticketKeys, live);

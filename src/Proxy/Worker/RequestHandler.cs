@@ -100,11 +100,11 @@ internal sealed class RequestHandler : IDisposable
             case CloseFrontend close:
                 _plane.CloseFrontend(close.Frontend);
                 break;
-            case SetHolding { IsHolding: true }:
-                _plane.HoldBinds();
+            case BeginRevision:
+                _plane.BeginRevision();
                 break;
-            case SetHolding:
-                _plane.ReleaseBinds();
+            case CommitRevision:
+                _plane.CommitRevision();
                 break;
             case ReplacePool replace:
                 var pool = replace.KeepsHttp ? replace.Pool with { Http = _http[replace.Pool.Name] } : replace.Pool;

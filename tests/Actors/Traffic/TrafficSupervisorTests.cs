@@ -150,6 +150,20 @@ public sealed class TrafficSupervisorTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Path_of_a_site_inherits_the_admin_state_and_weight_of_its_pool()
+    {
+        var path = Samples.Backend with { Name = "path", Check = null, SharesServersOf = "app" };
+        var traffic = Start(
+            TrafficSupervisor.Props(Samples.Settings("h1", []) with { Backends = [Samples.Backend, path] }, Services.Traffic, Timings));
+        Pool(pool => pool.Servers.Length == 2, "path");
+
+        traffic.Tell(OverrideTable.Empty.With(
+            [new TrafficOverride("app", "s1", "maint", TrafficOverride.AsConfigured, 1, "h1"), new("app", "s2", "ready", 7, 1, "h1")]));
+
+        Assert.Equal(7, Pool(pool => pool.Servers is [{ Name: "s2" }], "path").Servers[0].Weight);
+    }
+
+    [Fact]
     public void Session_counters_are_reported_when_they_change()
     {
         DataPlane.Servers = [Counters("s1", sessions: 3, total: 10)];

@@ -110,7 +110,7 @@ public sealed class ReloadTests
 
         Assert.Equal(["other"], node.DataPlane.Frontends.Keys);
         Assert.False(node.DataPlane.HasClosedLastFrontend);
-        Assert.False(node.DataPlane.HoldsBinds);
+        Assert.False(node.DataPlane.IsRevisionOpen);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Tests.Shared;
@@ -35,24 +36,73 @@ public sealed class SiteTests
             }
             """);
 
-        Assert.Equal(["site-shop_test_a_b", "site-shop_test_a", "site-shop_test"], RoutesOf(services.Frontends[1]));
+        Assert.Equal(["site-shop_test_a_b", "site-shop_test_a", "site-shop_test"], services.Sites.Single().Backends);
         Assert.Equal(["/a/b", "/a", ""], services.Sites.Single().Paths.Select(path => path.Prefix));
-        Assert.Equal(RoutesOf(services.Frontends[1]), services.Sites.Single().Backends);
-        var denials = services.Backends[0].Http.Rules.Select(rule => rule.Action).OfType<HttpAction.Deny>();
-        Assert.Equal([403, 410, 404, 405], denials.Select(deny => deny.Status));
+        Assert.Equal(services.Sites.Single().Backends, services.Frontends[1].ServedBackends().Skip(1));
+        Assert.Equal("10.0.0.0/8", $"{services.Backends[0].Http.Route!.Allowed!.Value.Single()}");
+        Assert.Equal([410, 404, 405], services.Backends[0].Http.Rules.Select(rule => ((HttpAction.Deny)rule.Action).Status));
     }
 
     [Fact]
-    public void Exact_name_precedes_a_wildcard_and_the_rules_of_the_operator()
+    public void Path_shares_the_nearest_enclosing_pool_that_has_its_servers()
     {
-        var frontend = Read(TestConfig.App + """
-            ha.sites { "*.a.test" { to = "a:80", https = off, rate-limit = "5/1s" }, "b.a.test" { to = "b:80", https = off } }
-            ha.frontends.sites-http { bind = ":8080", rules = ["use-backend app"] }
-            """).Frontends[0];
+        var site = Read("""
+            ha.sites."shop.test".paths {
+              "/a" { allow = "10.0.0.0/8" }, "/a/b" { to = "10.0.0.21:8080" }, "/c" { to = "c:80" }, "/c/d" { }, "/files" { root = "/srv" }
+            }
+            """).Sites.Single();
 
-        Assert.Equal(["sites-redirect", "site-b_a_test", "site-__a_test", "app"], RoutesOf(frontend));
-        Assert.Equal(8080, frontend.Binds.Single().Port);
-        Assert.Single(frontend.Limits);
+        Assert.Equal(["site-shop_test", "site-shop_test_c", "site-shop_test_files"], site.Pools.Order());
+        Assert.Equal("site-shop_test_c", site.Paths.Single(path => path.Prefix == "/c/d").Pool);
+        Assert.Equal(["/srv"], site.Folders);
+    }
+
+    [Fact]
+    public void Expanded_form_has_the_routes_as_rules_that_can_be_read_again()
+    {
+        var root = TestConfig.Text(Shop + TestConfig.App + """
+            ha.sites { "*.a.test" { to = "a:80", https = off, rate-limit = "5/1s" }, "b.a.test" { to = "b:80", https = off } }
+            ha.sites."b.a.test".paths { "/x/y" { allow = "10.0.0.0/8", headers.A = "1%" }, "*.php" { redirect = "http://c" } }
+            ha.frontends.sites-http { bind = ":8080", rules = ["use-backend app"] }
+            """).Expanded!.Value;
+        var services = TestConfig.ReadValid(HoconText.Write((ConfigObject)root.Find("ha")!)).Services;
+
+        Assert.Equal(
+            ["sites-redirect", "site-b_a_test__php", "site-b_a_test_x_y", "site-b_a_test_x_y", "site-b_a_test", "site-__a_test", "app"],
+            RoutesOf(services.Frontends[0]).Select(name => name.Contains("php") ? name[..^9] : name));
+        Assert.Equal(8080, services.Frontends[0].Binds.Single().Port);
+        Assert.NotNull(Assert.Single(services.Frontends[0].Limits).When);
+        Assert.Equal(new HttpAction.Deny(403), services.Backends.Single(each => each.Name == "site-b_a_test_x_y").Http.Rules[0].Action);
+    }
+
+    [Theory]
+    [InlineData("""ha.frontends.sites-https.rules = ["use-backend app if { host shop.test } { path /a }"]""", "never applies to shop.test")]
+    [InlineData("""ha.frontends.sites-http.rules = ["use-backend app if { path /a }"]""", "never applies to a site")]
+    [InlineData("""ha.frontends.sites-https.rules = ["use-backend app if { host other.test }"]""", null)]
+    [InlineData("""ha.sites."shop.test".rules = ["deny if { host other.test }"]""", "not a name of site shop.test")]
+    [InlineData("""ha.sites."shop.test".rules = ["deny if { host *.test }"]""", null)]
+    [InlineData("""ha.sites."shop.test".rules = ["return 200", "deny"]""", "follows \"return 200\"")]
+    [InlineData("""ha.sites."b.test" { redirect = "http://a", backend.rules = ["deny"] }""", "neither to nor root")]
+    [InlineData("""ha.sites."b.test" { redirect = "http://a", response-rules = ["del-header A"] }""", "with headers {")]
+    [InlineData("""ha { sites."b.test".redirect = "http://a", site-defaults.backend.rules = ["deny"] }""", null)]
+    public void Rule_that_can_never_apply_is_reported(string text, string? warning)
+    {
+        var result = TestConfig.Text(Shop + TestConfig.App + text);
+
+        Assert.Empty(result.Errors);
+        Assert.Equal(warning is null ? 0 : 1, result.Warnings.Length);
+        Assert.All(result.Warnings, each => Assert.Contains(warning!, each));
+    }
+
+    [Fact]
+    public void Certificate_without_a_name_of_its_site_is_reported()
+    {
+        using var ca = new TestCa();
+        var file = ca.Issue("shop.test").Certificate;
+
+        var result = TestConfig.Text($"{Shop}ha.sites.\"shop.test\" {{ certificate = \"{file}\", aliases = [www.shop.test] }}");
+
+        Assert.StartsWith("the certificate of site www.shop.test does not have this name", Assert.Single(result.Warnings));
     }
 
     [Theory]
@@ -66,7 +116,10 @@ public sealed class SiteTests
     [InlineData("to = []", "must not be empty")]
     [InlineData("to = app", "HOST:PORT")]
     [InlineData("to = \"https://app\"", "backend.tls.enabled")]
-    [InlineData("allow = office", "office")]
+    [InlineData("allow = office", "must be an address or a network")]
+    [InlineData("paths.\"/a/../b\".to = \"a:80\"", "must be a path")]
+    [InlineData("paths.\"~(\".to = \"a:80\"", "Invalid pattern")]
+    [InlineData("headers.Content-Length = 5", "the proxy manages")]
     [InlineData("rate-limit = 5", "100/10s")]
     [InlineData("paths.api.to = \"a:80\"", "must be a path")]
     [InlineData("paths.\"/a\".https = off", "unknown key")]

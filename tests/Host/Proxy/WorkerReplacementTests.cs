@@ -54,16 +54,43 @@ public sealed class WorkerReplacementTests : WorkerTest
     {
         var moved = TestPorts.NextEndpoint();
         Configure();
-        Proxy.HoldBinds();
+        Proxy.BeginRevision();
         Configure(endpoint: moved);
 
         await KillWorkerAsync();
         await RestartWorkerAsync();
 
         Assert.Equal("app", await GetAsync());
-        Proxy.ReleaseBinds();
+        Proxy.CommitRevision();
         await AssertClosedAsync(Endpoint);
         Assert.Equal("app", await GetAsync(endpoint: moved));
+    }
+
+    [Fact]
+    public async Task New_worker_serves_the_previous_revision_until_the_open_one_is_committed()
+    {
+        Configure();
+        Proxy.BeginRevision();
+        Configure("""ha.backends.app.rules = ["set-header X-Note 2"]""");
+
+        await KillWorkerAsync();
+        await RestartWorkerAsync();
+
+        Assert.Equal("app", await GetAsync());
+        Proxy.CommitRevision();
+        Assert.Equal("app2", await GetAsync());
+    }
+
+    [Fact]
+    public async Task Frontend_that_cannot_open_a_new_endpoint_gets_its_new_rules_on_the_old_one()
+    {
+        Configure();
+        Proxy.BeginRevision();
+
+        Assert.Throws<ListenException>(() => Configure("""ha.frontends.www.rules = ["set-header X-Note 2"]""", endpoint: App.Endpoint));
+        Proxy.CommitRevision();
+
+        Assert.Equal("app2", await GetAsync());
     }
 
     [Fact]

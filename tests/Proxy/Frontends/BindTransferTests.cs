@@ -36,11 +36,11 @@ public sealed class BindTransferTests
         var (taken, dropped) = (plane.Frontend.Binds[0], FreePort());
         plane.Plane.OpenFrontend(plane.Frontend with { Binds = [taken, dropped] });
 
-        plane.Plane.HoldBinds();
+        plane.Plane.BeginRevision();
         plane.Plane.OpenFrontend(plane.Frontend with { Binds = [FreePort()] });
         Assert.True(Accepts(taken) && Accepts(dropped));
         plane.Plane.OpenFrontend(plane.Frontend with { Name = "other", Binds = [taken] });
-        plane.Plane.ReleaseBinds();
+        plane.Plane.CommitRevision();
 
         Assert.True(Accepts(taken));
         Assert.False(Accepts(dropped));

@@ -53,11 +53,11 @@ public sealed class FakeDataPlane : IDataPlane
     /// <summary>True if there was a moment without any listener.</summary>
     public bool HasClosedLastFrontend { get; private set; }
 
-    public bool HoldsBinds { get; private set; }
+    public bool IsRevisionOpen { get; private set; }
 
-    public void HoldBinds() => HoldsBinds = true;
+    public void BeginRevision() => IsRevisionOpen = true;
 
-    public void ReleaseBinds() => HoldsBinds = false;
+    public void CommitRevision() => IsRevisionOpen = false;
 
     public ClientGuard Guard { get; } = new();
 

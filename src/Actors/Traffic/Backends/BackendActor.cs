@@ -69,6 +69,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
         Receive<ServerMessages.UpdateServers>(update => UpdateServers(latest.Value = update.Backend));
         Receive<UpdateNow>(_ => Update());
+        Receive<SetPoolNow>(_ => OnSetPoolNow());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -106,6 +107,13 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         if (_roles.UpdateVotes(snapshot, _node.Name, _backend))
             ScheduleUpdate();
+    }
+
+    private void OnSetPoolNow()
+    {
+        _isNew = true;
+        Update();
+        Context.Parent.Tell(new PoolSet(_backend.Name));
     }
 
     private void WatchDnsNames()
@@ -385,6 +393,15 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             FailedChecks = check?.Failed ?? 0,
         };
     }
+
+    /// <summary>Replaces the pool of the previous revision even if no server has been checked yet.</summary>
+    internal sealed class SetPoolNow : INodeMessage
+    {
+        public static readonly SetPoolNow Instance = new();
+    }
+
+    /// <summary>The reply to <see cref="SetPoolNow"/>.</summary>
+    internal sealed record PoolSet(string Backend) : INodeMessage;
 
     private sealed class UpdateNow : INodeMessage
     {

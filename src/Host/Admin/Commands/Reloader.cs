@@ -240,6 +240,9 @@ internal sealed partial class Reloader
 
     private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
         _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
+        // The backends of sites share servers and checks.
+        || changes.BackendsOnly?.Overlaps(next.Sites.SelectMany(site => site.Backends)) == true
+        || next.Backends.Any(backend => backend is { Notify.First: true, Http.Route: not null })
             ? null
             // A backend that is configured to notify on its first check result always counts as changed, so that its notify programs run
             // after each reload.

@@ -38,6 +38,11 @@ public sealed record TlsBindSettings(
     /// </summary>
     public ImmutableArray<NamedClientAuth> ClientAuthByName { get; init; } = [];
 
+    /// <summary>
+    /// For each server name of a site, the positions in <see cref="Certificates"/> of the site's own certificates, which take precedence.
+    /// </summary>
+    public ImmutableDictionary<string, ImmutableArray<int>> OwnCertificates { get; init; } = [];
+
     /// <summary>The ACME settings; empty if all certificates come from files.</summary>
     public IEnumerable<AcmeSettings> Acme => Certificates.Select(certificate => certificate.Acme).OfType<AcmeSettings>();
 

@@ -126,6 +126,9 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
         return error == HeadError.None ? ReadRequestFields(bytes) : error;
     }
 
+    /// <summary>Restores the fields that have been dropped since a successful <see cref="Parse"/> of the same text.</summary>
+    public void ParseAgain(Span<byte> bytes) => Parse(bytes, _isStream);
+
     protected override HeadError ReadTransferEncoding(ReadOnlySpan<byte> value)
     {
         if (Ascii.EqualsIgnoreCase(value, "chunked"u8))

@@ -1,32 +1,34 @@
-using System.Collections.Immutable;
+using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using static HaActors.Config.Syntax.BlockBuilder;
 
 namespace HaActors.Config.Sites;
 
-/// <summary>Replaces <c>ha.sites</c> with ordinary frontends and backends, before those are read.</summary>
-internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigReadContext reading)
+/// <summary>Adds the entries of <c>ha.frontends</c> and <c>ha.backends</c> that sites need, merged with the operator's keys.</summary>
+internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadContext reading)
 {
-    private const string RedirectBackend = "sites-redirect", UnknownBackend = "sites-unknown";
-
     // The operator's values of these keys extend the generated ones.
     private static readonly string[] RuleKeys = ["rules", "response-rules"];
 
     private readonly ConfigValue _origin = ha.Find("sites")!;
 
-    public static ConfigObject Expand(ConfigObject root, ConfigReadContext reading, out ImmutableArray<SiteSettings> settings)
+    /// <param name="sites">Empty if one of them is invalid.</param>
+    public static ConfigObject Add(ConfigObject root, ConfigReadContext reading, out List<Site> sites)
     {
+        var section = new Section(reading, root, ReferenceConf.Tree).GetSection("ha");
+        reading.UserLists = UserListReader.Read(section);
         var earlierErrors = reading.Errors.Length;
-        var sites = SiteReader.Read(new Section(reading, root, ReferenceConf.Tree).GetSection("ha"));
-        settings = [.. sites.Select(site => site.ToSettings())];
+        sites = SiteReader.Read(section);
+        // The entries of an invalid site would only repeat its errors in generated terms.
+        if (reading.Errors.Length > earlierErrors)
+            sites = [];
         if (root.Find("ha") is not ConfigObject ha)
             return root;
         if (ha.Find("sites") is not null)
             ha = WithDefaultInterface(ha);
-        // Expanding an invalid site would only repeat its errors in generated terms.
-        if (sites.Count > 0 && reading.Errors.Length == earlierErrors)
-            ha = new SiteExpansion(ha, sites, reading).AddEntries();
+        if (sites.Count > 0)
+            ha = new SiteEntries(ha, sites, reading).AddEntries();
         return From(root).Set("ha", ha with { Fields = ha.Fields.RemoveAll(field => field.Key is "sites" or "site-defaults") }).Build();
     }
 
@@ -40,7 +42,7 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
         return merged.Build();
     }
 
-    private static ConfigValue[] ItemsOf(ConfigValue? value) => value switch
+    public static ConfigValue[] ItemsOf(ConfigValue? value) => value switch
     {
         null => [],
         ConfigList list => [.. list.Items],
@@ -57,30 +59,33 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
         return From(ha).Set("node", Merge(node.Build(), ha.Find("node"))).Build();
     }
 
-    /// <summary>Lower for a more specific name.</summary>
-    private static int RankOf(ConfigScalar host) => host.Text[0] == '*' ? -host.Text.Length : int.MinValue;
-
-    private static string MatchHosts(IEnumerable<ConfigScalar> hosts) => $"{{ host {string.Join(' ', hosts.Select(host => host.Text))} }}";
-
     private ConfigObject AddEntries()
     {
         var backends = new BlockBuilder(_origin);
         foreach (var route in sites.SelectMany(site => site.Routes))
         {
-            if (backends.Find(route.BackendName) is { } other)
-                reading.Fail(route.Backend, $"has the same backend name as {other.Path}: {route.BackendName}; remove or rename one");
-            backends.Set(route.BackendName, route.Backend);
+            var name = route.Path.Backend;
+            if (backends.Find(name) is { } other)
+                reading.Fail(route.Backend, $"has the same backend name as {other.Path}: {name}; remove or rename one");
+            AddBackend(name, route.Settings, route.Backend);
         }
 
-        backends.Set(UnknownBackend, new BlockBuilder(_origin).Set("rules", "deny 404"));
-        var frontends = new BlockBuilder(_origin).Set("sites-http", CreateFrontend("sites-http", isTls: false));
+        var empty = new BlockBuilder(_origin).SetList("rules", []).Build();
+        AddBackend(SiteSettings.UnknownBackend, new RouteSettings(RouteTarget.None), empty);
+        var frontends = new BlockBuilder(_origin).Set(SiteSettings.PlainFrontend, CreateFrontend(SiteSettings.PlainFrontend, isTls: false));
         if (sites.Exists(site => site.UsesTls))
         {
-            backends.Set(RedirectBackend, new BlockBuilder(_origin).Set("rules", "redirect scheme https code 308"));
+            AddBackend(SiteSettings.RedirectBackend, new RouteSettings(RouteTarget.Https), empty);
             frontends.Set(SiteSettings.TlsFrontend, CreateFrontend(SiteSettings.TlsFrontend, isTls: true));
         }
 
         return From(ha).Set("frontends", Combine("frontend", frontends)).Set("backends", Combine("backend", backends)).Build();
+
+        void AddBackend(string name, RouteSettings route, ConfigObject keys)
+        {
+            backends.Set(name, keys);
+            reading.Routes[name] = route;
+        }
     }
 
     private ConfigValue Combine(string kind, BlockBuilder generated)
@@ -113,57 +118,21 @@ internal sealed class SiteExpansion(ConfigObject ha, List<Site> sites, ConfigRea
         var orders = new BlockBuilder(_origin);
         foreach (var site in served)
         {
-            limits.Set(site.Id, CreateLimit(site));
             orders.Set(site.Id, site.Acme);
+            if (site.RateLimit is not { } rate)
+                continue;
+            limits.Set(site.Id, new BlockBuilder(rate).Set("over", $"src http-req-rate {rate.Text}").Set("then", "deny 429"));
+            reading.SiteLimits.Add($"ha.frontends.{name}.limits.{site.Id}");
         }
 
         var files = served.Where(site => site.UsesTls).SelectMany(site => site.Certificates).DistinctBy(file => file.Text);
-        return new BlockBuilder(_origin).Set("mode", "http").Set("bind", isTls ? "*:443" : "*:80").Set("backend", UnknownBackend)
+        return new BlockBuilder(_origin).Set("mode", "http").Set("bind", isTls ? "*:443" : "*:80")
+            .Set("backend", SiteSettings.UnknownBackend)
             // With raw matching from frontend-defaults, another spelling of a path would bypass its password.
             .Set("path-matching", "normalized")
-            .SetList("rules", CreateRoutes(isTls))
+            .SetList("rules", [])
             .Set("limits", Merge(ha.Find(["frontend-defaults", "limits"]), limits.Build()))
             .Set("tls", new BlockBuilder(_origin with { Path = $"ha.frontends.{name}.tls" })
                 .SetList("certificates", files).Set("acme-certificates", orders));
-    }
-
-    private IEnumerable<ConfigScalar> CreateRoutes(bool isTls)
-    {
-        var groups = from site in sites
-                     where site.UsesTls || !isTls
-                     from hosts in site.Hosts.GroupBy(RankOf)
-                     orderby hosts.Key
-                     select (site, MatchHosts(hosts));
-        foreach (var (site, hosts) in groups)
-        {
-            if (site.UsesTls != isTls)
-            {
-                yield return Derive(site.Hosts[0], $"use-backend {RedirectBackend} if {hosts}");
-                continue;
-            }
-
-            foreach (var (prefix, name, backend) in site.Routes)
-            {
-                var path = prefix.Length == 0 ? "" : $" ( {{ path {prefix} }} or {{ path-beg {prefix}/ }} )";
-                yield return Derive(backend, $"use-backend {name} if {hosts}{path}");
-            }
-        }
-    }
-
-    private ConfigObject? CreateLimit(Site site)
-    {
-        if (site.RateLimit is not { } rate)
-            return null;
-        return new BlockBuilder(rate).Set("over", $"src http-req-rate {rate.Text}").Set("then", "deny 429")
-            .Set("if", string.Join(" or ", site.Hosts.Select(MatchOnly))).Build();
-
-        // A wildcard does not count the requests for more specific names.
-        string MatchOnly(ConfigScalar host)
-        {
-            var covered = sites.SelectMany(other => other.Hosts)
-                .Where(other => host.Text[0] == '*' && other != host && other.Text.EndsWith(host.Text[1..], StringComparison.Ordinal))
-                .ToList();
-            return covered.Count == 0 ? MatchHosts([host]) : $"( {MatchHosts([host])} and not {MatchHosts(covered)} )";
-        }
     }
 }

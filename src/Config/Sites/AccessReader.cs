@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>Reads <c>allow</c> and <c>password-file</c>. A value that many routes inherit is read once.</summary>
+internal sealed class AccessReader(ConfigReadContext reading)
+{
+    private readonly Dictionary<ConfigValue, ImmutableArray<IPNetwork>> _networks = [];
+    private readonly Dictionary<ConfigScalar, UserList?> _users = [];
+
+    /// <summary>Returns null if all clients have access. A list that names only an empty file admits none.</summary>
+    public ImmutableArray<IPNetwork>? ReadAllowed(Section route)
+    {
+        if (route.GetList("allow").IsEmpty)
+            return null;
+        var value = route.Find("allow")!;
+        if (!_networks.TryGetValue(value, out var networks))
+            _networks[value] = networks = NetworkListReader.ReadNetworks(route, "allow");
+        return networks;
+    }
+
+    /// <summary>Returns null after an error, or if an offline check skips the file.</summary>
+    public UserList? ReadUsers(ConfigScalar file)
+    {
+        if (_users.TryGetValue(file, out var users) || (file.Text.StartsWith('/') && reading.TrySkip(file.Text)))
+            return users;
+        var call = new ActionSyntax([], RuleKind.BackendRequest, reading.UserLists, read => reading.RecordFile(file.Path, read));
+        return _users[file] = RuleErrors.ParseOrReport(reading, file, () => AuthActions.FindUserList(call, file.Text));
+    }
+}

@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+using static HaActors.Config.Syntax.BlockBuilder;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>Reads the route of a site or of one of its paths. A path inherits from the path or site that encloses it.</summary>
+internal sealed class RouteReader(string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
+{
+    private static readonly Dictionary<string, RouteTarget> Targets = new()
+    {
+        ["to"] = RouteTarget.Servers,
+        ["root"] = RouteTarget.Folder,
+        ["redirect"] = RouteTarget.Redirect,
+    };
+
+    // The keys that apply to only one kind of target.
+    private static readonly (string Key, string Target)[] Options =
+        [("health", "to"), ("sticky", "to"), ("cache", "to"), ("index", "root"), ("fallback", "root")];
+
+    private static readonly string[][] GuardKeys = [["allow"], ["password-file"], ["rules"], ["backend", "rules"]];
+
+    public bool Responds => Target is not null || block.Find("rules") is not null;
+
+    public PathKey Path => path;
+
+    private string Name => path.ToBackendName(host);
+
+    private ConfigObject Block => block;
+
+    /// <summary>The nearest level that sets a target.</summary>
+    private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
+
+    private string? Target => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
+
+    private bool IsGuarded => parent is not null && (parent.IsGuarded || GuardKeys.Any(key => block.Find(key) is { } set && !IsEmpty(set)));
+
+    public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
+
+    public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), usesTls, this);
+
+    public SiteRoute Read(Section defaults, AccessReader access)
+    {
+        RejectUnusedKeys();
+        var overrides = InheritBlock("backend", defaults);
+        var backend = new BlockBuilder(block);
+        var cache = InheritBlock("cache", defaults);
+        if (Target == "to")
+            AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
+        if (Target == "root")
+            backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("fallback", section.Find("fallback"));
+        var rules = InheritList("rules", defaults).ToList();
+        backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
+        var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
+        var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
+        {
+            Allowed = access.ReadAllowed(section),
+            Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
+            SiteRuleCount = rules.Count,
+            StrippedPrefix = ReadStrippedPrefix(),
+            Location = ReadLocation(),
+            Headers = ReadHeaders(defaults),
+        };
+        if (parent is not null)
+            section.RejectUnknownKeys();
+        var part = new SitePath(path.Text, Name) { Pattern = path.Pattern, IsGuarded = IsGuarded };
+        return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
+        {
+            Parent = parent?.Name,
+            PasswordFile = passwordFile,
+        };
+    }
+
+    private static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
+
+    private void RejectUnusedKeys()
+    {
+        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != Target))
+            section.Reading.Fail(block.Find(key)!, $"cannot be combined with {Target}; move one into paths {{ \"/PATH\" {{ ... }} }}");
+        foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && option.Target != Target))
+            section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\"");
+        if (IsOwn("strip-prefix") && (parent is null || Owner != this))
+            section.Reading.Fail(block.Find("strip-prefix")!, "applies only to an entry of paths that has to, root or redirect");
+        else if (IsOwn("strip-prefix") && path.Pattern is not null)
+            section.Reading.Fail(block.Find("strip-prefix")!, "needs a path without a pattern; write a replace-path rule instead");
+        if (Target is not null && IsEmpty(block.Find(Target)))
+            section.Reading.Fail(block.Find(Target)!, "must not be empty");
+
+        bool IsOwn(string key) => section.Find(key) is not null && block.Find(key) is not null;
+    }
+
+    private void AddServers(BlockBuilder backend, ConfigObject? overrides)
+    {
+        var encrypts = overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };
+        var check = new BlockBuilder(block).Set("type", "tcp");
+        if (section.GetScalar("health") is { Text.Length: > 0 } uri)
+            check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", host.Replace("*", "www"));
+        backend.Set("servers", section.Find("to")).Set("check", check).Set("forwarded-for", "on");
+        if (!section.GetBool("sticky"))
+            return;
+        backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
+            .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", usesTls ? "on" : "off"));
+    }
+
+    private string ReadStrippedPrefix()
+    {
+        var strips = Owner.Block.Find("strip-prefix") is null ? Target == "root" : section.GetBool("strip-prefix");
+        return strips && Owner.Path.Pattern is null ? Owner.Path.Text : "";
+    }
+
+    private string ReadLocation()
+    {
+        if (Target != "redirect" || section.GetScalar("redirect") is not { } url)
+            return "";
+        if (!Uri.TryCreate(url.Text, UriKind.Absolute, out var parsed) || parsed is not { Scheme: "http" or "https", Query: "" })
+            section.Reading.Fail(url, "must be a URL without a query, such as \"https://www.example.com\"");
+        return RuleErrors.ParseOrReport(section.Reading, url, () => ActionSyntax.ValidatePrintable(url.Text)) ?? "";
+    }
+
+    private ImmutableArray<RouteHeader> ReadHeaders(Section defaults)
+    {
+        var headers = ImmutableArray.CreateBuilder<RouteHeader>();
+        foreach (var (name, value) in InheritBlock("headers", defaults)?.Fields ?? [])
+        {
+            if (value is not ConfigScalar scalar)
+                section.Reading.Fail(value, "must be a single value, as in headers { X-Frame-Options = DENY }");
+            else if (RuleErrors.ParseOrReport(section.Reading, scalar, () => Validate(name, scalar.Text)) is { } header)
+                headers.Add(header);
+        }
+
+        return headers.ToImmutable();
+
+        static RouteHeader Validate(string name, string text) =>
+            new(ActionSyntax.ValidateHeader(name, allowsHost: text.Length > 0), ActionSyntax.ValidatePrintable(text));
+    }
+
+    private ConfigObject? InheritBlock(string key, Section defaults) =>
+        (ConfigObject?)Merge(parent?.InheritBlock(key, defaults) ?? defaults.GetBlock(key), section.GetBlock(key));
+
+    // Rules add up, so that a path's own rule does not remove the site's login.
+    private IEnumerable<ConfigScalar> InheritList(string key, Section defaults) =>
+        (parent?.InheritList(key, defaults) ?? defaults.GetList(key)).Union(section.GetList(key));
+}

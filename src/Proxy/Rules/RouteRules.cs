@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using HaActors.Net.Model;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>Puts the phases of a <see cref="RouteSettings"/> and the rules of its backend into the order in which they run.</summary>
+internal static class RouteRules
+{
+    /// <summary>
+    /// The headers from which servers learn the client's address, scheme, host or port. gunicorn and Rack also read the last three.
+    /// X-Forwarded-Proto is missing because it has its own setting.
+    /// </summary>
+    public static readonly string[] ClientHeaders =
+    [
+        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Real-IP", "Forwarded",
+        "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
+    ];
+
+    private static readonly HttpRule[] Forwarding =
+    [
+        Phase("set-header X-Forwarded-Host %[host]", new HttpAction.SetHeader("X-Forwarded-Host", "%[host]")),
+        Phase("set-header X-Real-IP %[src]", new HttpAction.SetHeader("X-Real-IP", "%[src]")),
+    ];
+
+    private static readonly HttpCondition IsBrowsing = new HttpCondition.All(
+    [
+        new HttpCondition.Text(HttpSubject.Method, "", HttpMatch.Exact, ["GET"], IgnoreCase: false),
+        new HttpCondition.Text(HttpSubject.FullHeader, "accept", HttpMatch.Contains, ["text/html"], IgnoreCase: true),
+    ]);
+
+    public static ImmutableArray<HttpRule> ForRequests(HttpRuleSettings settings) => settings is not HttpPoolSettings { Route: { } route }
+        ? settings.Rules
+        :
+        [
+            .. Access(route),
+            .. route.Target == RouteTarget.Servers ? Forwarding : [],
+            .. settings.Rules.Take(route.SiteRuleCount),
+            .. Rewrite(route),
+            .. Target(route),
+            .. settings.Rules.Skip(route.SiteRuleCount),
+        ];
+
+    public static ImmutableArray<HttpRule> ForResponses(HttpRuleSettings settings) => settings is HttpPoolSettings { Route: { } route }
+        ? [.. route.Headers.Select(ToRule), .. settings.ResponseRules]
+        : settings.ResponseRules;
+
+    /// <summary>True for a rule that takes part in the decision about access.</summary>
+    public static bool IsGuard(HttpRule rule) => rule.Action switch
+    {
+        HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow or HttpAction.SetVariable => true,
+        HttpAction.Deny { Status: 403 } => true,
+        HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
+        _ => false,
+    };
+
+    private static HttpRule Phase(string description, HttpAction action, HttpCondition? when = null) =>
+        new(when, action) { Description = description, IsMandatory = true };
+
+    private static string Literal(string text) => text.Replace("%", "%%");
+
+    private static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
+        ? Phase("headers", new HttpAction.DeleteHeader(header.Name))
+        : Phase("headers", new HttpAction.SetHeader(header.Name, Literal(header.Value)));
+
+    private static IEnumerable<HttpRule> Access(RouteSettings route)
+    {
+        if (route.Allowed is { } networks)
+        {
+            var isUnlisted = new HttpCondition.Not(new HttpCondition.Source(networks));
+            yield return Phase("allow: the client is not listed", new HttpAction.Deny(403), isUnlisted);
+        }
+
+        if (route.Users is { } users)
+            yield return Phase("password-file", new HttpAction.BasicAuth(users, "Restricted"));
+    }
+
+    private static IEnumerable<HttpRule> Rewrite(RouteSettings route)
+    {
+        if (route.StrippedPrefix.Length == 0)
+            yield break;
+        var prefix = Patterns.PercentEncode(route.StrippedPrefix);
+        var isBare = new HttpCondition.Text(HttpSubject.Path, "", HttpMatch.Exact, [prefix], IgnoreCase: false);
+        if (route.Target == RouteTarget.Redirect)
+        {
+            yield return Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location)}%[query]"), isBare);
+        }
+        else
+        {
+            // Without the slash, a browser resolves the relative links of the page outside the path. Other clients may not follow.
+            var addSlash = new HttpAction.Redirect(307, $"{Literal(prefix)}/%[query]");
+            yield return Phase($"strip-prefix: redirect to {prefix}/", addSlash, new HttpCondition.All([isBare, IsBrowsing]));
+        }
+
+        yield return Phase($"strip-prefix {route.StrippedPrefix}", new HttpAction.ReplacePath($"^{Regex.Escape(prefix)}/?(.*)", "/\\1"));
+    }
+
+    private static IEnumerable<HttpRule> Target(RouteSettings route) => route.Target switch
+    {
+        RouteTarget.None => [Phase("deny 404: no site or path has a target for this request", new HttpAction.Deny(404))],
+        RouteTarget.Https => [Phase("redirect to HTTPS", new HttpAction.RedirectToHttps(route.HttpsPort))],
+        RouteTarget.Redirect =>
+            [Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location.TrimEnd('/'))}%[uri]"))],
+        _ => [],
+    };
+}

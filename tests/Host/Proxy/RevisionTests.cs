@@ -1,0 +1,149 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Tests.Proxy;
+
+/// <summary>A request sees exactly one configuration.</summary>
+public sealed class RevisionTests : SiteProxyTest
+{
+    private static readonly (string Url, string Login)[] Probes =
+        [.. from host in new[] { "a.test", "b.test" }
+            from path in new[] { "/", "/admin/x", "/Admin/x", "/api/x" }
+            from login in new[] { "", Alice }
+            select (host + path, login)];
+
+    private static readonly string[] Targets = ["to = @A", "to = @B", "redirect = \"https://c.test\""];
+
+    private static readonly string[] Guards =
+        ["", "password-file = \"@USERS\"", "password-file = \"\"", "allow = \"192.0.2.1\"", "backend.rules = [\"deny 410\"]"];
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Every_response_during_random_reloads_is_that_of_the_old_or_the_new_configuration(int seed)
+    {
+        var random = new Random(seed);
+        var expected = new List<string[]>();
+        var seen = new ConcurrentQueue<(int Probe, int First, int Last, string Response)>();
+        int begun = 0, committed = 0;
+        using var stop = new CancellationTokenSource();
+        await ReloadAsync();
+        var clients = Enumerable.Range(0, 3).Select(client => Task.Run(async () =>
+        {
+            for (var i = client * 5; !stop.IsCancellationRequested; i++)
+            {
+                var first = Volatile.Read(ref committed);
+                var response = await ProbeAsync(i % Probes.Length);
+                seen.Enqueue((i % Probes.Length, first, Volatile.Read(ref begun), response));
+            }
+        })).ToList();
+
+        for (var revision = 1; revision <= 8; revision++)
+        {
+            Volatile.Write(ref begun, revision);
+            await ReloadAsync();
+            Volatile.Write(ref committed, revision);
+        }
+
+        await stop.CancelAsync();
+        await Task.WhenAll(clients);
+        Assert.Contains(seen, each => each.First != each.Last);
+        Assert.All(seen, each => Assert.Contains(each.Response, expected[each.First..(each.Last + 1)].Select(all => all[each.Probe])));
+
+        // Like the actors, this applies backends and frontends one by one, in any order. Clients get a turn after each.
+        async Task ReloadAsync()
+        {
+            var services = ReadRandom(random, expected.Count);
+            Action[] steps =
+            [
+                .. services.Backends.Select(backend => (Action)(() => Plane.ReplacePool(PoolOf(backend)))),
+                .. services.Frontends.Select(frontend => (Action)(() => Plane.OpenFrontend(frontend))),
+            ];
+            random.Shuffle(steps);
+            Plane.BeginRevision();
+            foreach (var step in steps)
+            {
+                step();
+                if (expected.Count > 0)
+                    Assert.Equal(expected[^1], await ProbeAllAsync());
+            }
+
+            Plane.CommitRevision();
+            expected.Add(await ProbeAllAsync());
+        }
+    }
+
+    [Fact]
+    public async Task Request_that_waits_for_a_login_during_a_reload_passes_the_rules_of_one_configuration()
+    {
+        var reloaded = new TaskCompletionSource();
+        await using var login = new TestServer(_ => reloaded.Task);
+        var more = $"ha.backends.login.servers = [\"{login.Endpoint}\"]\nha.frontends.sites-http.rules = [\"forward-auth login /\"]";
+        Configure("\"a.test\" { to = @A, password-file = \"@USERS\" }", more);
+        var status = StatusAsync("a.test/admin");
+        Assert.True(SpinWait.SpinUntil(() => !login.Requests.IsEmpty, Timeout));
+
+        Configure("\"a.test\" { to = @A, paths.\"/admin\".password-file = \"@USERS\" }", more);
+        reloaded.SetResult();
+
+        Assert.Equal(401, await status);
+    }
+
+    [Fact]
+    public async Task Client_of_a_removed_frontend_still_passes_the_rules_that_belong_to_it()
+    {
+        Configure("\"a.test\" { to = @A, password-file = \"@USERS\" }");
+        using var client = new TcpClient();
+        await client.ConnectAsync(Endpoint);
+        await client.GetStream().WriteAsync("GET /admin HTTP/1.0\r\nHost: a.test\r\n"u8.ToArray());
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends[0].Sessions == 1, Timeout));
+        var next = Read("\"a.test\" { to = @A, paths.\"/admin\".password-file = \"@USERS\" }");
+
+        Plane.BeginRevision();
+        foreach (var backend in next.Backends)
+            Plane.ReplacePool(PoolOf(backend));
+        Plane.CloseFrontend(SiteSettings.PlainFrontend);
+        Plane.CommitRevision();
+        await client.GetStream().WriteAsync("\r\n"u8.ToArray());
+
+        Assert.StartsWith("HTTP/1.1 401", await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout));
+    }
+
+    [Fact]
+    public async Task Server_that_fails_while_a_revision_is_open_leaves_the_active_pool()
+    {
+        Configure("\"a.test\".to = [@A, @B]");
+        var next = PoolOf(Read("\"a.test\" { to = [@A, @B], password-file = \"@USERS\" }").Backends[0]);
+
+        Plane.BeginRevision();
+        Plane.ReplacePool(next with { Servers = next.Servers.RemoveAt(0) });
+
+        for (var i = 0; i < 8; i++)
+            Assert.Equal("B /", (await GetAsync("a.test/")).Summary);
+    }
+
+    private ServiceSettings ReadRandom(Random random, int revision)
+    {
+        var frontendRule = Pick(["", "\"basic-auth @USERS if { path-beg /admin }\"", "\"deny 405 if { path-beg /api }\""]);
+        return Read(
+            $"\"a.test\" {Site()}\n{Pick(["\"b.test\"", "\"*.test\"", "\"c.test\""])} {Site()}",
+            $"ha.frontends.sites-http {{ rules = [{frontendRule}], response-rules = [\"set-header X-Frontend {revision}\"] }}");
+
+        string Site() => $"{{\n{Pick(Targets)}\n{Pick(Guards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
+
+        string Path(string prefix) =>
+            Pick(["", $"\"{prefix}\" {{ {Pick(Guards)} }}", $"\"{prefix}\" {{ {Pick(Targets)}, strip-prefix = on\n{Pick(Guards)} }}"]);
+
+        string Pick(string[] choices) => choices[random.Next(choices.Length)];
+    }
+
+    private async Task<string> ProbeAsync(int probe)
+    {
+        var reply = await GetAsync(Probes[probe].Url, Probes[probe].Login);
+        return $"{reply.Summary}, site {reply["X-Site"]}, frontend {reply["X-Frontend"]}";
+    }
+
+    private Task<string[]> ProbeAllAsync() => Task.WhenAll(Enumerable.Range(0, Probes.Length).Select(ProbeAsync));
+}

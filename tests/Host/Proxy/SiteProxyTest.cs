@@ -1,0 +1,97 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Proxy;
+using HaActors.Tests.Shared;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace HaActors.Host.Tests.Proxy;
+
+/// <summary>Runs the proxy with sites. In their text, @A and @B are servers that respond with their letter and the target.</summary>
+public abstract class SiteProxyTest : IAsyncLifetime
+{
+    /// <summary>The login for the password file @USERS.</summary>
+    private protected const string Alice = "Authorization: Basic YWxpY2U6c8OpOnNhbWU=";
+
+    private protected static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private protected DataPlane Plane { get; } = new(loops: 2);
+
+    private protected TestServer A { get; } = CreateServer("A");
+
+    private protected TestServer B { get; } = CreateServer("B");
+
+    private protected TempFiles Files { get; } = new();
+
+    private protected IPEndPoint Endpoint { get; } = TestPorts.NextEndpoint();
+
+    private protected IPEndPoint TlsEndpoint { get; } = TestPorts.NextEndpoint();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        Plane.Dispose();
+        Files.Dispose();
+        await A.DisposeAsync();
+        await B.DisposeAsync();
+        Assert.Empty(Plane.Faults.Take());
+    }
+
+    private protected static ServerPool PoolOf(BackendSettings backend) =>
+        new(backend, [.. backend.Servers.Select(server => new PoolServer(server, IPAddress.Loopback))]) { Members = backend.Servers };
+
+    private protected ServiceSettings Read(string sites, string more = "")
+    {
+        var users = Files.Write("users", "alice:$2y$05$nkOe5Qnu60gPFsMP7C/9HO7cOd8LMLkg2lG5bsZJ2miFAZLuYksBm\n");
+        var text = $"ha.site-defaults.https = off\nha.frontends.sites-http.bind = \"{Endpoint}\"\nha.sites {{\n{sites}\n}}\n{more}\n"
+            .Replace("@A", $"\"{A.Endpoint}\"").Replace("@B", $"\"{B.Endpoint}\"").Replace("@USERS", users);
+        return TestConfig.ReadValid(text).Services;
+    }
+
+    /// <summary>Starts the proxy, or reloads it.</summary>
+    private protected void Configure(string sites, string more = "")
+    {
+        var services = Read(sites, more);
+        Plane.BeginRevision();
+        foreach (var backend in services.Backends)
+            Plane.ReplacePool(PoolOf(backend));
+        foreach (var frontend in services.Frontends)
+            Plane.OpenFrontend(frontend);
+        Plane.CommitRevision();
+    }
+
+    /// <param name="url">The host and the target, which is sent exactly as it is.</param>
+    private protected async Task<Reply> GetAsync(string url, params string[] headers)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(Endpoint);
+        var slash = url.IndexOf('/');
+        var lines = headers.Where(header => header.Length > 0).Select(header => $"{header}\r\n");
+        await client.GetStream().WriteAsync(
+            Encoding.UTF8.GetBytes($"GET {url[slash..]} HTTP/1.0\r\nHost: {url[..slash]}\r\n{string.Concat(lines)}\r\n"));
+        var parts = (await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout)).Split("\r\n\r\n", 2);
+        return new Reply(int.Parse(parts[0][9..12]), parts[0].Split("\r\n")[1..], parts[1]);
+    }
+
+    private protected async Task<int> StatusAsync(string url, params string[] headers) => (await GetAsync(url, headers)).Status;
+
+    private static TestServer CreateServer(string name) => new(context =>
+    {
+        foreach (var header in context.Request.Query["h"].Select(line => line!.Split(':', 2)))
+            context.Response.Headers.Append(header[0], header[1]);
+        return context.Response.WriteAsync($"{name} {context.Features.Get<IHttpRequestFeature>()!.RawTarget}");
+    });
+
+    private protected sealed record Reply(int Status, string[] Headers, string Body)
+    {
+        /// <summary>The values of a header, separated by commas.</summary>
+        public string this[string name] => string.Join(',', Headers.Select(line => line.Split(": ", 2))
+            .Where(field => field[0].Equals(name, StringComparison.OrdinalIgnoreCase)).Select(field => field[1]));
+
+        /// <summary>The server's body, or else the status and the location.</summary>
+        public string Summary => Status == 200 ? Body : $"{Status} {this["Location"]}".TrimEnd();
+    }
+}
