@@ -57,7 +57,7 @@ internal sealed class TruthfulStatus : Invariant
 
     private void Check(Machine machine, AdminMessages.Overview overview)
     {
-        var findings = StatusSummary.CollectFindings(overview.Vips, overview.Nodes, overview.Servers, overview.Traffic, overview.Problems);
+        var findings = StatusSummary.CollectFindings(overview.Vips, overview.Nodes, overview.Service, overview.Traffic, overview.Problems);
         if (findings.Any(finding => finding.Level >= StatusLevel.Warning))
             return;
 

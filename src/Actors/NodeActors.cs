@@ -43,7 +43,8 @@ internal static class NodeActors
         ReplicationContext Replication(ServiceSettings settings) =>
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time) { FindUnreached = unreached.Find };
 
-        yield return new ChildSpec("events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.DriftEvents))
+        yield return new ChildSpec(
+                "events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))
             .Handles<IEventQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<GossipMessages.PlanMade>()

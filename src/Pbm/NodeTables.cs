@@ -30,7 +30,7 @@ internal sealed class NodeTables(NodeAddress node)
     }
 
     /// <summary>Lists the existing names for a command argument.</summary>
-    /// <param name="argument">vip, node, backend or server. Returns none for unknown arguments.</param>
+    /// <param name="argument">vip, node, backend, server, site or host. Returns none for unknown arguments.</param>
     public async Task<IReadOnlyList<string>> ListNamesAsync(string argument)
     {
         var (palette, column) = argument switch
@@ -38,6 +38,8 @@ internal sealed class NodeTables(NodeAddress node)
             "vip" => ("vip", "name"),
             "node" or "lose" or "drain" or "join" => ("node", "name"),
             "backend" or "server" => ("lb", argument),
+            "site" => ("site", "site"),
+            "host" => ("server", "address"),
             _ => ("", ""),
         };
         try

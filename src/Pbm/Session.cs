@@ -84,6 +84,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
         {
             WorkingDirectory = folder,
             IsInteractive = Keyboard is not null,
+            WantsTable = screen is not null,
         }).ConfigureAwait(false);
     }
 
@@ -115,7 +116,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
             if (reply.Text.Length > 0)
             {
                 await (reply.Kind == AnswerKind.Output
-                    ? output.WriteLineAsync(screen?.FormatReply(reply.Text) ?? reply.Text)
+                    ? output.WriteLineAsync(screen?.FormatReply(reply) ?? reply.Text)
                     : error.WriteLineAsync(reply.Text))
                     .ConfigureAwait(false);
             }

@@ -30,6 +30,9 @@ public sealed record RunCommand(string Palette, string Command, IReadOnlyList<st
 
     /// <summary>True if the client runs on a terminal, where it asks the question of a <see cref="Confirmation"/>.</summary>
     public bool IsInteractive { get; init; }
+
+    /// <summary>Asks for <see cref="Answer.Table"/>. A node before 0.4 ignores it.</summary>
+    public bool WantsTable { get; init; }
 }
 
 /// <summary>
@@ -49,6 +52,10 @@ public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMess
     /// <summary>Set in the last part of a refusal that the operator can overrule. Older clients ignore it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Confirmation? Confirmation { get; init; }
+
+    /// <summary>The cells of the text, if it is a table and the client has asked for them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TextTable? Table { get; init; }
 }
 
 /// <summary>A question for the operator. If the reply is yes, the client repeats the command with further arguments.</summary>

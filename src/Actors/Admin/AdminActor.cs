@@ -84,6 +84,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             BuildTrafficRows(withServers: true))
         {
             Problems = BuildProblemRows(),
+            Service = BuildServiceReport(),
             Caches = CacheTables.BuildRows(_settings, _clusterTraffic),
         }));
     }
@@ -128,7 +129,8 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private void OnCountersRead(DataPlaneCounters counters)
     {
         _counters = counters;
-        _status.Requests.Update(_settings, counters, HasNoServer, _status.Problems);
+        var unreadable = _status.Problems.Current.Where(each => each.Kind == ServiceProblems.Folder).Select(each => each.Subject).ToList();
+        _status.Requests.Update(_settings, counters, backend => HasNoServer(backend) || unreadable.Contains(backend), _status.Problems);
     }
 
     private bool HasNoServer(string backend) => _backends.GetValueOrDefault(backend)?.Failed == true;
@@ -143,10 +145,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private StatusMessages.ServiceReport BuildServiceReport()
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
-        var check = new ServiceCheck(_settings, snapshot);
-        return new([.. check.FindUnserved()], [.. check.Nodes.SelectMany(check.FindFaults)])
+        var owners = BuildVipRows().Where(vip => vip.Owner.Length > 0).ToDictionary(vip => vip.Name, vip => vip.Owner);
+        return new ServiceSurvey(_settings, snapshot, _backends, owners).Build() with
         {
-            Owners = snapshot.Owners(),
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
         };

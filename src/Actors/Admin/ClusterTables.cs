@@ -108,6 +108,7 @@ internal static class ClusterTables
                        Since = DisplayText.Format(server.Since),
                        Downs = server.History?.Downs ?? 0,
                        FailedChecks = server.FailedChecks,
+                       Condition = server.Condition.ToKeyword(),
                    };
         return new AdminMessages.ServerTable([.. rows]);
 

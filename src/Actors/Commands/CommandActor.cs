@@ -38,6 +38,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.DrainNode>(drain => ExecuteInCluster(Commands.Drain(drain.Node, drain.Drain)));
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));
         Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
+        Receive<ServerMessages.DrainAddress>(drain => Execute(Commands.DrainAddress(drain)));
         Receive<ServerMessages.AddServer>(add => Execute(Commands.EnforceEntryLimit(Servers.Add(add))));
         Receive<ServerMessages.SetAddress>(set => Execute(Servers.SetAddress(set)));
         Receive<ServerMessages.RemoveServer>(remove => Execute(Servers.Remove(remove)));

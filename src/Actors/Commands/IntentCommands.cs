@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -94,14 +95,24 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         if (TrafficCommandValidator.Validate(settings, command) is { } refusal)
             return IntentCommand.Refused(refusal);
 
-        var servers = settings.Backends.First(backend => backend.Name == command.Backend).Servers
-            .Select(server => server.Name).Where(name => command.Server.Length == 0 || name == command.Server).ToList();
-        return new IntentCommand(
-            [
-                .. servers.SelectMany(server =>
-                    OperatorIntent.ServerValues(command.Backend, server, command.State?.ToKeyword(), command.Weight)),
-            ],
-            intent => string.Join('\n', servers.Select(server => Describe(command.Backend, server, intent))));
+        var map = ServiceMap.Of(settings);
+        var servers = map.SelectServers(command.Backend, command.Server);
+
+        // A command for an address does not enable a server that the configuration of one backend has disabled.
+        var changed = map.SelectBackends(command.Backend).Count > 0
+            ? servers
+            : servers.Where(each => !each.Server.Disabled || StateOf(each) != AdminState.Maint);
+        return SetServers(servers, changed, command.State, command.Weight);
+    }
+
+    public IntentCommand DrainAddress(ServerMessages.DrainAddress command)
+    {
+        if (TrafficCommandValidator.Validate(settings, command) is { } refusal)
+            return IntentCommand.Refused(refusal);
+
+        var servers = ServiceMap.Of(settings).SelectAddress(command.Address);
+        return SetServers(
+            servers, servers.Where(each => StateOf(each) != AdminState.Maint), command.Drain ? AdminState.Drain : AdminState.Ready, null);
     }
 
     public IntentCommand SetFrontend(AdminMessages.SetFrontend command)
@@ -114,10 +125,28 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             : new IntentCommand([new IntentValue(key, command.State.ToKeyword())], _ => $"{command.Frontend}: {command.State.ToKeyword()}");
     }
 
-    private static string Describe(string backend, string server, OperatorIntent intent)
+    private AdminState StateOf((string Backend, ServerSettings Server) each) =>
+        snapshot.Intent.Overrides.StateOf(each.Backend, each.Server.Name, each.Server.Disabled);
+
+    private IntentCommand SetServers(
+        IReadOnlyList<(string Backend, ServerSettings Server)> selected,
+        IEnumerable<(string Backend, ServerSettings Server)> changed,
+        AdminState? state,
+        int? weight) => new(
+        [.. changed.SelectMany(each => OperatorIntent.ServerValues(each.Backend, each.Server.Name, state?.ToKeyword(), weight))],
+        intent => string.Join('\n', Describe(selected, intent)));
+
+    /// <summary>Returns a line for each server. Those that are known by their address share a line.</summary>
+    private IEnumerable<string> Describe(IEnumerable<(string Backend, ServerSettings Server)> servers, OperatorIntent intent)
     {
-        var set = intent.Overrides.Entries.GetValueOrDefault((backend, server));
-        return $"{backend}/{server}: {set?.State ?? TrafficOverride.NoState}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}";
+        var map = ServiceMap.Of(settings);
+        return from each in servers
+               let set = intent.Overrides.Entries.GetValueOrDefault((each.Backend, each.Server.Name))
+               let values = $"{set?.State ?? TrafficOverride.NoState}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
+               let isAddress = ServiceMap.IsNamedByAddress(each.Server.Name, each.Server.Address)
+               let name = isAddress ? each.Server.Address : map.Describe(each.Backend, each.Server.Name)
+               group map.TitleOf(each.Backend) by (Line: $"{name}: {values}", isAddress) into same
+               select same.Key.isAddress ? $"{same.Key.Line} ({NameList.Format(same, 3)})" : same.Key.Line;
     }
 
     private IntentCommand PinForDrill(string vip, string node)

@@ -1,4 +1,6 @@
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Commands;
@@ -6,17 +8,21 @@ namespace HaActors.Actors.Commands;
 /// <summary>Validates operator commands for servers and frontends. Pure.</summary>
 internal static class TrafficCommandValidator
 {
+    private const int MaxNames = 50;
+
     /// <summary>Returns the error, or null if the command is valid.</summary>
     public static string? Validate(ServiceSettings settings, AdminMessages.SetServer command)
     {
-        var backend = settings.Backends.FirstOrDefault(each => each.Name == command.Backend);
-        if (backend is null)
-            return $"there is no backend {command.Backend}; available: {string.Join(", ", settings.Backends.Select(each => each.Name))}";
-
-        if (command.Server.Length > 0 && backend.Servers.All(server => server.Name != command.Server))
+        var map = ServiceMap.Of(settings);
+        var backends = map.SelectBackends(command.Backend);
+        var hasServers = map.SelectServers(command.Backend, command.Server).Count > 0;
+        if (backends.Count == 0 && !hasServers)
+            return $"there is no backend {command.Backend}; available: {List(settings.Backends.Select(each => map.TitleOf(each.Name)))}";
+        if (!hasServers && command.Server.Length > 0)
         {
-            return $"backend {command.Backend} has no server {command.Server}; available: "
-                + $"{string.Join(", ", backend.Servers.Select(server => server.Name))}";
+            var servers = map.SelectServers(command.Backend, "").Select(each => map.TitleOf(each.Backend, each.Server.Name));
+            var kind = map.FindBackend(command.Backend) is null ? "site" : "backend";
+            return $"{kind} {command.Backend} has no server {command.Server}; available: {List(servers)}";
         }
 
         return command.State is null && command.Weight is null ? "specify -state ready|drain|maint or -weight 0-256" : null;
@@ -30,4 +36,13 @@ internal static class TrafficCommandValidator
 
         return command.State == AdminState.Maint ? "the state of a frontend must be ready or drain; maint applies only to servers" : null;
     }
+
+    /// <summary>Returns the error, or null if the command is valid.</summary>
+    public static string? Validate(ServiceSettings settings, ServerMessages.DrainAddress command) =>
+        ServiceMap.Of(settings).SelectAddress(command.Address).Count > 0
+            ? null
+            : $"no server has the address or host {command.Address}; available: "
+                + List(settings.Backends.SelectMany(backend => backend.Servers, (_, server) => server.Address));
+
+    private static string List(IEnumerable<string> names) => NameList.Format(names, MaxNames);
 }

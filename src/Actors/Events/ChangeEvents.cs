@@ -4,6 +4,7 @@ using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tracking;
 
@@ -13,7 +14,14 @@ namespace HaActors.Actors.Events;
 internal static class ChangeEvents
 {
     /// <summary>The kind, subject and text of an event.</summary>
-    public readonly record struct Change(string Kind, string Subject, string Text, double GapMs = -1);
+    public readonly record struct Change(string Kind, string Subject, string Text, double GapMs = -1)
+    {
+        /// <summary>Set if the event is about one server.</summary>
+        public ServerName? Server { get; init; }
+
+        /// <summary>The server's new state.</summary>
+        public HealthState State { get; init; }
+    }
 
     /// <summary>Returns the event for a transition of this node's VIP state machine. Starting as Backup is not an event.</summary>
     public static Change? Detect(VipMessages.VipStateChanged? before, VipMessages.VipStateChanged now)
@@ -45,6 +53,7 @@ internal static class ChangeEvents
         var hasFirst = false;
         foreach (var server in now.Servers)
         {
+            var name = new ServerName(now.Backend, server.Server);
             var last = known?.GetValueOrDefault(server.Server);
             var isFirst = last is null || last.State == HealthState.Starting;
             hasFirst |= isFirst;
@@ -55,11 +64,15 @@ internal static class ChangeEvents
             {
                 yield return new Change(
                     "server", $"{now.Backend}/{server.Server}",
-                    $"{DisplayText.Format(server.State.ToStableState())}: {DisplayText.Format(server.Last)}");
+                    $"{DisplayText.Format(server.State.ToStableState())}: {DisplayText.Format(server.Last)}")
+                {
+                    Server = name,
+                    State = server.State.ToStableState(),
+                };
             }
 
             if (server.Last.Warning.Length > 0 && server.Last.Warning != last?.Last.Warning)
-                yield return new Change("warning", $"{now.Backend}/{server.Server}", server.Last.Warning);
+                yield return new Change("warning", $"{now.Backend}/{server.Server}", server.Last.Warning) { Server = name };
         }
 
         if (hasFirst

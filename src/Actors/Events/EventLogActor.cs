@@ -20,6 +20,8 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
 
     private readonly EventRateLimiter _limiter = new();
+    private readonly ServerEventMerger _merger = new();
+    private readonly ActiveSettings? _settings;
     private readonly string _node;
     private readonly TimeProvider _time;
     private readonly KernelDriftEvents _driftEvents;
@@ -33,9 +35,10 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
     private Plan _plan = Plan.None;
     private long _sequence;
 
-    public EventLogActor(ReplicationContext context, KernelDriftEvents driftEvents)
+    public EventLogActor(ReplicationContext context, KernelDriftEvents driftEvents, ActiveSettings? settings)
         : base("events", context)
     {
+        _settings = settings;
         (_driftEvents, _buffer) = (driftEvents, new EventBuffer(context.Settings.MaxEvents));
         // The sequence number starts from the process clock, so that this actor does not reuse numbers if it restarts within the same actor
         // system.
@@ -57,8 +60,9 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
     }
 
     /// <param name="driftEvents">Null if there is no source of kernel drift events.</param>
-    public static Props Props(ReplicationContext context, KernelDriftEvents? driftEvents = null) =>
-        Akka.Actor.Props.Create(() => new EventLogActor(context, driftEvents ?? new KernelDriftEvents()));
+    /// <param name="settings">Supplies the names of sites and the addresses of servers; null to leave names as they are.</param>
+    public static Props Props(ReplicationContext context, KernelDriftEvents? driftEvents = null, ActiveSettings? settings = null) =>
+        Akka.Actor.Props.Create(() => new EventLogActor(context, driftEvents ?? new KernelDriftEvents(), settings));
 
     protected override void PreStart()
     {
@@ -126,7 +130,10 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
     {
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
         var events = new List<EventMessages.NodeEvent>();
-        foreach (var change in _limiter.Filter(changes, _time.GetElapsedTime(0)))
+        var elapsed = _time.GetElapsedTime(0);
+        if (_settings is not null)
+            changes = _merger.Merge(changes, ServiceMap.Of(_settings.Effective), elapsed);
+        foreach (var change in _limiter.Filter(changes, elapsed))
         {
             var text = change.Text.Length > MaxTextLength ? change.Text[..MaxTextLength] : change.Text;
             events.Add(new EventMessages.NodeEvent(_node, _incarnation, ++_sequence, now, change.Kind, change.Subject, text, change.GapMs));
@@ -134,22 +141,42 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
 
         Merge(events);
         Publish(events);
-        if (_limiter.IsHolding && !Timers.IsTimerActive(nameof(FlushHeldEvents)))
+        if ((_limiter.IsHolding || _merger.IsHolding) && !Timers.IsTimerActive(nameof(FlushHeldEvents)))
             Timers.StartSingleTimer(nameof(FlushHeldEvents), FlushHeldEvents.Instance, ReleaseInterval);
     }
 
-    private void OnGetEvents(EventMessages.GetEvents query) => Sender.Tell(new EventMessages.EventTable(
-        [
-            .. _buffer.GetNewest(query.Last, query.After, nodeEvent => IsAbout(nodeEvent, query.Subject))
-                .Select(nodeEvent => new EventMessages.EventRow(
-                    DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(nodeEvent.UnixMs)),
-                    nodeEvent.Node,
-                    nodeEvent.Kind,
-                    nodeEvent.Subject,
-                    nodeEvent.Text,
-                    nodeEvent.GapMs >= 0 ? nodeEvent.GapMs : null)),
-        ],
-        _buffer.Last));
+    private void OnGetEvents(EventMessages.GetEvents query)
+    {
+        var aliases = AliasesOf(query.Subject).ToHashSet();
+        var rows = _buffer.GetNewest(query.Last, query.After, each => IsAbout(each, query.Subject) || aliases.Contains(each.Subject))
+            .Select(nodeEvent => new EventMessages.EventRow(
+                DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(nodeEvent.UnixMs)),
+                nodeEvent.Node,
+                nodeEvent.Kind,
+                nodeEvent.Subject,
+                nodeEvent.Text,
+                nodeEvent.GapMs >= 0 ? nodeEvent.GapMs : null));
+        Sender.Tell(new EventMessages.EventTable([.. rows], _buffer.Last));
+    }
+
+    /// <summary>
+    /// Returns the subjects under which events name the servers of a site, of an address or of BACKEND/SERVER. Nodes of release 0.3 use
+    /// only the last form.
+    /// </summary>
+    private IEnumerable<string> AliasesOf(string subject)
+    {
+        if (_settings is null || subject.Length == 0)
+            return [];
+
+        var map = ServiceMap.Of(_settings.Effective);
+        var servers = subject.Split('/') switch
+        {
+            [var backend, var server] when map.FindBackend(backend) is not null => map.SelectServers(backend, server),
+            _ when map.FindBackend(subject) is null => map.SelectServers(subject, ""),
+            _ => [],
+        };
+        return servers.SelectMany(each => (string[])[each.Server.Address, each.Server.Host, $"{each.Backend}/{each.Server.Name}"]);
+    }
 
     /// <param name="subject">Empty matches every event. A command for a whole backend matches each of its servers.</param>
     private static bool IsAbout(EventMessages.NodeEvent nodeEvent, string subject) =>

@@ -26,7 +26,11 @@ public static partial class AdminMessages
     public sealed record GetSessions(SessionFilter Which) : ISessionQuery;
 
     /// <summary>Kills sessions of this node with RST to both sides. The reply is <see cref="ChangeResult"/>.</summary>
-    public sealed record KillSessions(SessionFilter Which) : ISessionQuery;
+    public sealed record KillSessions(SessionFilter Which) : ISessionQuery
+    {
+        /// <summary>The filters that <see cref="Which"/> stands for, if it names a site or an address; otherwise null.</summary>
+        public ImmutableArray<SessionFilter>? Parts { get; init; }
+    }
 
     /// <summary>
     /// Resets this node's peak values without resetting its cumulative counters. The reply is <see cref="ChangeResult"/>.

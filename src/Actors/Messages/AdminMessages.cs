@@ -102,7 +102,7 @@ public static partial class AdminMessages
     public sealed record WhatIfRow(string Vip, string From, string To, string How, string Reason);
 
     /// <summary>Sets the admin state or weight of a server on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
-    /// <param name="Server">Empty for every server of the backend.</param>
+    /// <param name="Backend">With <paramref name="Server"/>, as for <see cref="ServiceMap.SelectServers"/>.</param>
     /// <param name="State">Null leaves it unchanged.</param>
     /// <param name="Weight">0-256, or -1 for the configured weight. Null leaves it unchanged.</param>
     public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery;
@@ -230,6 +230,9 @@ public static partial class AdminMessages
         /// </summary>
         public int Downs { get; init; }
         public long FailedChecks { get; init; }
+
+        /// <summary>"usable" if it gets new clients; otherwise starting, down, standby, draining, no-weight or maintenance.</summary>
+        public string Condition { get; init; } = "";
     }
 
     /// <summary>Asks for <see cref="Overview"/>.</summary>
@@ -250,6 +253,8 @@ public static partial class AdminMessages
     {
         /// <summary>As in <see cref="StatusMessages.ProblemTable"/>.</summary>
         public ImmutableArray<StatusMessages.ProblemRow> Problems { get; init; } = [];
+
+        public StatusMessages.ServiceReport Service { get; init; } = new([], []);
 
         /// <summary>As in <see cref="CacheMessages.CacheTable"/>.</summary>
         public ImmutableArray<CacheMessages.CacheRow> Caches { get; init; } = [];

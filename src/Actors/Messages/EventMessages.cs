@@ -13,7 +13,8 @@ public static class EventMessages
     /// <param name="UnixMs">The time in Unix milliseconds, by that node's clock.</param>
     /// <param name="Kind">vip, track, server, warning, system, frontend, notify, plan, drain, pin, node or order.</param>
     /// <param name="Subject">
-    /// The name of the VIP, track, frontend or node; backend/server; the plan's epoch; or the object that another program removed.
+    /// The name of the VIP, track, frontend or node; backend/server, or the address of a server that has no name of its own; the plan's
+    /// epoch; or the object that another program removed.
     /// </param>
     /// <param name="Text">What happened and why.</param>
     /// <param name="GapMs">Milliseconds without a known owner of the VIP; -1 if not measured.</param>

@@ -79,6 +79,8 @@ public static class HealthMessages
         /// <inheritdoc cref="ServerChecked.Failed"/>
         public long FailedChecks { get; init; }
 
+        public ServerCondition Condition => ServerConditions.Of(State, Admin, Weight);
+
         internal bool IsEquivalentTo(BackendServer other) =>
             (Server, Address, State, Since) == (other.Server, other.Address, other.State, other.Since)
             && Last == other.Last with { Duration = Last.Duration };

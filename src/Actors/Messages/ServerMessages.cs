@@ -23,6 +23,9 @@ public static class ServerMessages
     /// <param name="Target">The server entry with the new address, or null to restore the configured address.</param>
     public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery;
 
+    /// <summary>Drains or undrains an address or a host in all sites and backends. Servers in maintenance stay there.</summary>
+    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery;
+
     /// <summary>Asks for <see cref="ServerStatus"/>.</summary>
     public sealed record GetServerStatus(string Backend, string Server) : IIntentQuery;
 

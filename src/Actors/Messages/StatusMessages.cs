@@ -52,11 +52,23 @@ public static class StatusMessages
     /// <summary>Asks for <see cref="ServiceReport"/>.</summary>
     public sealed record GetService : ITableQuery;
 
-    /// <summary>Whether the VIPs are served, and whether other nodes could serve them.</summary>
+    /// <summary>The snapshot of what is served, per VIP, site, backend and node. Status, metrics, the page and rollouts read it.</summary>
     /// <param name="Unserved">The faults that affect clients now.</param>
     /// <param name="Faults">The faults of all reachable nodes, including those that own no affected VIP.</param>
     public sealed record ServiceReport(ImmutableArray<ServiceFault> Unserved, ImmutableArray<ServiceFault> Faults) : INodeMessage
     {
+        /// <summary>The node that made the snapshot.</summary>
+        public string Node { get; init; } = "";
+
+        /// <summary>That node and the reachable members.</summary>
+        public ImmutableArray<string> Nodes { get; init; } = [];
+
+        /// <summary>In configuration order.</summary>
+        public ImmutableArray<SiteView> Sites { get; init; } = [];
+
+        /// <summary>In configuration order, including those of the sites.</summary>
+        public ImmutableArray<BackendView> Backends { get; init; } = [];
+
         /// <summary>The owners among the reachable nodes, by VIP name.</summary>
         public ImmutableDictionary<string, string> Owners { get; init; } = [];
 
@@ -87,7 +99,7 @@ public static class StatusMessages
         /// <summary>The VIPs that the status counts as not served because of this problem.</summary>
         public ImmutableArray<string> Vips { get; init; } = [];
 
-        /// <summary>The backend, if the problem is that it has no usable server; otherwise empty.</summary>
+        /// <summary>The backend, if the problem is that it has no usable server or folder; otherwise empty.</summary>
         public string EmptyBackend { get; init; } = "";
     }
 }

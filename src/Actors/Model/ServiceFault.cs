@@ -43,6 +43,9 @@ public enum FaultKind
 
     /// <summary>The proxy's worker has failed repeatedly. It may be serving now.</summary>
     UnstableWorker,
+
+    /// <summary>The folder of a backend cannot be read.</summary>
+    Folder,
 }
 
 /// <summary>A reason why a node does not serve some VIPs, or would not serve them as their owner.</summary>
@@ -56,6 +59,9 @@ public sealed record ServiceFault(FaultKind Kind, string Node, string Text, Immu
 
     /// <summary>The affected backend, or empty.</summary>
     public string Backend { get; init; } = "";
+
+    /// <summary>True if the node cannot serve any request to <see cref="Backend"/>.</summary>
+    public bool DisablesBackend => Kind is FaultKind.Servers or FaultKind.Folder;
 
     public string Describe() => $"{(Node.Length > 0 ? Node : string.Join(", ", Vips))} {Text}";
 }

@@ -88,7 +88,7 @@ internal static class OwnerProblems
         {
             Nodes = [.. nodes],
             Vips = [.. vips],
-            EmptyBackend = kind == FaultKind.Servers ? faults[0].Backend : "",
+            EmptyBackend = faults[0].DisablesBackend ? faults[0].Backend : "",
         };
     }
 }

@@ -54,6 +54,13 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
         }
     }
 
+    /// <summary>Scores a failure that snapshots alone do not show.</summary>
+    public void RecordFailure(string node)
+    {
+        if (settings.FlapThreshold > 0)
+            RecordFlap(_nodes, node);
+    }
+
     // A graceful leave is not a failure, nor is a restart by an operator.
     private static bool HasNewFailure(string name, NodeMember node, ClusterSnapshot before, ClusterSnapshot after)
     {

@@ -28,6 +28,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly OutsideNodes _outside;
     private readonly FlapScores _flaps;
     private readonly MoveBudget _budget;
+    private readonly SiteLosses _losses;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private ServiceSettings _settings;
     private ClusterSnapshot? _snapshot;
@@ -44,11 +45,13 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     {
         (_settings, _timings, _time, _outside) = (settings, timings, time, outside);
         (_flaps, _budget) = (new FlapScores(settings.Placement, time), new MoveBudget(settings.Placement, time));
+        _losses = new SiteLosses(time);
         _unsettledSince = time.GetTimestamp();
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
+        Receive<LossDue>(_ => OnSnapshot(_snapshot!));
         Receive<PlanNow>(_ => OnPlanTimer());
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
         Receive<AdminMessages.WhatIf>(query => Sender.Tell(Simulate(query)));
@@ -80,6 +83,9 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
             _planSince = _time.GetTimestamp();
 
         _snapshot = snapshot;
+        _losses.Observe(_settings, snapshot).ForEach(_flaps.RecordFailure);
+        if (_losses.NextDue is { } due)
+            Timers.StartSingleTimer(nameof(LossDue), new LossDue(), due);
         if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
         {
             // Reset the planning state, so that this node always makes a plan when it next becomes leader. The previous leader may have
@@ -197,7 +203,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private PlannerInput InputFrom(ClusterSnapshot snapshot)
     {
         var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandoverTimeout;
-        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.From(snapshot.Intent), _flaps, isMoving) with
+        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.From(snapshot.Intent), _flaps, isMoving, _losses) with
         {
             Now = _time.GetUtcNow(),
         };
@@ -214,6 +220,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query) => _snapshot is { } snapshot
         ? WhatIfSimulator.Simulate(query.Change, query.Node, WhatIfSimulator.WithSettings(InputFrom(snapshot), query.Settings))
         : new AdminMessages.WhatIfTable([], NoSnapshotError);
+
+    private sealed record LossDue : INodeMessage;
 
     private sealed class PlanNow : INodeMessage
     {

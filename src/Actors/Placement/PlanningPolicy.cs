@@ -12,6 +12,8 @@ namespace HaActors.Actors.Placement;
 /// </summary>
 internal static class PlanningPolicy
 {
+    private static readonly ImmutableHashSet<(string Node, string Backend)> NoLosses = [];
+
     /// <summary>
     /// Whether this node may make a plan now. That requires that a majority regards it as the leader, and that it has the latest plan and
     /// the latest state set by operator commands.
@@ -58,21 +60,20 @@ internal static class PlanningPolicy
     /// True if the moves of the active plan may still be in progress. Those moves are then treated as completed, because otherwise the next
     /// plan would undo them.
     /// </param>
+    /// <param name="losses">Null if no loss has settled.</param>
     public static PlannerInput InputFrom(
-        ClusterSnapshot snapshot, ServiceSettings settings, PlanConstraints constraints, FlapScores flaps, bool moving)
+        ClusterSnapshot snapshot, ServiceSettings settings, PlanConstraints constraints, FlapScores flaps, bool moving,
+        SiteLosses? losses = null)
     {
         var flapping = flaps.Nodes;
-        var handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot));
-        var members = snapshot.View.Nodes.Values
-            .Where(node => node.IsFullMember && snapshot.HasReported(node))
-            .Select(node => NodeOf(snapshot, node, constraints.Drains) with { IsFlapping = flapping.Contains(node.Name) })
-            .Select(node => node with { Handicaps = handicaps.GetValueOrDefault(node.Name, []) })
-            .Select(node => WithUnknownVipsMissing(node, snapshot, settings));
+        var members = MembersOf(snapshot, settings, constraints.Drains)
+            .Select(node => node with { IsFlapping = flapping.Contains(node.Name) });
         ImmutableArray<PlannerNode> ranked = [.. members, .. snapshot.View.IsAlone ? FormerMembers(snapshot, constraints.Drains) : []];
+        var owners = moving ? OwnersAfterMoves(snapshot, ranked) : snapshot.Owners();
         return new PlannerInput(
-            ranked,
+            SiteHandicaps.Add(ranked, settings, snapshot, owners, losses?.Settled ?? NoLosses),
             VipsOf(snapshot, settings),
-            moving ? OwnersAfterMoves(snapshot, ranked) : snapshot.Owners(),
+            owners,
             snapshot.Plan,
             constraints.Pins,
             snapshot.View.Self.ToString())
@@ -97,6 +98,15 @@ internal static class PlanningPolicy
             ? settings.Vips.AddRange(
                 all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ToPlanningSettings()))
             : settings.Vips;
+
+    private static IEnumerable<PlannerNode> MembersOf(ClusterSnapshot snapshot, ServiceSettings settings, ImmutableSortedSet<string> drains)
+    {
+        var handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot));
+        return snapshot.View.Nodes.Values
+            .Where(node => node.IsFullMember && snapshot.HasReported(node))
+            .Select(node => NodeOf(snapshot, node, drains) with { Handicaps = handicaps.GetValueOrDefault(node.Name, []) })
+            .Select(node => WithUnknownVipsMissing(node, snapshot, settings));
+    }
 
     // A node that has not sent its list of VIPs (its catalog) is assumed to be configured with this node's VIPs and with those that it
     // owns.
@@ -194,10 +204,8 @@ internal static class PlanningPolicy
         if (!snapshot.View.Nodes.TryGetValue(node, out var member) || !member.IsFullMember || !snapshot.HasReported(member))
             return $"{node} is not currently a cluster member";
 
-        var target = WithUnknownVipsMissing(NodeOf(snapshot, member, snapshot.Intent.Drains), snapshot, settings) with
-        {
-            Handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot)).GetValueOrDefault(node, []),
-        };
+        var members = MembersOf(snapshot, settings, snapshot.Intent.Drains);
+        var target = SiteHandicaps.Add([.. members], settings, snapshot, snapshot.Owners(), NoLosses).First(each => each.Name == node);
         return target.FitnessFor(setting) > Fitness.Doubtful ? $"{node} {target.FaultFor(setting)}" : null;
     }
 }

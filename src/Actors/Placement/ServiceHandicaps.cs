@@ -28,7 +28,7 @@ internal static class ServiceHandicaps
     }
 
     // Faults that show only in traffic never move a VIP: clients could cause them, and they would follow the VIP to its next owner.
-    // PlannerNode has separate fields for missing ports and for the backends that a VIP requires.
+    // PlannerNode has separate fields for missing ports and for the backends that a VIP requires. SiteHandicaps compares sites.
     private static Fitness FitnessWith(FaultKind kind) => kind switch
     {
         FaultKind.Provider => Fitness.Unroutable,

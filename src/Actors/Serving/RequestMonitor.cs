@@ -23,14 +23,14 @@ public sealed class RequestMonitor
     public ImmutableDictionary<string, SuccessTrend> Trends => _frontends.ToImmutableDictionary(each => each.Key, each => each.Value.Trend);
 
     /// <param name="isEmpty">
-    /// Whether a backend has no usable server. That is a fault of its own, and its failures must not count once a server is back.
+    /// Whether a backend has no usable server or folder. That is a fault of its own, and its failures must not count once it has ended.
     /// </param>
     public void Update(ServiceSettings settings, DataPlaneCounters counters, Func<string, bool> isEmpty, NodeProblems problems)
     {
         Update(
             _backends,
             from backend in settings.Backends
-            where backend.NeedsServers && !isEmpty(backend.Name)
+            where (backend.NeedsServers || backend.Http.Folder is not null) && !isEmpty(backend.Name)
             join read in counters.Backends on backend.Name equals read.Backend
             select (backend.Name, Count(read)));
         Update(
@@ -54,10 +54,15 @@ public sealed class RequestMonitor
         problems.Clear(ServiceProblems.FailedRequests, subject => !failing.ContainsKey(subject));
         foreach (var (subject, window) in failing)
         {
-            var text = $"{window.FailedPercent}% of the recent requests to {subject} failed. See pbm lb errors.";
+            var title = subject.Split(' ') is ["backend", var backend] ? Describe(ServiceMap.Of(settings), backend) : subject;
+            var text = $"{window.FailedPercent}% of the recent requests to {title} failed. See pbm lb errors.";
             problems.Raise(ServiceProblems.FailedRequests, subject, text, ProblemSeverity.Bad);
         }
     }
+
+    /// <summary>Names a backend in a sentence.</summary>
+    internal static string Describe(ServiceMap map, string backend) =>
+        map.SiteOf(backend) is null ? $"backend {backend}" : map.TitleOf(backend);
 
     private static void Update(Dictionary<string, RequestWindow> windows, IEnumerable<(string Name, RequestCounts Counts)> readings)
     {

@@ -1,4 +1,3 @@
-using System.Net;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -12,6 +11,8 @@ namespace HaActors.Actors.Serving;
 /// </summary>
 internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot snapshot)
 {
+    private readonly ServiceMap _map = ServiceMap.Of(settings);
+
     /// <summary>This node and the reachable members.</summary>
     public IEnumerable<string> Nodes => snapshot.Reports.Keys.Where(node => node == settings.Node.Name || snapshot.HasCurrentReport(node));
 
@@ -40,6 +41,9 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
             .Concat(FindBackendsWithoutServers(report))
             .Concat((report.Problems ?? []).Select(problem => Interpret(node, problem)).OfType<ServiceFault>());
     }
+
+    /// <summary>False for a frontend that an operator has drained. It is not expected to serve.</summary>
+    public bool IsOpen(FrontendSettings frontend) => snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready;
 
     private IEnumerable<ServiceFault> FindRouteFaults(ClusterMessages.NodeReport report)
     {
@@ -74,7 +78,8 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     {
         var backends = report.EmptyBackends
             ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
-        return backends.Select(name => ForBackend(new(FaultKind.Servers, report.Node, $"has no usable server in {name}", []), name));
+        return backends.Select(
+            name => ForBackend(new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", []), name));
     }
 
     private ServiceFault? Interpret(string node, StatusMessages.ReportedProblem problem)
@@ -98,8 +103,9 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                     && (missing.ConfigKey == "acme" || !HasUsableCertificate(node, each))),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the site's revision", [.. settings.Vips.Select(vip => vip.Name)]),
+            ServiceProblems.Folder => ForBackend(Fault(FaultKind.Folder, $"cannot read the folder of {_map.TitleOf(subject)}"), subject),
             ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>
-                ForBackend(Fault(FaultKind.Requests, $"fails requests to {subject}"), backend),
+                ForBackend(Fault(FaultKind.Requests, $"fails requests to {RequestMonitor.Describe(_map, backend)}"), backend),
             ServiceProblems.FailedRequests =>
                 ForFrontends(Fault(FaultKind.Requests, $"fails requests to {subject}"), each => subject == $"frontend {each.Name}"),
             _ => null,
@@ -119,18 +125,16 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     }
 
     private ServiceFault ForBackend(ServiceFault fault, string backend) =>
-        ForFrontends(fault with { Backend = backend }, frontend => frontend.Serves(backend));
+        ForFrontends(fault with { Backend = backend }, _map.FrontendsOf(backend));
 
-    // A frontend that an operator has drained is not expected to serve.
-    private ServiceFault ForFrontends(ServiceFault fault, Func<FrontendSettings, bool> isAffected)
+    private ServiceFault ForFrontends(ServiceFault fault, Func<FrontendSettings, bool> isAffected) =>
+        ForFrontends(fault, settings.Frontends.Where(isAffected));
+
+    private ServiceFault ForFrontends(ServiceFault fault, IEnumerable<FrontendSettings> affected)
     {
-        var frontends = settings.Frontends
-            .Where(frontend => isAffected(frontend) && snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready).ToList();
-        var binds = frontends.SelectMany(frontend => frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])).ToList();
-        var vips = from vip in settings.Vips
-                   where vip.Requires.Contains(fault.Backend)
-                       || vip.Addresses.Any(prefix => binds.Exists(bind => bind.Overlaps(new IPEndPoint(prefix.Address, bind.Port))))
-                   select vip.Name;
+        var frontends = affected.Where(IsOpen).ToList();
+        var reached = frontends.SelectMany(_map.VipsOf).Select(vip => vip.Name).ToHashSet();
+        var vips = settings.Vips.Where(vip => vip.Requires.Contains(fault.Backend) || reached.Contains(vip.Name)).Select(vip => vip.Name);
         return fault with { Vips = [.. vips], Frontends = [.. frontends.Select(frontend => frontend.Name)] };
     }
 }

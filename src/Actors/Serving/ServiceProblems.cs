@@ -29,6 +29,9 @@ public static class ServiceProblems
     /// <summary>The node knows of a revision that conflicts with its own.</summary>
     public const string RevisionFork = "revision-fork";
 
+    /// <summary>A backend's folder cannot be read. Subject: the backend's name.</summary>
+    public const string Folder = "folder";
+
     /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
     public const string FailedRequests = "failed-requests";
 }

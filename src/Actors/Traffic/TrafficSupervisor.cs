@@ -329,7 +329,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     private void ForwardKill(AdminMessages.KillSessions command)
     {
-        var killed = _services.DataPlane.KillSessions(command.Which);
+        var killed = (command.Parts ?? [command.Which]).Sum(filter => _services.DataPlane.KillSessions(filter));
         _log.Info("{0} sessions ended by an operator: {1}", killed, command.Which);
         var text = killed > 0 ? $"{killed} sessions ended" : "there is no such session on this node";
         Sender.Tell(new AdminMessages.ChangeResult(killed > 0, text) { IsRedundant = killed == 0 });

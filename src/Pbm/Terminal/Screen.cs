@@ -1,3 +1,5 @@
+using HaActors.PbmProtocol;
+
 namespace HaActors.Pbm.Terminal;
 
 /// <summary>
@@ -19,8 +21,10 @@ internal sealed record Screen(int Width, int Height, bool HasColours)
                 && Environment.GetEnvironmentVariable("TERM") is not (null or "dumb"));
 
     /// <summary>Formats a node's reply. Tables are fitted to the screen; other text is unchanged.</summary>
-    public string FormatReply(string reply) =>
-        TextTable.Parse(reply) is { } table ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow) : reply;
+    public string FormatReply(Answer reply) =>
+        reply.Table is { } table && table.Rows.All(row => row.Count == table.Head.Count)
+            ? TableLayout.Fit(table, this, DateTimeOffset.UtcNow)
+            : reply.Text;
 
     /// <summary>Colours a state as HAProxy's stats page does: red for down, green for healthy.</summary>
     /// <param name="padded">The same text with its padding.</param>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm.Terminal;
 

@@ -60,11 +60,13 @@ internal sealed class SitesOnPage : IDisposable
 
         Request("h3", "http://wiki.example.com:8090/{start,start,start,start}");
         await alice.WaitForTextAsync($"{Row("wiki")} .cache", "75 % from cache");
-        await alice.WaitForTextAsync("#servers tr.backend:has-text('site-wiki') .cache", "75 % from cache");
+        await alice.OpenAsync("site", "wiki.example.com");
+        await alice.WaitForTextAsync("#details .pool .cache", "75 % from cache");
+        await alice.Page.Keyboard.PressAsync("Escape");
 
         await alice.Page.FillAsync("#filter", "store.example");
         Assert.Equal(["shop.example.com"], await alice.Page.Locator("#sites tbody .subject[data-kind=site]").AllTextContentsAsync());
-        Assert.Equal(["site-shop_example_com"], await alice.Page.Locator("#servers .subject[data-kind=backend]").AllTextContentsAsync());
+        Assert.Equal(["10.77.0.11:8081", "10.77.0.13:8081"], await alice.Page.Locator("#servers .subject").AllTextContentsAsync());
         await alice.Page.FillAsync("#filter", "");
         _visitor = StartOn("h1", [.. Curl, "--rate", "20/s", $"{Shop}/products?page=[1-6000]"]);
     }
@@ -72,12 +74,16 @@ internal sealed class SitesOnPage : IDisposable
     public async Task CheckDeadServerAsync(BrowserSession alice)
     {
         _server.Kill();
+        await alice.WaitForTextAsync("#verdict > :first-child", "2 of 3 sites served");
         await alice.WaitForTextAsync(
-            "#verdict > :first-child", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
-        Assert.DoesNotContain("site-", await alice.Page.TextContentAsync("#verdict"));
+            "#verdict > :nth-child(2)", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
+        await alice.WaitForTextAsync("#events li", "(blog.example.com, wiki.example.com)");
+        Assert.DoesNotContain("site-", await alice.Page.TextContentAsync("body"));
         await alice.WaitForTextAsync("#sites tbody tr:first-child", "blog.example.com down");
         await alice.WaitForTextAsync(Row("wiki"), "degraded");
-        await alice.WaitForTextAsync("#servers tr.backend:has-text('site-blog') .latency", "Latency –");
+        await alice.OpenAsync("site", "blog.example.com");
+        await alice.WaitForTextAsync("#details .pool .latency", "Latency –");
+        await alice.Page.Keyboard.PressAsync("Escape");
 
         Request("h1", $"{Blog}/post");
         await alice.OpenAsync("errors", "site blog.example.com");

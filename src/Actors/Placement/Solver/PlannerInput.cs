@@ -161,7 +161,9 @@ public enum Fitness
     /// <summary>Weight 0.</summary>
     ZeroWeight,
 
-    /// <summary>The node may be unable to claim the provider's route. This is the worst fitness at which a pin applies.</summary>
+    /// <summary>
+    /// The node may be unable to claim the provider's route, or serves fewer sites than another. The worst fitness at which a pin applies.
+    /// </summary>
     Doubtful,
 
     /// <summary>Unreachable from the cluster, possibly dead.</summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
@@ -63,5 +64,5 @@ public sealed record ServerCandidate(ServerSettings Settings, HealthState State,
     /// Whether the server accepts non-sticky sessions. As in HAProxy, a server accepts none if its weight is 0 or its check reports
     /// draining.
     /// </summary>
-    public bool AcceptsNewSessions => State.AcceptsNewSessions() && Admin == AdminState.Ready && Weight > 0;
+    public bool AcceptsNewSessions => ServerConditions.Of(State, Admin, Weight) == ServerCondition.Usable;
 }

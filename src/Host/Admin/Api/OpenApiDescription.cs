@@ -17,6 +17,7 @@ internal sealed class OpenApiDescription
         ["cluster show"] = typeof(MemberRow),
         ["status show"] = typeof(StatusRow),
         ["site show"] = typeof(SiteRow),
+        ["server show"] = typeof(AddressRow),
         ["vip show"] = typeof(AdminMessages.VipRow),
         ["vip explain"] = typeof(AdminMessages.ExplainRow),
         ["vip plan"] = typeof(AdminMessages.WhatIfRow),

@@ -17,7 +17,7 @@ internal sealed partial class CacheConsole(NodeConsole console)
         {
             try
             {
-                var purge = Select(url, prefix, site, backend, all);
+                var purge = Select(url, prefix, site, console.Names.ResolveBackend(backend), all);
                 if (console.Settings.Backends.All(known => known.Http.Cache is null))
                     return new CommandResult(false, "no backend has a cache; add cache { } to a site or a backend");
                 var command = new CacheMessages.Purge([.. WithAliases(purge)]);

@@ -24,6 +24,9 @@ public sealed record CommandResult(bool Ok, string Text)
     /// <summary>For a refusal that an operator at a terminal can overrule; otherwise null.</summary>
     public Confirmation? Confirmation { get; init; }
 
+    /// <summary>The cells of the text, if it is a table for a terminal.</summary>
+    public TextTable? Table { get; init; }
+
     /// <summary>The nodes that may be serving clients and have not confirmed the change. The text names them too.</summary>
     public ImmutableArray<string> Unreached { get; init; } = [];
 }

@@ -16,6 +16,7 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
     public Task<CommandResult> ShowAsync(string site, string frontend, string backend, string view, string output) =>
         console.ExecuteAsync(output, async format =>
         {
+            backend = console.Names.ResolveBackend(backend);
             var backends = new SiteIndex(console.Settings.Sites).Find(site.ToLowerInvariant())?.Backends;
             if (site.Length > 0 && backends is null)
                 return new CommandResult(false, $"-site {site}: no such site");
@@ -29,8 +30,8 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
                 .Where(group => backend.Length == 0 || group.Key.Backend == backend);
             return view switch
             {
-                "summary" => new CommandResult(true, Rows.Render([.. Summarize(groups)], format)),
-                "requests" => new CommandResult(true, Rows.Render([.. GetLatestRequests(groups).Take(MaxRequests)], format)),
+                "summary" => console.Render([.. Summarize(groups)], format),
+                "requests" => console.Render([.. GetLatestRequests(groups).Take(MaxRequests)], format),
                 _ => new CommandResult(false, $"-view {view}: must be summary or requests"),
             };
         });

@@ -1,6 +1,9 @@
 using System.Globalization;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Health;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -8,14 +11,13 @@ namespace HaActors.Host.Admin.Commands;
 internal static class HealthMatrix
 {
     /// <summary>Renders the matrix as aligned columns. Unlike the JSON output, it omits some details of each node's result.</summary>
-    public static string ToTable(IReadOnlyCollection<AdminMessages.HealthRow> rows)
+    public static TextTable ToTable(IReadOnlyCollection<AdminMessages.HealthRow> rows, ServiceMap names)
     {
         var nodes = rows.Select(row => row.Node).Distinct().Order(StringComparer.Ordinal).ToArray();
-        return Rows.AlignColumns(
-            ["server", .. nodes],
-            rows.GroupBy(row => $"{row.Backend}/{row.Server}")
-                .Select(
-                    server => (string[])[server.Key, .. nodes.Select(node => FormatCell(server.FirstOrDefault(row => row.Node == node)))]));
+        var lines = from server in rows.GroupBy(row => (row.Backend, row.Server))
+                    let cells = nodes.Select(node => FormatCell(server.FirstOrDefault(row => row.Node == node)))
+                    select cells.Prepend(names.Describe(server.Key.Backend, server.Key.Server)).Select(PrintableText.From).ToArray();
+        return new(["server", .. nodes], [.. lines]);
     }
 
     /// <summary>

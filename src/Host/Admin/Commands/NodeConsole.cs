@@ -25,7 +25,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 {
     /// <summary>The tables that can be shown.</summary>
     public static readonly string[] Subjects =
-        ["status", "site", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery", "cache"];
+    [
+        "status", "site", "server", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery",
+        "cache",
+    ];
 
     private const int VipHistoryLength = 20;
     private const int MaxEvents = 2000;
@@ -64,8 +67,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// </param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
-        "status" => Render((await GetFindingsAsync()).Select(StatusRow.From).ToArray(), format),
+        "status" => Render(StatusRow.From(await GetFindingsAsync(), format), format),
         "site" => Render(await SiteTable.ReadAsync(this), format),
+        "server" => Render(await AddressTable.ReadAsync(this), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
         "lb" => Render(await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance), format),
@@ -112,13 +116,15 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     private async Task<IReadOnlyList<Finding>> GetObservedFindingsAsync() => StatusSummary.CollectFindings(
         (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
         (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
-        (await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
-        (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows,
-        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows,
-        Settings.Sites);
+        await GetServiceWithCertificatesAsync(),
+        (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
+        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows);
 
     /// <summary>The settings that the actors use, including the servers that were discovered or added at run time.</summary>
     public ServiceSettings Settings => reloader.Active.Effective;
+
+    /// <summary>Translates between generated names and those that the operator wrote.</summary>
+    public ServiceMap Names => ServiceMap.Of(Settings);
 
     /// <summary>Returns the status of the discovery sources, which supply servers that are not listed in the configuration.</summary>
     public async Task<IReadOnlyCollection<ServerMessages.SourceRow>> GetSourcesAsync() => ReferenceEquals(Settings, reloader.Active.Current)
@@ -138,7 +144,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         return result;
     }
 
-    /// <summary>Sets a server's admin state or weight on all nodes. An empty server name selects all servers of the backend.</summary>
+    /// <summary>Sets a server's admin state or weight on all nodes. See <see cref="ServiceMap.SelectServers"/>.</summary>
     /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>
     /// <param name="weight">0-256, or the word "configured" for the weight in the configuration; empty leaves it unchanged.</param>
     public Task<CommandResult> SetServerAsync(string backend, string server, string state, string weight)
@@ -159,8 +165,15 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         ExecuteAsync(output, async format =>
         {
             var filter = new SessionFilter(null, NullIfEmpty(frontend), NullIfEmpty(backend), NullIfEmpty(server));
-            var sessions = await Ask<AdminMessages.SessionTable>(new AdminMessages.GetSessions(filter));
-            return Render(sessions.Rows, format) with { Warning = sessions.Warning };
+            List<AdminMessages.SessionTable> tables = [];
+            foreach (var each in Expand(filter))
+                tables.Add(await Ask<AdminMessages.SessionTable>(new AdminMessages.GetSessions(each)));
+            var rows = tables.SelectMany(table => table.Rows).OrderByDescending(row => row.Age).ToList();
+            var all = new AdminMessages.SessionTable([.. rows.Take(RowLimitedReply.MaxRows)])
+            {
+                IsTruncated = rows.Count > RowLimitedReply.MaxRows || tables.Exists(table => table.IsTruncated),
+            };
+            return Render(all.Rows, format) with { Warning = all.Warning };
         });
 
     /// <summary>Kills open sessions of this node.</summary>
@@ -173,7 +186,25 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         if (filter == new SessionFilter())
             return FailureTask("specify the sessions with -id, -frontend, -backend or -server");
         var subject = id.Length > 0 ? $"session {id}" : JoinNames(backend.Length > 0 ? backend : frontend, server);
-        return ApplyChangeAsync(subject, new AdminMessages.KillSessions(filter));
+        var parts = Expand(filter).ToList();
+        return ApplyChangeAsync(subject, new AdminMessages.KillSessions(filter) { Parts = parts.Contains(filter) ? null : [.. parts] });
+    }
+
+    /// <summary>Replaces a filter by site, address or host with one for each backend or server that it selects.</summary>
+    private IEnumerable<SessionFilter> Expand(SessionFilter filter)
+    {
+        var backends = Names.SelectBackends(filter.Backend ?? "");
+        if (filter.Server is null && backends.Count > 0)
+            return backends.Select(backend => filter with { Backend = backend });
+
+        var servers = filter.Backend is null
+            ? Names.SelectAddress(filter.Server ?? "")
+            : Names.SelectServers(filter.Backend, filter.Server ?? "");
+
+        // A name wins over a host of the same spelling.
+        return filter.Backend is null && Settings.Backends.Any(backend => backend.Servers.Any(server => server.Name == filter.Server))
+            ? [filter]
+            : servers.Select(each => filter with { Backend = each.Backend, Server = each.Server.Name }).DefaultIfEmpty(filter);
     }
 
     /// <summary>Bans a client network on all nodes.</summary>
@@ -254,6 +285,15 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public Task<StatusMessages.ServiceReport> GetServiceAsync() => Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService());
 
+    /// <summary>Like <see cref="GetServiceAsync"/>, with the condition of each site's certificate.</summary>
+    public async Task<StatusMessages.ServiceReport> GetServiceWithCertificatesAsync()
+    {
+        var service = await GetServiceAsync();
+        return service.Sites.IsEmpty
+            ? service
+            : SiteTable.AddCertificates(service, await Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance));
+    }
+
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
     public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>
     {
@@ -278,6 +318,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
                 return Failure("-key and -server require -backend");
             if (backend.Length == 0)
                 return Render((await Ask<AdminMessages.StickTables>(AdminMessages.GetStickTables.Instance)).Rows, format);
+            backend = Names.ResolveBackend(backend);
+            server = Names.ResolveServer(backend, server);
             var entries =
                 await Ask<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries(backend, NullIfEmpty(key), NullIfEmpty(server)));
             return entries.Failure is { } failure ? Failure(failure) : Render(entries.Rows, format) with { Warning = entries.Warning };
@@ -405,16 +447,17 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public Task<T> Ask<T>(INodeQuery query) => guardian.AskAsync<T>(query, limit);
 
-    private static CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
-        format == RowFormat.Table ? new CommandResult(true, HealthMatrix.ToTable(table.Rows)) : Render(table.Rows, format);
+    /// <summary>Renders rows with the names that the operator wrote.</summary>
+    public CommandResult Render<T>(IReadOnlyCollection<T> rows, RowFormat format) => Rows.ToResult(rows, format, Names);
 
-    private static CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
+    private CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
+        format == RowFormat.Table ? Rows.ToResult(HealthMatrix.ToTable(table.Rows, Names)) : Render(table.Rows, format);
+
+    private CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
     {
         Warning = table.CutOff.IsEmpty ? null : $"The sessions of unreachable nodes are unknown: {string.Join(", ", table.CutOff)}.",
     };
 
-    private static CommandResult Render(ClientMessages.BanTable table, RowFormat format) =>
+    private CommandResult Render(ClientMessages.BanTable table, RowFormat format) =>
         Render(table.Rows, format) with { Warning = table.Warning };
-
-    private static CommandResult Render<T>(IReadOnlyCollection<T> rows, RowFormat format) => new(true, Rows.Render(rows, format));
 }

@@ -90,7 +90,7 @@ internal sealed partial class Reloader
     public void ClearApplyCallback(ApplySettings apply) => Interlocked.CompareExchange(ref _apply, null, apply);
 
     /// <summary>Shows the values set explicitly in the active configuration, with secrets hidden.</summary>
-    public CommandResult Show(RowFormat format) => new(true, Rows.Render(Secrets.Hide(_loaded.Written).ToArray(), format));
+    public CommandResult Show(RowFormat format) => Rows.ToResult(Secrets.Hide(_loaded.Written).ToArray(), format);
 
     /// <summary>
     /// Like <see cref="ReloadAsync"/>, but retries after a cluster rejoin, because the sender of a signal sees no error and would not

@@ -42,8 +42,7 @@ internal sealed class RouteConsole(NodeConsole console)
                 return new CommandResult(false, $"Frontend {settings.Name} on port {uri.Port} expects {(isTls ? "http" : "https")} URLs.");
             if (settings.Kernel is not null)
             {
-                return new CommandResult(
-                    true, Rows.Render<RouteStep>([new("frontend", settings.Name), new("backend", settings.Backend)], format));
+                return Rows.ToResult<RouteStep>([new("frontend", settings.Name), new("backend", settings.Backend)], format);
             }
 
             var destination = new IPEndPoint(address ?? bind.Address, uri.Port);
@@ -52,7 +51,7 @@ internal sealed class RouteConsole(NodeConsole console)
             var route = await console.Ask<DiagnosisMessages.Route>(new DiagnosisMessages.TraceRoute(query));
             // Show the client address as the first step. Rules may depend on it, and the caller may not know that a default address was
             // used.
-            return new CommandResult(true, Rows.Render(route.Steps.Insert(0, new RouteStep("client", $"{source}")), format));
+            return Rows.ToResult(route.Steps.Insert(0, new RouteStep("client", $"{source}")), format);
         });
 
     /// <summary>Lists the ports, host names, certificates and rules of each frontend.</summary>
@@ -65,7 +64,7 @@ internal sealed class RouteConsole(NodeConsole console)
                        certificates.Rows.Where(row => row.Key.StartsWith($"ha.frontends.{frontend.Name}.", StringComparison.Ordinal)))
                    from text in fact.Texts
                    select new FrontendRow(frontend.Name, fact.Kind, text);
-        return new CommandResult(true, Rows.Render([.. rows], format));
+        return Rows.ToResult([.. rows], format);
     });
 
     private static IEnumerable<(string Kind, IEnumerable<string> Texts)> Describe(

@@ -2,7 +2,9 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using HaActors.Actors.Model;
 using HaActors.Net.Common;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -29,12 +31,17 @@ internal static class Rows
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    public static string Render<T>(IReadOnlyCollection<T> rows, RowFormat format) => format switch
+    /// <param name="names">
+    /// Replaces the generated names in the columns Backend, Server and Name with those that the operator wrote. JSON keeps them.
+    /// </param>
+    public static CommandResult ToResult<T>(IReadOnlyCollection<T> rows, RowFormat format, ServiceMap? names = null) => format switch
     {
-        RowFormat.Json => ToJson(rows),
-        RowFormat.Html => ToHtml(rows),
-        _ => ToTable(rows),
+        RowFormat.Json => new(true, ToJson(rows)),
+        RowFormat.Html => new(true, ToHtml(ToCells(rows, names))),
+        _ => ToResult(ToCells(rows, names)),
     };
+
+    public static CommandResult ToResult(TextTable table) => new(true, AlignColumns(table)) { Table = table };
 
     /// <summary>An array of flat objects, one per line.</summary>
     public static string ToJson<T>(IReadOnlyCollection<T> rows) =>
@@ -46,31 +53,41 @@ internal static class Rows
         : string.Join("  ", typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance).Select(c => FormatCell(c.GetValue(row))));
 
     /// <summary>Formats the rows as aligned columns with a header line.</summary>
-    public static string ToTable<T>(IReadOnlyCollection<T> rows)
+    public static string ToTable<T>(IReadOnlyCollection<T> rows) => AlignColumns(ToCells(rows, null));
+
+    private static TextTable ToCells<T>(IReadOnlyCollection<T> rows, ServiceMap? names)
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
-        return AlignColumns(
-            [.. columns.Select(c => JsonNamingPolicy.CamelCase.ConvertName(c.Name))],
-            rows.Select(row => columns.Select(c => FormatCell(c.GetValue(row))).ToArray()));
+        var backendColumn = Array.Find(columns, column => column.Name == "Backend");
+        return new([.. columns.Select(column => JsonNamingPolicy.CamelCase.ConvertName(column.Name))], [.. rows.Select(CellsOf)]);
+
+        string[] CellsOf(T row)
+        {
+            var backend = backendColumn?.GetValue(row) as string ?? "";
+            return [.. columns.Select(column => FormatCell((column.Name, column.GetValue(row)) switch
+            {
+                ("Backend" or "Name", string name) when names is not null && name == backend => names.TitleOf(backend),
+                ("Server" or "Name", string name) when names is not null => names.TitleOf(backend, name),
+                (_, var value) => value,
+            }))];
+        }
     }
 
     /// <summary>Pads each column to the width of its widest cell.</summary>
-    public static string AlignColumns(string[] head, IEnumerable<string[]> rows)
+    private static string AlignColumns(TextTable table)
     {
-        string[][] lines = [head, .. rows.Select(row => row.Select(PrintableText.From).ToArray())];
-        var widths = head.Select((_, i) => lines.Max(l => l[i].Length)).ToArray();
+        IReadOnlyList<string>[] lines = [table.Head, .. table.Rows];
+        var widths = table.Head.Select((_, i) => lines.Max(line => line[i].Length)).ToArray();
         return string.Join('\n', lines.Select(line => string.Join("  ", line.Select((cell, i) => cell.PadRight(widths[i]))).TrimEnd()));
     }
 
     /// <summary>Renders an HTML table with encoded cells.</summary>
-    public static string ToHtml<T>(IReadOnlyCollection<T> rows)
+    private static string ToHtml(TextTable table)
     {
-        var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
+        return $"<table>\n{Line("th", table.Head)}{string.Concat(table.Rows.Select(row => Line("td", row)))}</table>\n";
+
         static string Line(string element, IEnumerable<string> cells) =>
             $"<tr>{string.Concat(cells.Select(cell => $"<{element}>{HtmlEncoder.Default.Encode(cell)}</{element}>"))}</tr>\n";
-        var head = Line("th", columns.Select(c => JsonNamingPolicy.CamelCase.ConvertName(c.Name)));
-        return "<table>\n"
-            + $"{head}{string.Concat(rows.Select(row => Line("td", columns.Select(c => FormatCell(c.GetValue(row))))))}</table>\n";
     }
 
     private static string FormatCell(object? value) => value switch

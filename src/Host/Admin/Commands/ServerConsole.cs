@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Akka.Actor;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config.Values;
 using HaActors.Net.Discovery;
 using HaActors.Net.Model;
@@ -27,8 +29,8 @@ internal sealed class ServerConsole(NodeConsole console)
         {
             var entry = ServerEntry.Create(server, address)
                 .WithOptions(options.Where(option => option.Value.Length > 0).Select(option => $"{option.Key}={option.Value}"));
-            return await console.ApplyChangeAsync(
-                $"{backend}/{server}", new ServerMessages.AddServer(backend, entry, AdminStates.Parse(state)));
+            var command = new ServerMessages.AddServer(console.Names.ResolveBackend(backend), entry, AdminStates.Parse(state));
+            return await console.ApplyChangeAsync($"{backend}/{server}", command);
         }
         catch (FormatException e)
         {
@@ -41,8 +43,9 @@ internal sealed class ServerConsole(NodeConsole console)
     {
         try
         {
-            var target = address == "configured" ? null : ServerEntry.Create(server, address);
-            return await console.ApplyChangeAsync($"{backend}/{server}", new ServerMessages.SetAddress(backend, server, target));
+            var (inBackend, name) = Resolve(backend, server);
+            var target = address == "configured" ? null : ServerEntry.Create(name, address);
+            return await console.ApplyChangeAsync($"{backend}/{server}", new ServerMessages.SetAddress(inBackend, name, target));
         }
         catch (FormatException e)
         {
@@ -65,16 +68,50 @@ internal sealed class ServerConsole(NodeConsole console)
             if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
                 return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
 
+            (backend, server) = Resolve(backend, server);
             var status = await GetStatusAsync(backend, server);
             if (wait == "no" || !status.IsAdded)
                 return await RemoveAsync(backend, server);
             if (status.Admin == AdminState.Ready && await console.SetServerAsync(backend, server, "drain", "") is { Ok: false } refused)
                 return refused;
             var removal = new ServerMessages.RemoveServer(backend, server) { IfDrainedAt = status.Version };
-            return await WaitUntilIdleAsync(removal, maxWait, progress, stop) is { } busy
+            return await WaitUntilIdleAsync($"{backend}/{server}", [(backend, server)], IsDrainedAsync, maxWait, progress, stop) is { } busy
                 ? new CommandResult(false, $"{backend}/{server} {busy} after {timeout} and stays drained. Use -wait no to remove it now.")
                 : await console.ApplyChangeAsync($"{backend}/{server}", removal);
+
+            async Task<bool> IsDrainedAsync() => (await GetStatusAsync(backend, server)).IsStillDrained(status.Version);
         });
+
+    /// <summary>Drains an address or a host in all sites and backends, and optionally waits until it has no sessions.</summary>
+    /// <param name="wait">yes or no.</param>
+    public Task<CommandResult> DrainAsync(string address, string wait, string timeout, Action<string> progress, CancellationToken stop) =>
+        console.ExecuteAsync(async () =>
+        {
+            if (wait is not ("yes" or "no"))
+                return new CommandResult(false, $"-wait {wait}: must be yes or no");
+            if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
+                return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
+
+            var servers = console.Names.SelectAddress(address).Select(each => (each.Backend, each.Server.Name)).ToHashSet();
+            var warning = servers.Count == 0 ? null : WarnOfLastServers(await console.GetServiceAsync(), servers);
+            var drained = await console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, true));
+            if (!drained.Ok || wait == "no")
+                return drained with { Warning = drained.Ok ? warning : null };
+
+            progress(warning is null ? drained.Text : $"{drained.Text}\n{warning}");
+            var busy = await WaitUntilIdleAsync(address, servers, IsDrainedAsync, maxWait, progress, stop);
+            if (!await IsDrainedAsync())
+                return new CommandResult(false, $"{address} is no longer drained: a later command has undone the drain");
+            return busy is null
+                ? drained with { Text = $"{address} has no sessions" }
+                : new CommandResult(false, $"{address} {busy} after {timeout} and stays drained.");
+
+            async Task<bool> IsDrainedAsync() => (await Task.WhenAll(servers.Select(each => GetStatusAsync(each.Backend, each.Name))))
+                .All(each => each.Admin != AdminState.Ready);
+        });
+
+    public Task<CommandResult> UndrainAsync(string address) =>
+        console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, false));
 
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
     public Task<ServerMessages.ServerStatus> GetStatusAsync(string backend, string server) =>
@@ -82,28 +119,47 @@ internal sealed class ServerConsole(NodeConsole console)
 
     /// <summary>A server's open sessions on all nodes.</summary>
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
-    public async Task<long> CountSessionsAsync(string backend, string server) => CountSessions(await GetServersAsync(), backend, server);
+    public async Task<long> CountSessionsAsync(string backend, string server) =>
+        CountSessions(await GetServersAsync(), [(backend, server)]);
 
-    private static long CountSessions(AdminMessages.ServerTable table, string backend, string server) =>
-        table.Rows.Where(row => row.Backend == backend && row.Server == server).Sum(row => row.Sessions);
+    private static long CountSessions(AdminMessages.ServerTable table, HashSet<(string, string)> servers) =>
+        table.Rows.Where(row => servers.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
+
+    private static string? WarnOfLastServers(StatusMessages.ServiceReport service, HashSet<(string, string)> servers)
+    {
+        var emptied = service.Backends.Where(backend =>
+            backend.Servers.Where(server => server.Condition == ServerCondition.Usable).ToList() is { Count: > 0 } usable
+            && usable.TrueForAll(server => servers.Contains((backend.Name, server.Name)))).Select(backend => backend.Title).ToList();
+        return emptied.Count == 0 ? null : $"No other server is usable for {NameList.Format(emptied)}. New clients are not served there.";
+    }
+
+    private (string Backend, string Server) Resolve(string backend, string server)
+    {
+        var name = console.Names.ResolveBackend(backend);
+        return (name, console.Names.ResolveServer(name, server));
+    }
 
     private Task<AdminMessages.ServerTable> GetServersAsync() => console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance);
 
-    /// <returns>Null once the server is idle or a later command has made the removal obsolete; otherwise why it is not idle.</returns>
+    /// <returns>Null once the servers are idle or a later command has ended the drain; otherwise why they are not idle.</returns>
     private async Task<string?> WaitUntilIdleAsync(
-        ServerMessages.RemoveServer removal, TimeSpan maxWait, Action<string> progress, CancellationToken stop)
+        string title,
+        HashSet<(string, string)> servers,
+        Func<Task<bool>> isDrained,
+        TimeSpan maxWait,
+        Action<string> progress,
+        CancellationToken stop)
     {
-        var (backend, server) = removal;
         var start = Stopwatch.GetTimestamp();
         var last = -1L;
         var idle = 0;
-        while (idle < IdlePolls && (await GetStatusAsync(backend, server)).IsStillDrained(removal.IfDrainedAt!.Value))
+        while (idle < IdlePolls && await isDrained())
         {
             await Task.Delay(PollInterval, stop);
             var table = await GetServersAsync();
-            var sessions = CountSessions(table, backend, server);
+            var sessions = CountSessions(table, servers);
             if (sessions != last)
-                progress($"Draining {backend}/{server}: {sessions} sessions");
+                progress($"Draining {title}: {sessions} sessions");
             last = sessions;
             idle = sessions == 0 && table.CutOff.IsEmpty ? idle + 1 : 0;
             if (idle == 0 && Stopwatch.GetElapsedTime(start) >= maxWait)

@@ -1,74 +1,135 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Net.Model;
+using HaActors.Actors.Model;
 
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>Reports each dead address once, with the sites and backends that it affects, however many of them share it.</summary>
+/// <summary>
+/// Reports the servers that get no clients. Each dead address appears once, with the sites and backends that it affects, however many of
+/// them share it.
+/// </summary>
 internal sealed class ServerFindings
 {
     // More findings than this probably have a common cause, and are merged.
     private const int MaxFindings = 3;
     private const int MaxNames = 3;
 
-    private readonly List<AdminMessages.ServerRow> _down;
-    private readonly List<string> _emptyBackends;
-    private readonly HashSet<string> _emptied;
-    private readonly Dictionary<string, (string Site, string Prefix)> _paths;
+    private readonly StatusMessages.ServiceReport _service;
+    private readonly List<Member> _servers;
+    private readonly List<Member> _down;
+    private readonly HashSet<string> _explained;
 
-    public ServerFindings(IReadOnlyCollection<AdminMessages.ServerRow> servers, IEnumerable<SiteSettings> sites)
+    public ServerFindings(StatusMessages.ServiceReport service)
     {
-        _down = [.. servers.Where(IsDown)];
-        _emptyBackends = [.. servers.GroupBy(server => server.Backend).Where(all => !all.Any(IsUsable)).Select(all => all.Key)];
-        _emptied = [.. _emptyBackends.Intersect(_down.Select(server => server.Backend))];
-        _paths = sites.SelectMany(site => site.Paths, (site, path) => (path.Backend, (site.Name, path.Prefix))).ToDictionary();
+        _service = service;
+        _servers = [.. service.Backends.SelectMany(backend => backend.Servers, (backend, server) => new Member(backend, server))];
+        _down = _servers.FindAll(each => each.Server.Condition == ServerCondition.Down);
+        _explained =
+        [
+            .. _down.Select(each => each.Backend).Where(backend => backend.IsEmpty).Select(backend => backend.Name),
+            .. service.Sites.SelectMany(site => site.Backends).Where(backend => !backend.Servers.IsEmpty).Select(backend => backend.Name),
+        ];
     }
 
-    public static bool IsDown(AdminMessages.ServerRow server) => server is { Admin: "ready", State: "down" or "going-up" };
+    /// <summary>True if the problem only repeats a consequence that <see cref="Find"/> reports.</summary>
+    public bool Explains(StatusMessages.ProblemRow problem) => _explained.Contains(problem.EmptyBackend);
 
-    /// <summary>Whether the server is available for new clients.</summary>
-    public static bool IsUsable(AdminMessages.ServerRow server) =>
-        server is { Admin: "ready", State: not ("down" or "going-up" or "draining" or "standby") };
+    public IEnumerable<Finding> Find() => FindDeadServers()
+        .Concat(FindEmptyBackends())
+        .Concat(FindFailingPeers())
+        .Concat(FindWithdrawn(ServerCondition.Draining, "draining"))
+        .Concat(FindWithdrawn(ServerCondition.Maintenance, "in maintenance"));
 
-    /// <summary>True if the problem only repeats a consequence that <see cref="Find"/> reports with its cause.</summary>
-    public bool Explains(StatusMessages.ProblemRow problem) => _emptied.Contains(problem.EmptyBackend);
+    /// <summary>Omits the paths of a site that is listed itself.</summary>
+    private static string ListNames(IEnumerable<BackendView> backends)
+    {
+        var all = backends.Select(backend => backend.Title).ToHashSet();
+        return NameList.Format(backends.Select(backend => all.Contains(backend.Site) ? backend.Site : backend.Title), MaxNames);
+    }
 
-    public IEnumerable<Finding> Find()
+    private static StatusLevel LevelOf(BackendView backend) =>
+        backend is { IsEmpty: true, ServesClients: false } ? StatusLevel.Bad : StatusLevel.Warning;
+
+    private static Finding About(List<Member> servers, StatusLevel level, string text, string since)
+    {
+        var titles = servers.Select(each => each.Title).Distinct().ToList();
+        var kind = servers.TrueForAll(each => each.IsKnownByAddress) ? "address" : "server";
+        return new Finding(level, kind, text, since, string.Join(' ', servers.Select(each => each.Key)))
+        {
+            Titles = string.Join(' ', titles),
+        };
+    }
+
+    private static Finding Describe(List<Member> down)
+    {
+        var backends = down.Select(each => each.Backend).DistinctBy(backend => backend.Name).ToList();
+        (string Text, List<BackendView> Backends)[] effects =
+        [
+            ("unavailable", backends.FindAll(backend => LevelOf(backend) == StatusLevel.Bad)),
+            ("unavailable on this node", backends.FindAll(backend => backend is { IsEmpty: true, ServesClients: true })),
+            ("degraded", backends.FindAll(backend => !backend.IsEmpty)),
+        ];
+        var texts = effects.Where(each => each.Backends.Count > 0).Select(each => $"{ListNames(each.Backends)} {each.Text}");
+        return About(
+            down,
+            backends.Max(LevelOf),
+            $"{NameList.Format(down.Select(each => each.Server.Address), MaxNames)} down ({string.Join("; ", texts)})",
+            DisplayText.Format(down.Min(each => each.Server.Since)));
+    }
+
+    private IEnumerable<Finding> FindDeadServers()
     {
         // Addresses that serve the same backends share a finding.
-        var groups = _down.GroupBy(AddressOf)
-            .GroupBy(address => string.Join(' ', address.Select(server => server.Backend)))
+        var groups = _down.GroupBy(each => each.Server.Address)
+            .GroupBy(address => string.Join(' ', address.Select(each => each.Backend.Name)))
             .Select(addresses => addresses.SelectMany(address => address).ToList())
             .ToList();
-        var causes = groups.Count > MaxFindings ? [Describe(_down)] : groups.Select(Describe);
-        return causes.Concat(_emptyBackends.Except(_emptied)
-            .Select(backend => new Finding(StatusLevel.Bad, "backend", $"{NameOf(backend)} has no server", "", backend)));
+        return groups.Count > MaxFindings ? [Describe(_down)] : groups.Select(Describe);
     }
 
-    private static string AddressOf(AdminMessages.ServerRow server) =>
-        server.Address.Length > 0 ? server.Address : $"{server.Backend}/{server.Server}";
+    /// <summary>Finds the backends that have no usable server although none is down.</summary>
+    private IEnumerable<Finding> FindEmptyBackends() =>
+        from backend in _service.Backends
+        where backend.IsEmpty && backend.Servers.All(server => server.Condition != ServerCondition.Down)
+        let hasNoWeight = backend.Servers.Any(server => server.Condition == ServerCondition.NoWeight)
+        group backend by (Level: LevelOf(backend), hasNoWeight, backend.Site.Length == 0 ? backend.Name : "") into same
+        let verb = same.Count() == 1 ? "has" : "have"
+        let text = $"{ListNames(same)} {verb} no server{(same.Key.hasNoWeight ? " with a weight above 0" : "")}"
+        select new Finding(same.Key.Level, "backend", text, "", string.Join(' ', same.Select(backend => backend.Name)))
+        {
+            Titles = NameList.Format(same.Select(backend => backend.Title)),
+        };
 
-    private Finding Describe(List<AdminMessages.ServerRow> down)
+    /// <summary>Finds the sites that other nodes cannot serve, unless this node has the same fault and reports its cause.</summary>
+    private IEnumerable<Finding> FindFailingPeers()
     {
-        var isEmptied = down.Select(server => server.Backend).Distinct().ToLookup(_emptied.Contains);
-        var effects = new[] { ListNames(isEmptied[true], "unavailable"), ListNames(isEmptied[false], "degraded") }.OfType<string>();
-        return new Finding(
-            isEmptied.Contains(true) ? StatusLevel.Bad : StatusLevel.Warning,
-            "server",
-            $"{NameList.Format(down.Select(AddressOf), MaxNames)} down ({string.Join("; ", effects)})",
-            down.Select(server => server.Since).Min(StringComparer.Ordinal)!,
-            string.Join(' ', down.Select(server => $"{server.Backend}/{server.Server}")));
+        var backends = _service.Backends.ToDictionary(backend => backend.Name);
+        return from fault in _service.Faults
+               where fault.Kind == FaultKind.Servers && fault.Node != _service.Node
+               let backend = backends.GetValueOrDefault(fault.Backend)
+               where backend is { Site.Length: > 0, IsEmpty: false, Servers.IsEmpty: false }
+               group backend by fault.Node into node
+               let level = node.All(backend => backend.ServesClients) ? StatusLevel.Warning : StatusLevel.Bad
+               let text = $"{node.Key} has no usable server for {ListNames(node)}. See pbm health show."
+               select new Finding(level, "node", text, "", node.Key);
     }
 
-    /// <summary>Omits the paths of a site that is listed itself. Returns null if there are no backends.</summary>
-    private string? ListNames(IEnumerable<string> backends, string effect)
+    /// <summary>Finds servers that an operator or an agent has taken out of service.</summary>
+    private IEnumerable<Finding> FindWithdrawn(ServerCondition condition, string text) =>
+        from each in _servers
+        where each.Server.Condition == condition
+        group each by each.IsKnownByAddress into same
+        let names = same.Key
+            ? NameList.Format(same.Select(each => each.Title), MaxNames)
+            : StatusSummary.FormatCount(same.Count(), "server", "servers")
+        select About([.. same], StatusLevel.Wanted, $"{names} {text}", "");
+
+    private sealed record Member(BackendView Backend, ServerView Server)
     {
-        var all = backends.Select(NameOf).ToHashSet();
-        var names = backends.Select(backend => _paths.TryGetValue(backend, out var path) && all.Contains(path.Site)
-            ? path.Site
-            : NameOf(backend));
-        return all.Count == 0 ? null : $"{NameList.Format(names, MaxNames)} {effect}";
-    }
+        public string Key => $"{Backend.Name}/{Server.Name}";
 
-    private string NameOf(string backend) => _paths.TryGetValue(backend, out var path) ? path.Site + path.Prefix : backend;
+        public bool IsKnownByAddress => Backend.Site.Length > 0 || Server.IsNamedByAddress;
+
+        public string Title => IsKnownByAddress ? Server.Address : Key;
+    }
 }

@@ -1,11 +1,15 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Commands;
 
 /// <summary>A row of <c>site show</c>.</summary>
-/// <param name="State">up; degraded if a server is down or a path has no usable server; down if the site itself has none.</param>
+/// <param name="State">
+/// At the nodes where its clients arrive: up; degraded if a server is down, or if a path, one of the nodes or many requests fail; down if
+/// none of them can serve the site itself.
+/// </param>
 /// <param name="Servers">Usable and configured server addresses, as in <c>1/2</c>. Empty if the site needs no server.</param>
 /// <param name="Rate">Requests in the last second, on all nodes.</param>
 /// <param name="Requests">Requests since the nodes started.</param>
@@ -24,43 +28,56 @@ internal sealed record SiteRow(
     string Certificate,
     string Expires,
     string Aliases,
-    string Backends);
+    string Backends)
+{
+    /// <summary>Whether all its clients are served, with a certificate that they can accept.</summary>
+    public bool Served { get; init; }
 
-/// <summary>Summarizes the tables of backends and certificates by site.</summary>
+    /// <summary>The nodes that cannot serve the site or one of its paths, separated by spaces.</summary>
+    public string FailsOn { get; init; } = "";
+}
+
+/// <summary>Adds traffic and certificates to the state of each site.</summary>
 internal static class SiteTable
 {
     public static async Task<IReadOnlyCollection<SiteRow>> ReadAsync(NodeConsole console) => console.Settings.Sites.IsEmpty ? [] : Build(
         console.Settings.Sites,
-        (await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows,
+        await console.GetServiceAsync(),
         (await console.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
         await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance));
 
     public static IReadOnlyCollection<SiteRow> Build(
         ImmutableArray<SiteSettings> sites,
-        IEnumerable<AdminMessages.ServerRow> servers,
+        StatusMessages.ServiceReport service,
         IEnumerable<AdminMessages.TrafficRow> traffic,
         AdminMessages.CertificateTable certificates)
     {
-        var serversOf = servers.ToLookup(server => server.Backend);
+        var views = AddCertificates(service, certificates).Sites.ToDictionary(site => site.Name);
         var trafficOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
-        return [.. sites.Select(BuildRow)];
+        return [.. sites.Where(site => views.ContainsKey(site.Name)).Select(BuildRow)];
 
         SiteRow BuildRow(SiteSettings site)
         {
-            var addresses = site.Backends.SelectMany(backend => serversOf[backend]).GroupBy(server => server.Address).ToList();
+            var view = views[site.Name];
+            var addresses = view.Backends.SelectMany(backend => backend.Servers).GroupBy(server => server.Address).ToList();
+            var usable = addresses.Count(same => same.Any(server => server.Condition == ServerCondition.Usable));
             var nodes = site.Backends.SelectMany(backend => trafficOf[backend]).ToList();
             var certificate = certificates.Sites.GetValueOrDefault(site.Name);
             return new SiteRow(
                 site.Name,
-                GetState(site, serversOf),
-                addresses.Count == 0 ? "" : $"{addresses.Count(same => same.Any(ServerFindings.IsUsable))}/{addresses.Count}",
+                Format(view.State),
+                addresses.Count == 0 ? "" : $"{usable}/{addresses.Count}",
                 nodes.Sum(node => node.Rate),
                 nodes.Sum(node => node.Requests),
                 nodes.Sum(CountFailures),
                 certificate?.State ?? (site.UsesTls ? "unmatched" : ""),
                 certificate?.Ends ?? "",
                 string.Join(' ', site.Hosts.Skip(1)),
-                string.Join(' ', site.Backends));
+                string.Join(' ', site.Backends))
+            {
+                Served = view.IsServed,
+                FailsOn = string.Join(' ', view.FailsOn),
+            };
         }
     }
 
@@ -68,12 +85,25 @@ internal static class SiteTable
     public static long CountFailures(AdminMessages.TrafficRow row) =>
         Math.Max(row.Answers5xx, row.ConnectErrors + row.BadAnswers) + row.BadRequests;
 
-    private static string GetState(SiteSettings site, ILookup<string, AdminMessages.ServerRow> serversOf)
+    /// <summary>Completes a snapshot with this node's certificates, which another actor keeps.</summary>
+    public static StatusMessages.ServiceReport AddCertificates(
+        StatusMessages.ServiceReport service, AdminMessages.CertificateTable certificates)
     {
-        if (IsEmpty(site.Paths[^1].Backend))
-            return "down";
-        return site.Backends.Any(backend => IsEmpty(backend) || serversOf[backend].Any(ServerFindings.IsDown)) ? "degraded" : "up";
-
-        bool IsEmpty(string backend) => serversOf.Contains(backend) && !serversOf[backend].Any(ServerFindings.IsUsable);
+        var sites = service.Sites.Select(site => site with { Certificate = ConditionOf(certificates.Sites.GetValueOrDefault(site.Name)) });
+        return service with { Sites = [.. sites] };
     }
+
+    private static CertificateCondition ConditionOf(AdminMessages.CertificateRow? certificate) => certificate switch
+    {
+        { State: "expired" } or { Ends: "", Failures: > 0 } => CertificateCondition.Unusable,
+        { Ends: "" } => CertificateCondition.Pending,
+        _ => CertificateCondition.Usable,
+    };
+
+    private static string Format(SiteState state) => state switch
+    {
+        SiteState.Up => "up",
+        SiteState.Degraded or SiteState.Partial => "degraded",
+        _ => "down",
+    };
 }

@@ -1,5 +1,6 @@
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Net.Model;
+using HaActors.Actors.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Commands;
@@ -21,33 +22,42 @@ internal enum StatusLevel
 }
 
 /// <summary>One item of the status summary.</summary>
-/// <param name="Kind">The type of the affected objects: vip, node, frontend, backend or server.</param>
+/// <param name="Kind">The type of the affected objects: sites, site, vip, node, frontend, backend, server or address.</param>
 /// <param name="Since">UTC, ISO 8601; empty if unknown.</param>
 /// <param name="Subjects">Names of the affected objects, separated by spaces. A server is <c>BACKEND/SERVER</c>.</param>
-internal sealed record Finding(StatusLevel Level, string Kind, string Text, string Since, string Subjects);
+internal sealed record Finding(StatusLevel Level, string Kind, string Text, string Since, string Subjects)
+{
+    /// <summary>The subjects as the operator wrote them.</summary>
+    public string Titles { get; init; } = Subjects;
+}
 
 /// <summary>Summarizes the cluster's tables as a short list of findings. Has no side effects.</summary>
 internal static class StatusSummary
 {
-    /// <summary>Returns the number of VIPs served and every abnormal condition, worst first.</summary>
+    /// <summary>The kind of the finding that counts the served sites.</summary>
+    public const string SiteCount = "sites";
+
+    /// <summary>Returns the number of sites and VIPs served and every abnormal condition, worst first.</summary>
     public static IReadOnlyList<Finding> CollectFindings(
         IReadOnlyCollection<AdminMessages.VipRow> vips,
         IReadOnlyCollection<AdminMessages.NodeRow> nodes,
-        IReadOnlyCollection<AdminMessages.ServerRow> servers,
+        StatusMessages.ServiceReport service,
         IReadOnlyCollection<AdminMessages.TrafficRow> traffic,
-        IReadOnlyCollection<StatusMessages.ProblemRow> problems,
-        IEnumerable<SiteSettings>? sites = null)
+        IReadOnlyCollection<StatusMessages.ProblemRow> problems)
     {
-        var causes = new ServerFindings(servers, sites ?? []);
+        var causes = new ServerFindings(service);
         return
         [
-            .. CheckVips(vips, problems, hasSeveralSites: sites?.Count() > 1)
+            .. CountSites(service.Sites)
+                .Concat(CheckVips(vips, problems, hasSeveralSites: service.Sites.Length > 1))
                 .Concat(problems.Where(problem => !causes.Explains(problem)).Select(ToFinding).DistinctBy(finding => finding.Text))
                 .Concat(nodes.Select(CheckNode).OfType<Finding>())
-                .Concat(causes.Find()).Concat(CheckServers(servers)).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
+                .Concat(causes.Find()).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
                 .OrderByDescending(finding => finding.Level)
+                .ThenByDescending(finding => finding.Kind == SiteCount)
+
                 // A dead server precedes the count of the addresses that it leaves unserved.
-                .ThenByDescending(finding => finding is { Level: StatusLevel.Bad, Kind: "server" }),
+                .ThenByDescending(finding => finding is { Level: StatusLevel.Bad, Kind: "server" or "address" }),
         ];
     }
 
@@ -73,6 +83,27 @@ internal static class StatusSummary
 
     /// <summary>The level's name in status output and metrics.</summary>
     public static string ToDisplayName(this StatusLevel level) => level.ToString().ToLowerInvariant();
+
+    private static IEnumerable<Finding> CountSites(IReadOnlyCollection<SiteView> sites)
+    {
+        if (sites.Count == 0)
+            yield break;
+
+        var unserved = sites.Where(site => !site.IsServed).Select(site => site.Name).ToList();
+        var text = $"{sites.Count - unserved.Count} of {FormatCount(sites.Count, "site", "sites")} served";
+        yield return new Finding(sites.Max(LevelOf), SiteCount, text, "", string.Join(' ', unserved))
+        {
+            Titles = NameList.Format(unserved),
+        };
+    }
+
+    private static StatusLevel LevelOf(SiteView site) => site switch
+    {
+        { IsServed: true } => StatusLevel.Good,
+        { State: SiteState.Closed } => StatusLevel.Wanted,
+        { State: <= SiteState.Degraded, Certificate: CertificateCondition.Pending } => StatusLevel.Wanted,
+        _ => StatusLevel.Bad,
+    };
 
     private static IEnumerable<Finding> CheckVips(
         IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems, bool hasSeveralSites)
@@ -110,22 +141,6 @@ internal static class StatusSummary
         return level == StatusLevel.Good ? null : new Finding(level, "node", $"{node.Name} {text}", node.DownSince, node.Name);
     }
 
-    /// <summary>Finds servers that an operator or an agent has taken out of service.</summary>
-    private static IEnumerable<Finding> CheckServers(IReadOnlyCollection<AdminMessages.ServerRow> servers)
-    {
-        (string Text, Func<AdminMessages.ServerRow, bool> Fits)[] findings =
-        [
-            ("draining", server => server.Admin == "drain" || server is { Admin: "ready", State: "draining" }),
-            ("in maintenance", server => server.Admin == "maint"),
-        ];
-        return from finding in findings
-               let found = servers.Where(finding.Fits).Select(server => $"{server.Backend}/{server.Server}").ToArray()
-               where found.Length > 0
-               select new Finding(
-                   StatusLevel.Wanted, "server", $"{FormatCount(found.Length, "server", "servers")} {finding.Text}", "",
-                   string.Join(' ', found));
-    }
-
     /// <summary>Finds frontends that an operator has closed.</summary>
     private static IEnumerable<Finding> CheckFrontends(IEnumerable<AdminMessages.TrafficRow> traffic)
     {
@@ -138,5 +153,5 @@ internal static class StatusSummary
         }
     }
 
-    private static string FormatCount(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
+    public static string FormatCount(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
 }

@@ -31,10 +31,10 @@ internal sealed class TopConsole(NodeConsole console)
 
             var query = new TopMessages.GetRanking(subject, order, site.ToLowerInvariant().TrimEnd('.'));
             var (entries, missing) = await console.Ask<TopMessages.ClusterRanking>(new TopMessages.GetClusterRanking(query));
-            var text = subject == TopSubject.Paths
-                ? Rows.Render([.. entries.Take(rows).Select(PathRow.From)], format)
-                : Rows.Render([.. entries.Take(rows).Select(ClientRow.From)], format);
-            return new CommandResult(true, text)
+            var result = subject == TopSubject.Paths
+                ? Rows.ToResult([.. entries.Take(rows).Select(PathRow.From)], format)
+                : Rows.ToResult([.. entries.Take(rows).Select(ClientRow.From)], format);
+            return result with
             {
                 Warning = missing.IsEmpty ? null : $"The requests of these nodes are not included: {string.Join(", ", missing)}.",
             };

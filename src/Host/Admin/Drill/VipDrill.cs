@@ -40,8 +40,8 @@ internal sealed class VipDrill(NodeConsole console, Action<string> progress)
                 var drill = new VipDrill(console, line => progress(format == RowFormat.Json ? "" : line));
                 var rows = await drill.DrillAllAsync(vips, stop);
                 if (rows.Exists(row => row.Result == Passed) && !rows.Exists(row => row.Result == Failed))
-                    return new CommandResult(true, Rows.Render(rows, format));
-                progress(Rows.Render(rows, format));
+                    return Rows.ToResult(rows, format);
+                progress(Rows.ToResult(rows, format).Text);
                 var reasons = rows.Where(row => row.Result != Passed).Select(row => $"{row.Vip}: {row.Detail}");
                 return new CommandResult(false, $"The drill failed. {string.Join("; ", reasons)}");
             }

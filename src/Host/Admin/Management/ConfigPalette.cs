@@ -83,7 +83,7 @@ internal static class ConfigPalette
         },
         new("config", "history", PbmLevel.Operator, "Shows the revisions that were applied, oldest first.",
             [Output],
-            run => Task.FromResult(new CommandResult(true, Rows.Render(CreateCoordinator(run).GetHistory(), FormatOf(run))))),
+            run => Task.FromResult(Rows.ToResult(CreateCoordinator(run).GetHistory(), FormatOf(run)))),
     ];
 
     private static RolloutCoordinator CreateCoordinator(Invocation run) =>

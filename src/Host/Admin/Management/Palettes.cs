@@ -17,12 +17,13 @@ internal static class Palettes
     [
         .. ClusterPalette.Commands,
 
-        new("status", "show", PbmLevel.User, "Shows how many addresses are served and lists problems, most severe first.",
+        new("status", "show", PbmLevel.User, "Shows how many sites and addresses are served and lists problems, most severe first.",
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
             run => run.Console.ShowStatusAsync(run["check"], run.Output)),
 
         CreateShowCommand("site", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site."),
 
+        .. ServerPalette.AddressCommands,
         CreateShowCommand("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),
         new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
             [Vip, Node],
@@ -65,8 +66,8 @@ internal static class Palettes
         new("lb", "set-server", PbmLevel.Admin,
             "Sets the admin state or the weight of a server on all nodes, until it is set again.",
             [
-                Required("backend", "Name of the backend."),
-                WithShortSwitch("server", "Name of the server; without it, every server of the backend.") with { IsPositional = true },
+                Required("backend", "A backend, a site with an optional path, or an address or host in all sites and backends."),
+                WithShortSwitch("server", "Name, address or host of the server; without it, every server.") with { IsPositional = true },
                 Optional("state", "ready, drain (accepts only sticky sessions) or maint (accepts no sessions)."),
                 WithShortSwitch("weight", "0-256, or 'configured' to restore the weight from the configuration."),
             ],
@@ -114,7 +115,7 @@ internal static class Palettes
         new("events", "tail", PbmLevel.User, "Shows recent cluster events, oldest first.",
             [
                 Optional("last", "Number of events, 1-2000.", "50"),
-                Optional("about", "Only this VIP, node or server."),
+                Optional("about", "Only this VIP, node, site, server or address."),
                 Optional("follow", "yes: keep printing new events.", "no", "yes"),
                 Output,
             ],

@@ -140,6 +140,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         {
             Warning = result.Warning,
             Confirmation = result.Confirmation,
+            Table = request.WantsTable ? result.Table : null,
         });
         responses.Complete();
 

@@ -4,11 +4,34 @@ using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The <c>lb</c> commands that add and remove servers or change their addresses.</summary>
+/// <summary>The <c>lb</c> commands that add and remove servers or change their addresses, and the <c>server</c> commands.</summary>
 internal static class ServerPalette
 {
-    private static readonly Argument Backend = Required("backend", "Name of the backend.");
+    private static readonly Argument Backend = Required("backend", "Name of the backend, or a site with an optional path.");
     private static readonly Argument Server = Required("server", "Name of the server.");
+
+    private static readonly Argument Host = new("host", "HOST:PORT, or HOST for all its ports, as server show lists them.", "-host")
+    {
+        IsRequired = true,
+    };
+
+    /// <summary>The commands that treat an address as one server, in all sites and backends.</summary>
+    public static readonly PbmCommand[] AddressCommands =
+    [
+        new("server", "show", PbmLevel.User, "Shows each server address once, with the sites and backends that use it.",
+            [Output],
+            run => run.Console.ShowAsync("server", run.Output)),
+        new("server", "drain", PbmLevel.Admin, "Sends no new clients to an address or a host, in all sites and backends and on all nodes.",
+            [
+                Host,
+                Optional("wait", "yes: wait until it has no sessions.", "no", "yes"),
+                Optional("timeout", "Maximum time to wait, such as 5m.", "5m"),
+            ],
+            run => new ServerConsole(run.Console).DrainAsync(run["host"], run["wait"], run["timeout"], run.Progress, run.Disconnected)),
+        new("server", "undrain", PbmLevel.Admin, "Ends the drain of an address or a host. Servers in maintenance stay there.",
+            [Host],
+            run => new ServerConsole(run.Console).UndrainAsync(run["host"])),
+    ];
 
     public static readonly PbmCommand[] Commands =
     [

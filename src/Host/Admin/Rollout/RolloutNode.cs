@@ -29,10 +29,8 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
         static string AddressOf(Absence absence) => absence.Address;
     }
 
-    public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) => ServiceStates.Compute(
-        settings,
-        await guardian.AskAsync<StatusMessages.ServiceReport>(new StatusMessages.GetService(), Timeout),
-        (await guardian.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance, Timeout)).Rows);
+    public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
+        ServiceStates.Compute(settings, await guardian.AskAsync<StatusMessages.ServiceReport>(new StatusMessages.GetService(), Timeout));
 
     public async Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next)
     {

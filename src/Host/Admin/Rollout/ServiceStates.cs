@@ -1,6 +1,7 @@
 using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Rollout;
@@ -11,9 +12,7 @@ internal static class ServiceStates
     /// <summary>Begins the name of a state that is down if no request succeeds, even though rules may reject them on purpose.</summary>
     public const string RequestsPrefix = "requests to ";
 
-    /// <param name="servers">They show whether a health check is still undecided, which is not a fault yet.</param>
-    public static Dictionary<string, ServiceState> Compute(
-        ServiceSettings settings, StatusMessages.ServiceReport service, IEnumerable<AdminMessages.ServerRow> servers)
+    public static Dictionary<string, ServiceState> Compute(ServiceSettings settings, StatusMessages.ServiceReport service)
     {
         var states = new Dictionary<string, ServiceState>();
         var moving = service.Unserved.Where(fault => fault.Kind is FaultKind.NoOwner or FaultKind.Unrouted or FaultKind.RoutePending)
@@ -22,20 +21,25 @@ internal static class ServiceStates
             states[$"address {prefix.Address}"] = moving.Contains(vip) ? ServiceState.Undecided : ServiceState.Served;
 
         var faults = service.Faults.Where(fault => fault.Node == settings.Node.Name && fault.Kind != FaultKind.Servers).ToList();
-        var byBackend = servers.ToLookup(server => server.Backend, StateOf);
+        var map = ServiceMap.Of(settings);
+        var servers = service.Backends.SelectMany(backend => backend.Servers, (backend, server) => (backend.Name, State: StateOf(server)))
+            .ToLookup(each => each.Name, each => each.State);
         foreach (var backend in settings.Backends)
         {
-            states[$"backend {backend.Name}"] = faults.Exists(fault => fault.Backend == backend.Name)
+            var needsNoServer = !backend.NeedsServers && (backend.Http.Folder is not null || map.SiteOf(backend.Name) is not null);
+            states[KeyOf(map, backend.Name)] = faults.Exists(fault => fault.Backend == backend.Name)
                 ? ServiceState.Down
-                : byBackend[backend.Name].DefaultIfEmpty(ServiceState.Undecided).Min();
+                : servers[backend.Name].DefaultIfEmpty(needsNoServer ? ServiceState.Served : ServiceState.Undecided).Min();
         }
 
+        // The fault of one site or folder does not count against the frontend, so that a new one may be added before it works.
+        faults.RemoveAll(fault => fault.Kind == FaultKind.Folder || map.SiteOf(fault.Backend) is not null);
         foreach (var frontend in settings.Frontends)
         {
             // A frontend has the state of its backend and a port that of its frontend, so that renaming either hides no fault.
             var state = states[$"frontend {frontend.Name}"] = faults.Exists(fault => fault.Frontends.Contains(frontend.Name))
                 ? ServiceState.Down
-                : states.GetValueOrDefault($"backend {frontend.Backend}", ServiceState.Served);
+                : states.GetValueOrDefault(KeyOf(map, frontend.Backend), ServiceState.Served);
             foreach (var port in PortsOf(frontend))
                 states[port.ToString()] = state;
             if (StateOf(service.Trends.GetValueOrDefault(frontend.Name)) is { } responses)
@@ -54,11 +58,16 @@ internal static class ServiceStates
         _ => null,
     };
 
-    private static ServiceState StateOf(AdminMessages.ServerRow server) => server switch
+    private static string KeyOf(ServiceMap map, string backend) =>
+        map.SiteOf(backend) is null ? $"backend {backend}" : $"site {map.TitleOf(backend)}";
+
+    // A check that is still undecided is not a fault yet.
+    private static ServiceState StateOf(ServerView server) => server switch
     {
-        { Admin: not "ready" } or { State: "draining" or "standby" } or { State: "down", Check.Length: > 0 } => ServiceState.Down,
-        { State: "starting" or "going-up" or "going-down" or "down" } or { Weight: 0 } => ServiceState.Undecided,
-        _ => ServiceState.Served,
+        { Condition: ServerCondition.Usable, Health: HealthState.Up } => ServiceState.Served,
+        { Condition: ServerCondition.Usable or ServerCondition.Starting or ServerCondition.NoWeight } => ServiceState.Undecided,
+        { Condition: ServerCondition.Down, Health: HealthState.GoingUp } => ServiceState.Undecided,
+        _ => ServiceState.Down,
     };
 
     private static IEnumerable<Port> PortsOf(FrontendSettings frontend) =>

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 
 namespace HaActors.Host.Tests.Admin.Commands;
@@ -12,7 +13,7 @@ public sealed class HealthMatrixTests
         app/s1  up L7OK 1.5 ms       up (h1: L7OK)  -
         app/s2  down L4CON refused?  starting       up L7OK 0.0 ms
         """.ReplaceLineEndings("\n"),
-        HealthMatrix.ToTable(
+        Render(
         [
             Row("s1", "h1", "up", "L7OK", "200 OK", 1.52), Row("s1", "h2", "up", "Unknown", "h1: L7OK"),
             Row("s2", "h3", "up", "L7OK", ""),
@@ -23,9 +24,12 @@ public sealed class HealthMatrixTests
     [Fact]
     public void Table_shows_the_certificate_expiry_warning_from_a_health_check() => Assert.EndsWith(
         "\napp/s1  up L6OK warning: the certificate expires in 5 d",
-        HealthMatrix.ToTable([Row("s1", "h1", "up", "L6OK", "warning: the certificate expires in 5 d; Tls13", 3)]));
+        Render([Row("s1", "h1", "up", "L6OK", "warning: the certificate expires in 5 d; Tls13", 3)]));
 
     private static AdminMessages.HealthRow Row(
         string server, string node, string state, string check, string detail, double duration = 0) =>
         new("app", server, node, state, check, detail, duration, "");
+
+    private static string Render(AdminMessages.HealthRow[] rows) =>
+        Rows.ToResult(HealthMatrix.ToTable(rows, ServiceMap.Of(TestReloader.Create().Current.Services))).Text;
 }

@@ -239,6 +239,7 @@ public sealed partial class MetricsTests : IDisposable
             {
                 Gaps = FailoverGapHistogram.None.With(0.025).With(12),
             }));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(
             [
                 new("disk", ProblemSeverity.Warning, "/var", "") { Nodes = ["h1"] },

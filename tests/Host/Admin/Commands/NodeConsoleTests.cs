@@ -134,6 +134,7 @@ public sealed class NodeConsoleTests : IDisposable
         {
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(
                 [new AdminMessages.VipRow("web", "10.77.0.101/24", "h1", "master", 254, "h1", "", "priority")])));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
                 [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));

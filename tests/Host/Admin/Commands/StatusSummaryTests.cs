@@ -1,5 +1,8 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests.Admin.Commands;
@@ -8,19 +11,20 @@ public sealed class StatusSummaryTests
 {
     private static readonly AdminMessages.VipRow Web = new("web", "10.77.0.101/24", "h1", "master", 254, "h1 h2", "", "");
     private static readonly AdminMessages.NodeRow Node = new("h1", "", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "");
-    private static readonly AdminMessages.ServerRow Server = new("app", "s1", "10.0.0.21:80", "up", "ready", "L4OK", 100, 0, 0);
+    private static readonly ServerView Server = Views.Server("s1", "10.0.0.21:80");
+    private static readonly StatusMessages.ServiceReport App = Views.App(Server);
 
     [Fact]
     public void Healthy_cluster_reports_only_that_all_vips_are_served()
     {
-        var finding = Assert.Single(StatusSummary.CollectFindings([Web, Web with { Name = "mail" }], [Node], [Server], [], []));
+        var finding = Assert.Single(StatusSummary.CollectFindings([Web, Web with { Name = "mail" }], [Node], App, [], []));
         Assert.Equal((StatusLevel.Good, "2 of 2 addresses served"), (finding.Level, finding.Text));
     }
 
     [Fact]
     public void Vip_without_an_owner_sets_the_status_to_bad()
     {
-        var finding = Assert.Single(StatusSummary.CollectFindings([Web with { Owner = "" }], [Node], [Server], [], []));
+        var finding = Assert.Single(StatusSummary.CollectFindings([Web with { Owner = "" }], [Node], App, [], []));
         Assert.Equal((StatusLevel.Bad, "0 of 1 address served", "web"), (finding.Level, finding.Text, finding.Subjects));
     }
 
@@ -36,22 +40,29 @@ public sealed class StatusSummaryTests
     {
         var finding = Assert.Single(
             StatusSummary.CollectFindings(
-                [], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], [Server], [], []));
+                [], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], App, [], []));
         Assert.Equal((level, text, "h1"), (finding.Level, finding.Text, finding.Subjects));
     }
 
     [Theory]
-    [InlineData("down", "ready", StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
-    [InlineData("going-up", "ready", StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
-    [InlineData("draining", "ready", StatusLevel.Wanted, "1 server draining")]
-    [InlineData("up", "drain", StatusLevel.Wanted, "1 server draining")]
-    [InlineData("down", "maint", StatusLevel.Wanted, "1 server in maintenance")]
-    internal void Server_out_of_service_is_counted(string state, string admin, StatusLevel level, string text)
+    [InlineData(HealthState.Down, AdminState.Ready, StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
+    [InlineData(HealthState.GoingUp, AdminState.Ready, StatusLevel.Warning, "10.0.0.21:80 down (app degraded)")]
+    [InlineData(HealthState.Draining, AdminState.Ready, StatusLevel.Wanted, "1 server draining")]
+    [InlineData(HealthState.Up, AdminState.Drain, StatusLevel.Wanted, "1 server draining")]
+    [InlineData(HealthState.Down, AdminState.Maint, StatusLevel.Wanted, "1 server in maintenance")]
+    internal void Server_out_of_service_is_counted(HealthState state, AdminState admin, StatusLevel level, string text)
     {
         var finding =
             Assert.Single(
-                StatusSummary.CollectFindings([], [Node], [Server, Server with { Server = "s2", State = state, Admin = admin }], [], []));
+                StatusSummary.CollectFindings([], [Node], Views.App(Server, Views.Server("s2", Server.Address, state, admin)), [], []));
         Assert.Equal((level, text, "app/s2"), (finding.Level, finding.Text, finding.Subjects));
+    }
+
+    [Fact]
+    public void Backend_whose_servers_all_have_weight_0_is_bad()
+    {
+        var finding = Assert.Single(StatusSummary.CollectFindings([], [Node], Views.App(Views.Server("s1", "a:80", weight: 0)), [], []));
+        Assert.Equal((StatusLevel.Bad, "app has no server with a weight above 0"), (finding.Level, finding.Text));
     }
 
     [Fact]
@@ -60,7 +71,7 @@ public sealed class StatusSummaryTests
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h1", "closed", 0, 0, 0, 0, 0, 0, 0);
         var finding = Assert.Single(
             StatusSummary.CollectFindings(
-                [], [Node], [Server], [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = "open" }], []));
+                [], [Node], App, [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = "open" }], []));
         Assert.Equal((StatusLevel.Wanted, "1 frontend closed", "www"), (finding.Level, finding.Text, finding.Subjects));
     }
 
@@ -69,10 +80,10 @@ public sealed class StatusSummaryTests
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h2", "closed", 0, 0, 0, 0, 0, 0, 0);
 
-        Assert.Empty(StatusSummary.CollectFindings([], [Node], [Server], [closed], []));
+        Assert.Empty(StatusSummary.CollectFindings([], [Node], App, [closed], []));
         Assert.Equal(
             "h2 missing",
-            Assert.Single(StatusSummary.CollectFindings([], [Node with { Name = "h2", Status = "down" }], [Server], [closed], [])).Text);
+            Assert.Single(StatusSummary.CollectFindings([], [Node with { Name = "h2", Status = "down" }], App, [closed], [])).Text);
     }
 
     [Fact]
@@ -81,7 +92,7 @@ public sealed class StatusSummaryTests
         var findings = StatusSummary.CollectFindings(
             [Web],
             [Node with { Drained = true }],
-            [Server with { State = "down" }, Server with { Server = "s2", Admin = "drain" }],
+            Views.App(Views.Server("s1", Server.Address, HealthState.Down), Views.Server("s2", Server.Address, admin: AdminState.Drain)),
             [],
             []);
         Assert.Equal(
@@ -94,7 +105,7 @@ public sealed class StatusSummaryTests
     {
         var findings =
             StatusSummary.CollectFindings(
-                [Web], [Node], [Server], [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
+                [Web], [Node], App, [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
         Assert.Equal([(StatusLevel.Warning, "h1"), (StatusLevel.Good, "")], findings.Select(finding => (finding.Level, finding.Subjects)));
     }
 
@@ -105,10 +116,10 @@ public sealed class StatusSummaryTests
         Assert.Equal(
             text,
             NagiosText.Format(
-                StatusSummary.CollectFindings([Web], [Node], [Server], [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
+                StatusSummary.CollectFindings([Web], [Node], App, [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
 
     [Fact]
     public void Drained_node_gives_Nagios_status_OK() => Assert.Equal(
         "OK: h1 drained\ngood: 1 of 1 address served",
-        NagiosText.Format(StatusSummary.CollectFindings([Web], [Node with { Drained = true }], [Server], [], [])));
+        NagiosText.Format(StatusSummary.CollectFindings([Web], [Node with { Drained = true }], App, [], [])));
 }

@@ -1,15 +1,20 @@
 using HaActors.Pbm.Terminal;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Tests.Admin.Management;
 
 /// <summary>How pbm renders a node's replies on a terminal.</summary>
 public sealed class PbmTerminalTests
 {
-    private const string Vips = """
-        name  addresses                        owner  state   since                     cause                                       link
-        web   10.77.0.101/24 2001:db8::101/64  h1     master  2026-01-02T03:00:00.000Z  the node that had it stopped and gave it up  -
-        mail  10.77.0.102/24                   -      backup  -                         -                                           -
-        """;
+    private static readonly TextTable Vips = new(
+        ["name", "addresses", "owner", "state", "since", "cause", "link"],
+        [
+            [
+                "web", "10.77.0.101/24 2001:db8::101/64", "h1", "master", "2026-01-02T03:00:00.000Z",
+                "the node that had it stopped and gave it up", "-",
+            ],
+            ["mail", "10.77.0.102/24", "-", "backup", "-", "-", "-"],
+        ]);
 
     private static readonly DateTimeOffset Now = DateTimeOffset.Parse("2026-01-02T03:04:05Z");
 
@@ -39,16 +44,17 @@ public sealed class PbmTerminalTests
     [InlineData("two  words\nand a line")]
     [InlineData("[\n  {}\n]")]
     [InlineData("name  state\nlonger than its column  up")]
-    public void Replies_that_are_not_tables_are_unchanged(string reply) => Assert.Equal(reply, new Screen(20, 24, true).FormatReply(reply));
+    public void Replies_that_are_not_tables_are_unchanged(string reply) =>
+        Assert.Equal(reply, new Screen(20, 24, true).FormatReply(new(reply, true, AnswerKind.Output)));
 
     [Fact]
     public void States_are_coloured_only_if_the_terminal_supports_colour()
     {
-        const string table = "name  status\nh1    up\nh2    down";
+        var table = new Answer("", true, AnswerKind.Output) { Table = new(["name", "status"], [["h1", "up"], ["h2", "down"]]) };
         Assert.Equal(
             "\u001b[1mname\u001b[0m  \u001b[1mstatus\u001b[0m\nh1    \u001b[32mup\u001b[0m\nh2    \u001b[31mdown\u001b[0m",
             new Screen(80, 24, true).FormatReply(table));
-        Assert.Equal(table, new Screen(80, 24, false).FormatReply(table));
+        Assert.Equal("name  status\nh1    up\nh2    down", new Screen(80, 24, false).FormatReply(table));
     }
 
     [Theory]
@@ -59,5 +65,5 @@ public sealed class PbmTerminalTests
     [InlineData("-", "-")]
     public void Timestamp_is_shown_as_an_age(string time, string age) => Assert.Equal(age, TableLayout.FormatAge(time, Now));
 
-    private static string Fit(int width) => TableLayout.Fit(TextTable.Parse(Vips)!, new Screen(width, 24, false), Now);
+    private static string Fit(int width) => TableLayout.Fit(Vips, new Screen(width, 24, false), Now);
 }

@@ -1,6 +1,8 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Tests.Admin.Commands;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 
@@ -12,16 +14,14 @@ public sealed class ServiceStatesTests
         TestConfig.Node + RolloutCluster.Shared(1) + "ha.vips.web { id = 1, addresses = [\"10.77.0.101/24\"] }").Services;
 
     [Theory]
-    [InlineData("up", "ready", "Served")]
-    [InlineData("going-down", "ready", "Undecided")]
-    [InlineData("starting", "ready", "Undecided")]
-    [InlineData("down", "ready", "Down")]
-    [InlineData("up", "maint", "Down")]
-    public void Backend_and_frontend_take_the_state_of_their_healthiest_server(string state, string admin, string expected)
+    [InlineData(HealthState.Up, AdminState.Ready, "Served")]
+    [InlineData(HealthState.GoingDown, AdminState.Ready, "Undecided")]
+    [InlineData(HealthState.Starting, AdminState.Ready, "Undecided")]
+    [InlineData(HealthState.Down, AdminState.Ready, "Down")]
+    [InlineData(HealthState.Up, AdminState.Maint, "Down")]
+    public void Backend_and_frontend_take_the_state_of_their_healthiest_server(HealthState state, AdminState admin, string expected)
     {
-        var dead = new AdminMessages.ServerRow("app", "s1", "", "down", "ready", "L4CON", 1, 0, 0);
-
-        var states = ServiceStates.Compute(Site, new([], []), [dead, dead with { State = state, Admin = admin }]);
+        var states = ServiceStates.Compute(Site, Views.App(Views.Server("s1", "", HealthState.Down), Views.Server("s2", "", state, admin)));
 
         Assert.Equal((expected, expected), ($"{states["backend app"]}", $"{states["frontend www"]}"));
     }
@@ -47,6 +47,18 @@ public sealed class ServiceStatesTests
         Assert.Equal(ServiceState.Down, states[$"TCP port {Site.Frontends[0].Binds[0]}"]);
     }
 
+    [Theory]
+    [InlineData(FaultKind.Folder)]
+    [InlineData(FaultKind.Requests)]
+    public void Site_that_serves_a_folder_is_watched(FaultKind kind)
+    {
+        var settings = TestConfig.ReadValid(TestConfig.Node + "ha.sites.\"docs.test\" { https = off, root = \"/\" }").Services;
+        var fault = new ServiceFault(kind, settings.Node.Name, "", []) { Backend = "site-docs_test", Frontends = ["sites-http"] };
+
+        Assert.Equal(ServiceState.Served, ServiceStates.Compute(settings, new([], []))["site docs.test"]);
+        Assert.Equal(ServiceState.Down, ServiceStates.Compute(settings, new([], [fault]))["site docs.test"]);
+    }
+
     private static Dictionary<string, ServiceState> Compute(StatusMessages.ServiceReport service) =>
-        ServiceStates.Compute(Site, service, [new("app", "s1", "", "up", "ready", "L4OK", 1, 0, 0)]);
+        ServiceStates.Compute(Site, service with { Backends = Views.App(Views.Server("s1", "")).Backends });
 }

@@ -325,6 +325,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
         {
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(
                 [new("web", "10.77.0.101/24", "h1", "master", 254, "h1 h2", "2026-01-02T03:04:05.006Z", "preempted")])));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
             Receive<AdminMessages.GetNodes>(_ =>
                 Sender.Tell(new AdminMessages.NodeTable([new("<b>", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));

@@ -18,6 +18,6 @@ internal sealed record MetricRow(string Series, double Value)
                    where !line.StartsWith('#')
                    let space = line.LastIndexOf(' ')
                    select new MetricRow(line[..space], double.Parse(line[space..], CultureInfo.InvariantCulture));
-        return Rows.Render(rows.ToArray(), format);
+        return Rows.ToResult(rows.ToArray(), format).Text;
     }
 }

@@ -22,7 +22,9 @@ internal static class NodeMetrics
         var servers = (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows;
         var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows;
         var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
-        StatusMetrics.AddMetrics(text, StatusSummary.CollectFindings(vips.Rows, nodes, servers, traffic, problems), problems);
+        var service = await node.GetServiceWithCertificatesAsync();
+        StatusMetrics.AddMetrics(text, StatusSummary.CollectFindings(vips.Rows, nodes, service, traffic, problems), problems);
+        StatusMetrics.AddMetrics(text, service);
         text.AddGauge(
             "haactors_build_info",
             "Always 1. The labels identify the running program.",

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;
@@ -22,4 +23,23 @@ internal static class StatusMetrics
                 "1 while pbm status shows a problem of this kind.",
                 labels.Distinct().Select(each => new Sample(1, ("kind", each.Kind), ("level", each.Level), ("node", each.Node))));
     }
+
+    public static void AddMetrics(PrometheusText text, StatusMessages.ServiceReport service) => text
+        .AddGauge(
+            "haactors_site_served",
+            "1 if all clients of the site are served.",
+            service.Sites.Select(site => new Sample(site.IsServed ? 1 : 0, ("site", site.Name))))
+        .AddGauge(
+            "haactors_site_node_up",
+            "1 if the node can serve the site and all its paths, whether or not it owns a VIP.",
+            from site in service.Sites
+            from node in service.Nodes
+            select new Sample(site.FailsOn.Contains(node) ? 0 : 1, ("site", site.Name), ("node", node)))
+        .AddGauge(
+            "haactors_backend_usable_servers",
+            "Servers of the backend to which this node sends new clients. The label site is empty for a backend that belongs to none.",
+            from backend in service.Backends
+            where !backend.Servers.IsEmpty
+            let usable = backend.Servers.Count(server => server.Condition == ServerCondition.Usable)
+            select new Sample(usable, ("backend", backend.Name), ("site", backend.Site)));
 }

@@ -38,13 +38,14 @@ internal sealed record LiveState(
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             var certificates = await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance);
             var sites = console.Settings.Sites;
+            var service = SiteTable.AddCertificates(overview.Service, certificates);
             ImmutableArray<ILiveTable> tables =
             [
                 new LiveTable<Finding>(
-                    "verdict",
-                    StatusSummary.CollectFindings(vips, nodes, servers, traffic, overview.Problems, sites),
-                    finding => finding.Text),
-                new LiveTable<SiteRow>("sites", SiteTable.Build(sites, servers, traffic, certificates), row => row.Site),
+                    "verdict", StatusSummary.CollectFindings(vips, nodes, service, traffic, overview.Problems), finding => finding.Text),
+                new LiveTable<SiteRow>("sites", SiteTable.Build(sites, service, traffic, certificates), row => row.Site),
+                new LiveTable<LiveBackend>("backends", LiveBackend.From(service), row => row.Name),
+                new LiveTable<AddressRow>("addresses", sites.IsEmpty ? [] : AddressTable.Build(service, servers), row => row.Address),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
                 // Omit columns that change every second and are of little use.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),

@@ -1,12 +1,14 @@
-// The details dialog for one site, VIP, node, server or backend: its state and the actions that are available for it.
+// The details dialog for one site, VIP, node, address, server or backend: its state and the actions that are available for it.
 import { errorContent, frontendConfiguration, loadErrors, routeContent } from './diagnosis.js';
-import { facts, html, showRows } from './html.js';
+import { facts, html, showRows, subject } from './html.js';
+import { backendTitle, serverTitle, titleOfKey } from './names.js';
 import { mayAct, order, table } from './orders.js';
 import { loadRankings, rankingContent } from './rankings.js';
+import { addressState, backendSummary, serverLook, serverState, serversByAddress } from './servers.js';
 import { siteContent } from './sites.js';
 import { state } from './stream.js';
 import { since, tick } from './time.js';
-import { nodeLook, nodesOf, nodeWord, serverLook, serverWord } from './views.js';
+import { nodeLook, nodesOf, nodeWord } from './views.js';
 
 const dialog = document.querySelector('#details');
 const body = document.querySelector('#details-body');
@@ -35,7 +37,7 @@ export function showKeys() {
 
 export function refreshDetails() {
   if (!shown || !contents[shown.kind]) return;
-  document.querySelector('#details-title').textContent = shown.name;
+  document.querySelector('#details-title').textContent = ['server', 'backend'].includes(shown.kind) ? titleOfKey(state.tables, shown.name) : shown.name;
   const parts = contents[shown.kind](shown.name, shown.more);
   showRows(body, parts.map((content, i) => ({ key: i, tag: 'div', cells: [{ tag: 'div', content }] })));
   tick(body);
@@ -57,7 +59,7 @@ const actions = (...buttons) => mayAct() ? html`<p class="actions">${buttons}</p
 const contents = {
   errors: errorContent,
   route: routeContent,
-  site: (name, rankings) => siteContent(state.tables.sites?.[name], rankings),
+  site: (name, rankings) => siteContent(state.tables.sites?.[name], siteBackends(name), rankings),
   rankings: (_, rankings) => rankingContent(rankings),
   keys: () => [html`<dl class="keys"><dt>/</dt><dd>filter; Esc clears it</dd><dt>o</dt><dd>only problems</dd><dt>p</dt><dd>pause</dd>
     <dt>Tab, Enter</dt><dd>go to a site, address, node or server, and open it</dd><dt>Esc</dt><dd>close</dd></dl>
@@ -107,24 +109,44 @@ const contents = {
     const { backend } = server;
     const verdicts = nodesOf(state.tables).map(node => [node, state.tables.health?.[`${name}@${node}`]]).filter(([, verdict]) => verdict);
     return [
-      facts([['Address', server.address], ['State', html`<span class="state ${serverLook(server)}">${serverWord(server)}</span>`], ['Last check', server.check], ['Sessions', `${server.sessions ?? 0} open, ${server.total ?? 0} so far`], ['Weight', server.weight ?? 0]]),
+      facts([['Address', server.address], ['State', serverState(server)], ['Last check', server.check], ['Sessions', `${server.sessions ?? 0} open, ${server.total ?? 0} so far`], ['Weight', server.weight ?? 0]]),
       serverActions(backend, server.server),
       html`<h3>Seen by</h3><ul class="why">${verdicts.map(([node, verdict]) => html`<li><b>${node}</b> <span class="state ${serverLook(verdict)}">${verdict.state}</span> ${since(verdict.since, 'for ')} <small>${verdict.check} ${verdict.detail ?? ''}</small></li>`)}</ul>`,
     ];
   },
 
+  address(name) {
+    const row = state.tables.addresses?.[name];
+    const servers = serversByAddress(state.tables).get(name);
+    if (!row || !servers) return [html`<p>It is no longer in the configuration.</p>`];
+    return [
+      facts([['State', addressState(row, servers)], ['Last check', row.check], ['Sessions', `${row.sessions ?? 0} open, ${row.total ?? 0} so far`]]),
+      serverActions(name, '', 'In all sites and backends. '),
+      html`<h3>Serves</h3>${serverList(servers, server => backendTitle(state.tables, server.backend))}`,
+    ];
+  },
+
   backend(name) {
     const servers = Object.values(state.tables.servers ?? {}).filter(server => server.backend === name);
-    return [facts([['Servers', servers.length], ['Sessions', servers.reduce((sum, server) => sum + (server.sessions ?? 0), 0)]]), serverActions(name, '')];
+    return [facts([['Servers', servers.length], ['Sessions', servers.reduce((sum, server) => sum + (server.sessions ?? 0), 0)]]), serverActions(name, '', 'For all its servers. ')];
   },
 };
 
-function serverActions(backend, server) {
+const serverList = (servers, titleOf) => html`<ul class="why">${servers.map(server =>
+  html`<li>${subject('server', `${server.backend}/${server.server}`, titleOf(server))} ${serverState(server)} <small>${server.check}</small></li>`)}</ul>`;
+
+function siteBackends(site) {
+  const servers = Object.values(state.tables.servers ?? {}).filter(server => state.tables.backends?.[server.backend]?.site === site);
+  return [...Map.groupBy(servers, server => server.backend)]
+    .map(([backend, own]) => html`<div class="pool">${backendSummary(state.tables, backend, own)}${serverList(own, serverTitle)}</div>`);
+}
+
+function serverActions(backend, server, scope = '') {
   const which = { backend, server };
   return mayAct() ? html`<p class="actions">${['ready', 'drain', 'maint'].map(state => button('server', { ...which, state }, { ready: 'Ready', drain: 'Drain', maint: 'Maintenance' }[state]))}
     <label>Weight <input name="weight" inputmode="numeric" pattern="[0-9]+|configured" placeholder="0-256" size="8"></label>${button('server', which, 'Set', 'weight')}
     ${button('kill', which, `End its sessions through ${state.node}`, 'danger')}</p>
-    <small>${server ? '' : 'For all servers of the backend. '}Drain: no new clients. Maintenance: none at all. On all nodes, until it is set again.</small>` : readOnly;
+    <small>${scope}Drain: no new clients. Maintenance: none at all. On all nodes, until it is set again.</small>` : readOnly;
 }
 
 body.addEventListener('click', async event => {

@@ -1,9 +1,14 @@
 // The dialog contents that explain errors and routing.
 import { html } from './html.js';
+import { backendTitle, serverTitle } from './names.js';
 import { table } from './orders.js';
+import { state } from './stream.js';
 import { since } from './time.js';
 
-const destination = row => [row.frontend, row.backend, row.server].filter(Boolean).join(' → ');
+function destination(row) {
+  const server = state.tables.servers?.[`${row.backend}/${row.server}`];
+  return [row.frontend, backendTitle(state.tables, row.backend), server ? serverTitle(server) : row.server].filter(Boolean).join(' → ');
+}
 
 // Loads the failed requests of a site, frontend or backend. `name` has the form "site NAME".
 export async function loadErrors(name) {

@@ -3,9 +3,10 @@
 import { html, showRows, subject } from './html.js';
 import { follow, silentFor, state } from './stream.js';
 import { exact, since, spoken, tick } from './time.js';
+import { serverHead, serverRows } from './servers.js';
 import { siteHead, siteRows } from './sites.js';
 import { alignGraphs, frontendHead, frontendRows } from './traffic.js';
-import { addressHead, addressRows, eventRows, serverHead, serverRows, sourceHead, sourceRows, versionText } from './views.js';
+import { addressHead, addressRows, eventRows, sourceHead, sourceRows, versionText } from './views.js';
 import { certificateHead, certificateRows } from './certificates.js';
 import { refreshDetails, showDetails, showKeys } from './details.js';
 
@@ -54,10 +55,11 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// Findings are sorted by severity, worst first. Within one severity, causes precede their consequences: a server that leaves a site
-// without service, then VIPs, then nodes.
-const order = ['vip', 'node', 'backend', 'server', 'frontend'];
-const rank = finding => (finding.kind === 'server' && finding.level === 3 ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
+// The count of sites comes first. Other findings are sorted by severity, worst first. Within one severity, causes precede their
+// consequences: a server that leaves a site without service, then VIPs, then nodes.
+const order = ['vip', 'node', 'backend', 'address', 'server', 'frontend'];
+const isCause = finding => ['address', 'server'].includes(finding.kind) && finding.level === 3;
+const rank = finding => finding.kind === 'sites' ? -100 : (isCause(finding) ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
 
 function showVerdict(findings) {
   findings.sort((a, b) => rank(a) - rank(b));
@@ -65,7 +67,7 @@ function showVerdict(findings) {
   if (silent || state.problem) findings = [{ level: 3, text: silent ? `no answer from ${state.node || 'this node'} for ${spoken(silent)}` : state.problem }, ...findings];
   if (findings.length === 0) return;
   const level = Math.max(...findings.map(finding => finding.level ?? 0));
-  const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.subjects}">${findingText(finding)}${since(finding.since, ' for ')}</span>`);
+  const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.titles}">${findingText(finding)}${since(finding.since, ' for ')}</span>`);
   showRows($('#verdict'), parts.map((part, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: part }] })));
   // Announce the findings to screen readers, but only when the text changes rather than on every update.
   const words = findings.map(finding => finding.text).join(', ');
@@ -77,7 +79,9 @@ function showVerdict(findings) {
 
 // Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects toggles the filter that
 // shows only problems.
-function findingText({ kind, subjects = '', text }) {
+function findingText({ kind, subjects = '', titles = '', text }) {
+  if (kind === 'address') subjects = titles;
+  if (kind === 'sites') kind = 'site';
   if (!subjects) return text;
   return subjects.includes(' ') ? subject('problems', '', text) : subject(kind, subjects, text);
 }

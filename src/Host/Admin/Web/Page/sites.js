@@ -21,7 +21,7 @@ export const siteHead = () =>
 export function siteRows(tables) {
   return Object.values(tables.sites ?? {}).map(site => {
     const traffic = tables.traffic?.[`site ${site.site}`] ?? {};
-    const problem = site.state !== 'up' || (site.certificate ?? 'valid') !== 'valid';
+    const problem = site.state !== 'up' || Boolean(site.failsOn) || (site.certificate ?? 'valid') !== 'valid';
     return {
       key: site.site,
       problem,
@@ -30,7 +30,7 @@ export function siteRows(tables) {
       text: `${site.state} ${site.certificate ?? ''}`,
       cells: [
         html`${subject('site', site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
-        html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>`,
+        html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>${site.failsOn && site.state !== 'down' ? html` <small class="bad">fails on ${site.failsOn}</small>` : ''}`,
         html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
         ...trafficCells(traffic),
       ],
@@ -38,15 +38,17 @@ export function siteRows(tables) {
   }).sort((a, b) => b.severity - a.severity || a.key.localeCompare(b.key));
 }
 
-export function siteContent(site, rankings) {
+// `backends` is the rendered list of its backends and their servers.
+export function siteContent(site, backends, rankings) {
   if (!site) return [html`<p>It is no longer in the configuration.</p>`];
   return [
     facts([
-      ['State', siteState(site)], ['Aliases', site.aliases], ['Servers up', site.servers],
+      ['State', siteState(site)], ['Aliases', site.aliases], ['Servers up', site.servers], ['Fails on', site.failsOn],
       ['Certificate', html`${certificate(site)} ${site.expires ? `until ${date(site.expires)}` : ''}`],
       ['Requests', `${site.rate ?? 0}/s, ${site.requests ?? 0} so far`],
       ['Errors', site.errors ? subject('errors', `site ${site.site}`, `${site.errors} so far`) : 0],
     ]),
+    ...backends,
     ...rankingContent(rankings),
   ];
 }

@@ -1,8 +1,9 @@
 // Builds the rows of the page's tables, in the format of showRows.
 import { html, subject } from './html.js';
+import { backendTitle, titleOfKey } from './names.js';
 import { hostsByBackend } from './sites.js';
 import { since } from './time.js';
-import { backendHeading, count, hitRate, short } from './traffic.js';
+import { count } from './traffic.js';
 
 const byName = new Intl.Collator('en', { numeric: true }).compare;
 
@@ -23,14 +24,6 @@ export function versionText(tables) {
 }
 
 export const nodeWord = node => node.status === 'down' ? 'missing' : node.status === 'up' && node.drained ? 'drained' : node.status;
-
-export function serverLook(server) {
-  if (server.admin === 'maint') return 'maint';
-  if (server.admin === 'drain' || server.state === 'draining') return 'drain';
-  return { up: 'up', 'going-down': 'going', 'going-up': 'going', down: 'down' }[server.state] ?? 'unknown';
-}
-
-export const serverWord = server => server.admin === 'maint' ? 'maintenance' : server.admin === 'drain' ? 'drain' : server.state.replace('-', ' ');
 
 export function addressHead(tables) {
   return [{
@@ -66,11 +59,6 @@ export function addressRows(tables) {
   });
 }
 
-export function serverHead(tables) {
-  return [{ key: 'head', cells: ['Server', { tag: 'th', content: 'State' }, ...['Weight', 'Sessions', 'Total'].map(text => ({ tag: 'th', look: `number ${text.toLowerCase()}`, content: text })),
-    ...nodesOf(tables).map(name => ({ tag: 'th', look: 'seen', content: html`<span class="by">seen by</span> ${name}` }))] }];
-}
-
 export const sourceHead = () =>
   [{ key: 'head', cells: ['Backend', 'Source', 'Node', 'Servers', 'Age', 'Error'].map(content => ({ tag: 'th', content })) }];
 
@@ -78,48 +66,9 @@ export const sourceRows = tables => Object.entries(tables.sources ?? {}).map(([k
   key,
   problem: Boolean(row.error),
   text: `${key} ${row.type} ${row.error ?? ''}`,
-  cells: [row.backend, `${row.type} ${row.source}`, row.node, row.servers ?? 0, since(row.updated), row.error ?? '']
+  cells: [backendTitle(tables, row.backend), `${row.type} ${row.source}`, row.node, row.servers ?? 0, since(row.updated), row.error ?? '']
     .map(value => html`${value}`),
 }));
-
-export function serverRows(tables) {
-  const nodes = nodesOf(tables);
-  const hosts = hostsByBackend(tables);
-  return [...Map.groupBy(Object.keys(tables.servers ?? {}), key => tables.servers[key].backend)].flatMap(([backend, own]) => {
-    const up = own.filter(key => serverLook(tables.servers[key]) === 'up').length;
-    const expected = own.filter(key => tables.servers[key].state !== 'standby').length || own.length;
-    const hasServer = own.some(key => !['down', 'going-up'].includes(tables.servers[key].state) && tables.servers[key].admin !== 'maint');
-    const title = html`${subject('backend', backend)} <span class="state ${up === expected ? 'up' : up ? 'going' : 'down'}">${up} of ${expected} up</span>`;
-    return [{
-      key: `backend ${backend}`,
-      look: 'backend',
-      heads: backend,
-      cells: [{ span: 5 + nodes.length, content: backendHeading(html`${title} ${hitRate(tables, `backend ${backend}`)}`, tables.traffic?.[`backend ${backend}`], hasServer) }],
-    }, ...own.map(key => ({ ...serverRow(tables, key, nodes), hosts: hosts.get(backend) }))];
-  });
-}
-
-function serverRow(tables, key, nodes) {
-  const server = tables.servers[key];
-  const look = serverLook(server);
-  const verdicts = nodes.map(name => tables.health?.[`${key}@${name}`]);
-  return {
-    key,
-    backend: server.backend,
-    problem: look !== 'up' && look !== 'unknown' || verdicts.some(verdict => verdict && verdict.state !== 'up' && verdict.state !== 'standby'),
-    text: `${key} ${server.address} ${serverWord(server)} ${server.check}`,
-    cells: [
-      html`${subject('server', key, server.server)} <small>${server.address}</small>`,
-      { look: 'state-cell', content: html`<span class="state ${look}">${serverWord(server)}</span> <small>${server.admin === 'ready' ? since(server.since) : ''}</small>` },
-      { look: 'number weight', content: server.weight ?? 0 },
-      { look: 'number sessions', content: short(server.sessions) },
-      { look: 'number total', content: short(server.total) },
-      ...verdicts.map(verdict => verdict
-        ? { look: `seen ${serverLook({ state: verdict.state })}`, content: html`<span title="${verdict.check} ${verdict.detail ?? ''}">${verdict.state.replace('-', ' ')} <small>${verdict.check === 'Unknown' ? '' : verdict.check}</small></span>` }
-        : { look: 'seen quiet', content: '–' }),
-    ],
-  };
-}
 
 // Builds the event rows, newest first. Identical events that several nodes report within a few seconds are merged into one row.
 export function eventRows(events, tables) {
@@ -131,15 +80,10 @@ export function eventRows(events, tables) {
     else rows.push({ event, nodes: new Set([event.node]) });
   }
 
-  // The server of a site has a generated name, so show the site and the address instead.
-  const titleOf = ({ kind, subject }) => {
-    const server = tables.servers?.[subject];
-    if (hosts.has(server?.backend)) return `${hosts.get(server.backend)[0]} ${server.address}`;
-    return kind === 'plan' && subject > 0 ? `plan ${subject}` : subject;
-  };
-
+  const titleOf = ({ kind, subject }) => kind === 'plan' && subject > 0 ? `plan ${subject}` : titleOfKey(tables, subject);
+  const users = Map.groupBy(Object.values(tables.servers ?? {}), server => server.address);
   return rows.map(({ event, nodes }) => ({
-    hosts: hosts.get(event.subject.split('/')[0]),
+    hosts: hosts.get(event.subject.split('/')[0]) ?? users.get(event.subject)?.flatMap(server => hosts.get(server.backend) ?? []),
     key: `${event.time} ${event.node} ${event.subject} ${event.text}`,
     tag: 'li',
     look: eventLook(event),
@@ -147,7 +91,7 @@ export function eventRows(events, tables) {
     cells: [
       { tag: 'span', look: 'when', content: since(event.time) },
       { tag: 'b', content: titleOf(event) },
-      { tag: 'span', look: 'what', content: event.text.startsWith(`${event.subject} `) ? event.text.slice(event.subject.length + 1) : event.text },
+      { tag: 'span', look: 'what', content: [' ', ': '].some(gap => event.text.startsWith(event.subject + gap)) ? event.text.slice(event.subject.length + 1).trim() : event.text },
       { tag: 'small', content: html`${event.kind}, reported by ${[...nodes].sort(byName).join(', ')}${event.gapMs ? `; ${Math.round(event.gapMs)} ms without an owner` : ''}` },
     ],
   }));

@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+using HaActors.Net.Health;
+
+namespace HaActors.Actors.Model;
+
+/// <summary>A backend as this node sees it.</summary>
+/// <param name="Title">The site and path that it serves, or else its name.</param>
+public sealed record BackendView(string Name, string Title, ImmutableArray<ServerView> Servers)
+{
+    /// <summary>The name of the site that it belongs to, or empty.</summary>
+    public string Site { get; init; } = "";
+
+    /// <summary>True if it belongs to a site, and the nodes at which the site's clients arrive can all serve it.</summary>
+    public bool ServesClients { get; init; }
+
+    /// <summary>True if it has servers, and none is usable or may be after its first check.</summary>
+    public bool IsEmpty =>
+        !Servers.IsEmpty && !Servers.Any(server => server.Condition is ServerCondition.Usable or ServerCondition.Starting);
+}
+
+/// <summary>A server of one backend as this node sees it.</summary>
+/// <param name="Since">When its health last changed.</param>
+public sealed record ServerView(string Name, string Address, HealthState Health, ServerCondition Condition, DateTimeOffset Since)
+{
+    /// <summary>True if the operator wrote only its address, and the name is generated.</summary>
+    public bool IsNamedByAddress => ServiceMap.IsNamedByAddress(Name, Address);
+}

@@ -1,0 +1,144 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Net.Model.Vips;
+
+namespace HaActors.Actors.Model;
+
+/// <summary>
+/// How the sites, backends, frontends and VIPs of one configuration belong together, and the names that the operator wrote for them.
+/// Generated names remain the keys of stored intent, reports, JSON and metrics. Immutable.
+/// </summary>
+public sealed class ServiceMap
+{
+    // A generated name of this length ends in a hash.
+    private const int MaxNameLength = 63;
+    private const int HashLength = 9;
+
+    private static readonly ConditionalWeakTable<ServiceSettings, ServiceMap> Maps = [];
+
+    private readonly ServiceSettings _settings;
+    private readonly Dictionary<string, BackendSettings> _backends;
+    private readonly Dictionary<string, (SiteSettings Site, string Title)> _paths = [];
+    private readonly ILookup<string, FrontendSettings> _frontends;
+    private readonly Lazy<ILookup<string, VipSettings>> _vips;
+    private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
+
+    private ServiceMap(ServiceSettings settings)
+    {
+        _settings = settings;
+        _backends = settings.Backends.ToDictionary(backend => backend.Name);
+        foreach (var site in settings.Sites)
+        {
+            // The site itself comes last, so it names a backend that it shares with its paths.
+            foreach (var path in site.Paths)
+                _paths[path.Backend] = (site, site.Name + path.Prefix);
+        }
+
+        _frontends = settings.Frontends.SelectMany(frontend => frontend.ServedBackends().Distinct(), (frontend, name) => (frontend, name))
+            .ToLookup(each => each.name, each => each.frontend);
+        _vips = new(() => settings.Frontends
+            .SelectMany(frontend => settings.Vips.Where(vip => Accepts(frontend, vip)), (frontend, vip) => (frontend.Name, vip))
+            .ToLookup(each => each.Name, each => each.vip));
+        _servers = new(() => AllServers.ToDictionary(each => (each.Backend, each.Server.Name), each => each.Server));
+    }
+
+    private IEnumerable<(string Backend, ServerSettings Server)> AllServers =>
+        _settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (backend.Name, server));
+
+    /// <summary>Returns the map of these settings, which is built only once.</summary>
+    public static ServiceMap Of(ServiceSettings settings) => Maps.GetValue(settings, each => new ServiceMap(each));
+
+    /// <summary>Whether a server's name was generated from its address, as for the entries of a list of addresses.</summary>
+    public static bool IsNamedByAddress(string name, string address)
+    {
+        var written = Letters(address);
+        return name.Contains('_') && (name.Length == MaxNameLength
+            ? written.StartsWith(Letters(name[..^HashLength]), StringComparison.OrdinalIgnoreCase)
+            : written.Equals(Letters(name), StringComparison.OrdinalIgnoreCase));
+
+        static string Letters(string text) => string.Concat(text.Where(char.IsAsciiLetterOrDigit));
+    }
+
+    public BackendSettings? FindBackend(string name) => _backends.GetValueOrDefault(name);
+
+    public ServerSettings? FindServer(string backend, string server) => _servers.Value.GetValueOrDefault((backend, server));
+
+    /// <summary>Returns null if the backend belongs to no site.</summary>
+    public SiteSettings? SiteOf(string backend) => _paths.GetValueOrDefault(backend).Site;
+
+    /// <summary>The backends of a site's paths, and last its own.</summary>
+    public IEnumerable<string> BackendsOf(SiteSettings site) =>
+        site.Paths.Select(path => path.Backend).Reverse().Distinct().Reverse().Where(_backends.ContainsKey);
+
+    /// <summary>The frontends that can route to a backend.</summary>
+    public IEnumerable<FrontendSettings> FrontendsOf(string backend) => _frontends[backend];
+
+    /// <summary>The VIPs on which a frontend accepts clients.</summary>
+    public IEnumerable<VipSettings> VipsOf(FrontendSettings frontend) => _vips.Value[frontend.Name];
+
+    /// <summary>The site and path of a backend, such as <c>shop.example.com/api</c>, or else its name.</summary>
+    public string TitleOf(string backend) => _paths.TryGetValue(backend, out var path) ? path.Title : backend;
+
+    /// <summary>The address of a server that has a generated name, or else its name.</summary>
+    public string TitleOf(string backend, string server) =>
+        FindServer(backend, server) is { } known && IsNamedByAddress(server, known.Address) ? known.Address : server;
+
+    /// <summary>Whether messages name a server by its address: the servers of sites, and those with a generated name.</summary>
+    public bool IsKnownByAddress(ServerName name) => SiteOf(name.Backend) is not null || TitleOf(name.Backend, name.Server) != name.Server;
+
+    /// <summary>Names a server with its backend: <c>app/s1</c>, or <c>shop.example.com 10.0.0.21:8080</c>.</summary>
+    public string Describe(string backend, string server) =>
+        IsKnownByAddress(new(backend, server)) ? $"{TitleOf(backend)} {TitleOf(backend, server)}" : $"{backend}/{server}";
+
+    /// <summary>Returns the backend that has this name or title. Returns other text unchanged.</summary>
+    public string ResolveBackend(string text) => SelectBackends(text).LastOrDefault(text);
+
+    /// <summary>Returns the name of the backend's only server with this name or address. Returns other text unchanged.</summary>
+    public string ResolveServer(string backend, string text) =>
+        text.Length > 0 && SelectServers(backend, text) is [var only] ? only.Server.Name : text;
+
+    /// <summary>Returns the backends that an operator's text selects: a backend, a path of a site, or all those of a site.</summary>
+    public IReadOnlyList<string> SelectBackends(string text)
+    {
+        if (_backends.ContainsKey(text))
+            return [text];
+
+        var host = text.Split('/')[0];
+        var prefix = text[host.Length..].TrimEnd('/');
+        if (_settings.Sites.FirstOrDefault(each => each.Hosts.Contains(host.ToLowerInvariant())) is not { } site)
+            return [];
+        return prefix.Length == 0
+            ? [.. BackendsOf(site)]
+            : [.. site.Paths.Where(path => path.Prefix == prefix).Select(path => path.Backend)];
+    }
+
+    /// <summary>Returns the servers that an operator's texts select.</summary>
+    /// <param name="backend">As for <see cref="SelectBackends"/>. Without a server, it may also be an address or a host.</param>
+    /// <param name="server">A name, an address or a host; empty for all servers.</param>
+    public IReadOnlyList<(string Backend, ServerSettings Server)> SelectServers(string backend, string server)
+    {
+        var backends = SelectBackends(backend);
+        if (backends.Count == 0)
+            return server.Length == 0 ? SelectAddress(backend) : [];
+
+        var all = backends.SelectMany(name => _backends[name].Servers, (name, each) => (Backend: name, Server: each)).ToList();
+        if (server.Length == 0)
+            return all;
+        var named = all.FindAll(each => each.Server.Name == server);
+        return named.Count > 0 ? named : all.FindAll(each => IsAt(each.Server, server));
+    }
+
+    /// <summary>Returns the servers of all sites and backends that have this address, or that are on this host.</summary>
+    public IReadOnlyList<(string Backend, ServerSettings Server)> SelectAddress(string text) =>
+        [.. AllServers.Where(each => IsAt(each.Server, text))];
+
+    private static bool IsAt(ServerSettings server, string text) =>
+        text.Equals(server.Address, StringComparison.OrdinalIgnoreCase)
+        || text.Trim('[', ']').Equals(server.Host, StringComparison.OrdinalIgnoreCase)
+        || text.Equals(server.DnsName, StringComparison.OrdinalIgnoreCase);
+
+    private static bool Accepts(FrontendSettings frontend, VipSettings vip) => frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
+        .Any(bind => vip.Addresses.Any(prefix => bind.Overlaps(new IPEndPoint(prefix.Address, bind.Port))));
+}

@@ -1,0 +1,13 @@
+// Replaces generated names with those that the operator wrote.
+const letters = text => text.replace(/[^a-z0-9]/gi, '').toLowerCase();
+
+export const backendTitle = (tables, backend) => tables.backends?.[backend]?.title ?? backend;
+
+export const serverTitle = server => letters(server.server) === letters(server.address ?? '') ? server.address : server.server;
+
+// `key` is BACKEND/SERVER. Other text is returned unchanged.
+export function titleOfKey(tables, key) {
+  const server = tables.servers?.[key];
+  if (!server) return backendTitle(tables, key);
+  return tables.backends?.[server.backend] || serverTitle(server) !== server.server ? `${backendTitle(tables, server.backend)} ${serverTitle(server)}` : key;
+}

@@ -1,0 +1,61 @@
+using HaActors.Actors.Commands;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Tests.Serving;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Tests.Commands;
+
+/// <summary>Commands accept the names that the operator wrote, and store the generated ones.</summary>
+public sealed class AddressCommandTests
+{
+    private OperatorIntent _intent = OperatorIntent.Empty;
+
+    private IntentCommands Commands => new(SampleSites.Settings, Snapshots.Of(1) with { Intent = _intent });
+
+    [Theory]
+    [InlineData("a", SampleSites.First, "a1")]
+    [InlineData("A.test", "10.0.0.21:80", "a1")]
+    [InlineData("b.test", "10.0.0.22", "b2")]
+    [InlineData("b.test", "", "b1 b2")]
+    [InlineData("10.0.0.21:80", "", "a1 b1 c1")]
+    [InlineData("10.0.0.22", "", "a2 b2 c2")]
+    public void Set_server_selects_by_site_address_or_host(string backend, string server, string drained)
+    {
+        Run(Commands.SetServer(new(backend, server, AdminState.Drain, null)));
+
+        Assert.Equal(drained, In(AdminState.Drain));
+    }
+
+    [Theory]
+    [InlineData("10.0.0.2", "", "there is no backend 10.0.0.2; available: a.test, b.test, c.test")]
+    [InlineData("", "", "there is no backend ; available: a.test, b.test, c.test")]
+    [InlineData("a.test/x", "", "there is no backend a.test/x; available: a.test, b.test, c.test")]
+    [InlineData("a.test", "10.0.0.21:81", "site a.test has no server 10.0.0.21:81; available: 10.0.0.21:80, 10.0.0.22:80")]
+    public void Unknown_name_is_refused(string backend, string server, string refusal) =>
+        Assert.Equal(refusal, Commands.SetServer(new(backend, server, AdminState.Drain, null)).Refusal);
+
+    [Fact]
+    public void Drain_of_a_host_and_its_end_leave_maintenance_as_it_is()
+    {
+        Run(Commands.SetServer(new("b.test", "10.0.0.21", AdminState.Maint, null)));
+
+        Assert.Equal(
+            "10.0.0.21:80: drain (a.test, c.test)\n10.0.0.21:80: maint (b.test)", Run(Commands.DrainAddress(new("10.0.0.21", true))));
+        Assert.Equal(("a1 c1", "b1"), (In(AdminState.Drain), In(AdminState.Maint)));
+        Run(Commands.DrainAddress(new("10.0.0.21", false)));
+        Assert.Equal(("", "b1"), (In(AdminState.Drain), In(AdminState.Maint)));
+    }
+
+    private string Run(IntentCommand command)
+    {
+        _intent = command.Values.Aggregate(_intent, (intent, each) => intent.With(each.Key.Kind, each.Key.Subject, each.Value));
+        return command.Describe(_intent);
+    }
+
+    private string In(AdminState state) => string.Join(
+        ' ',
+        from backend in SampleSites.Settings.Backends
+        from server in backend.Servers.Index()
+        where _intent.Overrides.StateOf(backend.Name, server.Item.Name) == state
+        select $"{backend.Name}{server.Index + 1}");
+}

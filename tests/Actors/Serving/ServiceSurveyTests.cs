@@ -1,0 +1,62 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Tests.Serving;
+
+/// <summary>The state of the site a.test as h1 sees it. h2 owns the VIP.</summary>
+public sealed class ServiceSurveyTests
+{
+    private static readonly ClusterSnapshot Healthy = Snapshots.Of(2).Owning("h2", "v1").Failing("h1", "").Failing("h2", "");
+
+    [Theory]
+    [InlineData("", "", SiteState.Up, "")]
+    [InlineData("a", "", SiteState.Up, "h1")]
+    [InlineData("", "a", SiteState.Down, "h2")]
+    [InlineData("", "b", SiteState.Up, "")]
+    public void Owner_of_the_vip_decides_the_state(string first, string second, SiteState state, string failsOn)
+    {
+        var site = Survey(Healthy.Failing("h1", first).Failing("h2", second));
+
+        Assert.Equal((state, failsOn), (site.State, string.Join(' ', site.FailsOn)));
+    }
+
+    [Fact]
+    public void Every_node_counts_without_a_vip() =>
+        Assert.Equal(SiteState.Partial, Survey(Healthy.Failing("h1", "a"), SampleSites.Settings with { Vips = [] }).State);
+
+    [Fact]
+    public void Site_is_down_while_its_vip_has_no_owner() => Assert.Equal(SiteState.Down, Survey(Healthy.Owning("h2")).State);
+
+    [Theory]
+    [InlineData("folder", "a", SiteState.Down)]
+    [InlineData("listen", "www", SiteState.Down)]
+    [InlineData("no-worker", "", SiteState.Down)]
+    [InlineData("failed-requests", "backend a", SiteState.Partial)]
+    [InlineData("folder", "b", SiteState.Up)]
+    public void Problem_of_the_owner_counts_for_the_sites_that_it_affects(string kind, string subject, SiteState state) =>
+        Assert.Equal(state, Survey(Healthy.Reporting("h2", report => report with { Problems = [new(kind, subject, true, "", 0)] })).State);
+
+    [Fact]
+    public void Site_behind_a_drained_frontend_is_closed() => Assert.Equal(
+        SiteState.Closed, Survey(Healthy with { Intent = OperatorIntent.Empty.With(IntentKey.FrontendState, "www", "drain") }).State);
+
+    [Fact]
+    public void Dead_server_degrades_its_site()
+    {
+        HealthMessages.BackendServer dead = new(SampleSites.First, "10.0.0.21:80", 100, HealthState.Down, default, default);
+
+        Assert.Equal(SiteState.Degraded, Survey(Healthy, servers: [dead, dead with { State = HealthState.Up }]).State);
+    }
+
+    private static SiteView Survey(
+        ClusterSnapshot snapshot, ServiceSettings? settings = null, HealthMessages.BackendServer[]? servers = null)
+    {
+        var own = new Dictionary<string, HealthMessages.BackendChanged> { ["a"] = new("a", false, [.. servers ?? []]) };
+        return new ServiceSurvey(settings ?? SampleSites.Settings, snapshot, own, snapshot.Owners()).Build().Sites[0];
+    }
+}
